@@ -19,8 +19,8 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from micro_projects.kernel import atomic_file, shared_folder
-from micro_projects.kernel.clock import Clock, KeptClock, RehearsalClock, clock_from
-from micro_projects.kernel.hostnames import exchanged
+from micro_projects.kernel.clock import Clock, RehearsalClock, StoredOffsetClock, clock_from
+from micro_projects.kernel.hostnames import to_ascii_url
 from micro_projects.kernel.sms_templates import REQUIRED, TEMPLATES
 
 PREFIX = "MICRO_PROJECTS_"
@@ -173,7 +173,9 @@ class Settings:
         if self.clock or self.production:
             return clock_from(self.clock)
         return (
-            KeptClock(kept) if self.demo or kept.exists() else RehearsalClock(self.home / "rehearsal_clock")
+            StoredOffsetClock(kept)
+            if self.demo or kept.exists()
+            else RehearsalClock(self.home / "rehearsal_clock")
         )
 
     @property
@@ -579,7 +581,7 @@ class _Reader:
         """Return a URL setting with its host in IDNA form. Raises `WrongSetting` for an invalid host."""
         value = self.text(name, default).rstrip("/")
         try:
-            return exchanged(value)
+            return to_ascii_url(value)
         except ValueError:
             raise WrongSetting(f"{PREFIX}{name} is {value!r}, which holds no domain name") from None
 

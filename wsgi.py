@@ -1,11 +1,11 @@
 """The WSGI entry point. ``flask --app wsgi`` also offers the ``micro-projects`` commands."""
 
 from micro_projects.app import create_app
-from micro_projects.cli.main import attach, set_library_defaults
+from micro_projects.cli.main import register_commands, set_library_defaults
 from micro_projects.ops import startup
 
 set_library_defaults()
 app = create_app()
 startup.guard_pages(app)
-for command in attach().commands.values():
+for command in register_commands().commands.values():
     app.cli.add_command(command)

@@ -14,7 +14,7 @@ from typing import Any
 from sqlalchemy import event
 from sqlalchemy.orm import Session
 
-from machine import progress, show, table
+from machine import format_duration, progress, table
 from micro_projects import registry
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import DueWork
@@ -32,7 +32,7 @@ def _clocks() -> tuple[float, float]:
     return time.perf_counter(), time.thread_time()
 
 
-class Held:
+class LockTimes:
     """Seconds of the lock, and of the CPU in them, by the first that each act journalled."""
 
     def __init__(self) -> None:
@@ -46,7 +46,7 @@ class Held:
         self.cpu[name].append(cpu)
 
 
-class Watch(Held):
+class LockTimer(LockTimes):
     """Stands in for `write_transaction`: from the lock held until committed or undone."""
 
     def __init__(self, kind: str = "sqlite") -> None:
@@ -58,7 +58,7 @@ class Watch(Held):
         self._ends: list[tuple[float, float]] = []
         self._away = False
         self._inner = transactions.write_transaction
-        self._row, journal._row = journal._row, self.row
+        self._row, journal._build_entry_values = journal._build_entry_values, self.row
         event.listen(DueWork, "before_insert", lambda mapper, connection, row: self._jobs.append(row.job))
         event.listen(Session, "after_commit", lambda session: self._ends.append(_clocks()))
         transactions.write_transaction = self.write_transaction
@@ -97,36 +97,36 @@ class Watch(Held):
 
 def main() -> None:
     """Play the year on SQLite (its file in memory: no disk is measured) and say how long each kind of act took."""
-    watch = Watch()
+    watch = LockTimer()
     folder = rundir.make()
     try:
         progress("playing a year")
         Databases(folder).fresh("sqlite", "year", partial(year.play, folder))
     finally:
         rundir.remove(folder)
-    tell(watch)
+    print_report(watch)
     print("\nThe founding is one act too: 324 people and their accounts at once, before anybody is served.")
 
 
-def tell(watch: Held, why: Mapping[str, str] | None = None) -> None:
+def print_report(watch: LockTimes, why: Mapping[str, str] | None = None) -> None:
     """How many acts were over the target, and the longest kinds; `why` it is so, where that is known."""
     every = [seconds for times in watch.held.values() for seconds in times]
     over = sum(seconds > TARGET for seconds in every)
-    figures = f"{show(min(every))} / {show(statistics.median(every))} / {show(max(every))}"
+    figures = f"{format_duration(min(every))} / {format_duration(statistics.median(every))} / {format_duration(max(every))}"
     print(
         f"{len(every)} writes of {len(watch.held)} kinds held the lock {figures}; "
-        f"{1 - over / len(every):.1%} under {show(TARGET)}, {sum(duration > IMPORT_TARGET for duration in every)} over "
-        f"{show(IMPORT_TARGET)}.\n"
+        f"{1 - over / len(every):.1%} under {format_duration(TARGET)}, {sum(duration > IMPORT_TARGET for duration in every)} over "
+        f"{format_duration(IMPORT_TARGET)}.\n"
     )
     worst = sorted(watch.held.items(), key=lambda kind: max(kind[1]), reverse=True)[:TOP]
     rows = [
         [
             name,
             len(times),
-            show(min(times)),
-            show(statistics.median(times)),
-            show(max(times)),
-            show(max(watch.cpu[name])),
+            format_duration(min(times)),
+            format_duration(statistics.median(times)),
+            format_duration(max(times)),
+            format_duration(max(watch.cpu[name])),
             *([why.get(name, "") if max(times) > TARGET else ""] if why else []),
         ]
         for name, times in worst

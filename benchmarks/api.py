@@ -14,7 +14,7 @@ from machine import table
 from micro_projects.db.engine import create_engine
 from micro_projects.demo import snapshot
 from micro_projects.ops import migrations
-from support.statements import counted
+from support.statements import record_statements
 
 COMMUNITY = "FT-LH"
 WARM_UP, RUNS = 5, 40
@@ -43,7 +43,7 @@ def compare_lists(app: Flask) -> str:
         url = f"/api/v1{path}"
         runs = [(measure_cpu(url), measure_cpu(page)) for _ in range(WARM_UP + RUNS)][WARM_UP:]
         ours, theirs = zip(*runs, strict=True)
-        with counted() as statements:
+        with record_statements() as statements:
             items = client.get(url).json["items"]
         spreads = [f"{min(ms):.1f} / {statistics.median(ms):.1f} / {max(ms):.1f}" for ms in (ours, theirs)]
         ratio = statistics.median(ours) / statistics.median(theirs)

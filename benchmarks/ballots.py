@@ -21,13 +21,13 @@ import httpx
 from flask import Flask, Response, request
 from sqlalchemy import text
 
-from machine import durable_write, percentile, progress, show, table
+from machine import durable_write, format_duration, percentile, progress, table
 from micro_projects.db.engine import create_engine
 from micro_projects.demo.visitor import Visitor
 from support import ballot, postgres, rundir
 from support.databases import KINDS, Databases
 from support.founded import PASSWORD
-from support.serving import PATIENCE, Served
+from support.serving import TIMEOUT, ServerProcess
 
 CLIENTS = 64
 WORKERS = (2, 4)
@@ -60,7 +60,7 @@ def bare() -> Flask:
 
 
 @dataclass
-class Course:
+class LoadResults:
     """What one kind of server answered over its turns."""
 
     rates: list[float] = field(default_factory=list)
@@ -73,7 +73,7 @@ class Course:
         return [
             name,
             rates,
-            *(show(percentile(self.waits, part)) for part in (0.5, 0.95, 0.99)),
+            *(format_duration(percentile(self.waits, part)) for part in (0.5, 0.95, 0.99)),
             self.errors,
         ]
 
@@ -82,14 +82,14 @@ Request = tuple[str, str, Mapping[str, str]]
 """Path, body, headers."""
 
 
-def load(address: str, requests: list[Request], course: Course, seconds: float) -> None:
+def load(address: str, requests: list[Request], course: LoadResults, seconds: float) -> None:
     """Every client posts its own request again and again, on one connection, for `seconds`."""
     host = address.removeprefix("http://")
     start, waits, errors = threading.Barrier(len(requests) + 1), [], [0] * len(requests)
 
     def client(n: int) -> None:
         path, body, headers = requests[n]
-        connection = http.client.HTTPConnection(host, timeout=PATIENCE)
+        connection = http.client.HTTPConnection(host, timeout=TIMEOUT)
         mine = []
         start.wait()
         until = time.perf_counter() + seconds
@@ -119,10 +119,10 @@ def load(address: str, requests: list[Request], course: Course, seconds: float) 
     course.errors += sum(errors)
 
 
-def voters(served: Served) -> list[Request]:
+def build_voter_requests(served: ServerProcess) -> list[Request]:
     """Each client's own voter, signed in, with a ballot to cast again and again."""
     requests: list[Request] = []
-    with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+    with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
         for login in LOGINS:
             client.cookies.clear()
             voter = Visitor(client, login).sign_in(PASSWORD)
@@ -168,7 +168,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
         )
     try:
         address = f"http://127.0.0.1:{port}"
-        until = time.monotonic() + 2 * PATIENCE
+        until = time.monotonic() + 2 * TIMEOUT
         while time.monotonic() < until and process.poll() is None:
             try:
                 httpx.get(f"{address}/healthz", verify=False)  # http: no certificates are loaded
@@ -180,7 +180,7 @@ def bare_server(url: str, workers: int, log: Path) -> Iterator[str]:
         yield address
     finally:
         process.terminate()
-        process.wait(PATIENCE)
+        process.wait(TIMEOUT)
 
 
 def compare(kind: str, workers: int, turn: float, databases: Databases, folder: Path) -> list[list[object]]:
@@ -195,16 +195,16 @@ def compare(kind: str, workers: int, turn: float, databases: Databases, folder: 
         "MICRO_PROJECTS_WORKERS": str(workers),
         "MICRO_PROJECTS_SECRET_KEY": "a key for a benchmark only, nobody else has it",
     }
-    served = Served(environment, folder / f"serve-{kind}.log", ballot.opened(folder))
-    ours, theirs = Course(), Course()
+    served = ServerProcess(environment, folder / f"serve-{kind}.log", ballot.current_time(folder))
+    ours, theirs = LoadResults(), LoadResults()
     served.start()
     try:
         with bare_server(databases.bare(kind), workers, folder / f"bare-{kind}.log") as address:
             progress("signing the voters in")
-            cast = voters(served)
+            cast = build_voter_requests(served)
             insert: list[Request] = [("/insert", urlencode({"body": body}), FORM) for _, body, _ in cast]
-            load(served.address, cast, Course(), 1)  # warm-up, not counted
-            load(address, insert, Course(), 1)
+            load(served.address, cast, LoadResults(), 1)  # warm-up, not counted
+            load(address, insert, LoadResults(), 1)
             for number in range(1, TURNS + 1):
                 progress(f"turn {number} of {TURNS}")
                 load(served.address, cast, ours, turn)

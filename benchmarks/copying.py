@@ -25,12 +25,12 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.codes.actions import root_of
 from micro_projects.web.i18n.messages import format_message
 
-ONCE = frozenset(
+SHARED_TABLES = frozenset(
     "log log_key log_checkpoint log_entry log_node content_part calendar_version calendar_year calendar_day heartbeat "
     "sent_form sign_in_attempt contractor firm_mark payee_account roll_clue".split()
 )
 """What a district has once, or what is figured anew for each copy."""
-STANDING = frozenset(
+PERMANENT_TABLES = frozenset(
     "place place_map person person_key person_secret account role_holding roll_entry council_seat "
     "council_member interest paying_account".split()
 )
@@ -81,20 +81,22 @@ class Copier:
 
     def copy(self, one: Copy) -> None:
         """Every table, then the log."""
-        entries = self.size - _founding(self.connection, one.source)
+        entries = self.size - _count_setup_entries(self.connection, one.source)
         for table in Base.metadata.sorted_tables:
-            if table.name not in ONCE and (not one.years or table.name not in STANDING):
+            if table.name not in SHARED_TABLES and (not one.years or table.name not in PERMANENT_TABLES):
                 self._table(table, one, entries)
         self._log(one, {**one.words, **self._roots(one)})
 
     def _table(self, table: sa.Table, spec: Copy, entries: int) -> None:
-        text_columns, unique_columns = self._touched(table, spec), _anew(table, spec)
-        values = [_value(column, spec, entries, text_columns, unique_columns) for column in table.columns]
+        text_columns, unique_columns = self._touched(table, spec), _columns_needing_new_values(table, spec)
+        values = [
+            _copied_value_sql(column, spec, entries, text_columns, unique_columns) for column in table.columns
+        ]
         names = ", ".join(f'"{column.name}"' for column in table.columns)
         put = "INSERT OR IGNORE" if table.name == "due_work" else "INSERT"
         self.connection.execute(
             f'{put} INTO main."{table.name}" ({names}) SELECT {", ".join(values)} '
-            f'FROM {spec.source}."{table.name}" WHERE {_which(table, spec)}'
+            f'FROM {spec.source}."{table.name}" WHERE {_row_filter_sql(table, spec)}'
         )
 
     def _touched(self, table: sa.Table, spec: Copy) -> set[str]:
@@ -143,7 +145,7 @@ class Copier:
 
     def _log(self, spec: Copy, replacements: Mapping[str, str]) -> None:
         """The source's entries after the founding, said of the copy; the tree grows by each."""
-        first = _founding(self.connection, spec.source)
+        first = _count_setup_entries(self.connection, spec.source)
         moved = self.size - first
         parts: dict[int, list[Part]] = {}
         for index, *part in self.connection.execute(
@@ -153,8 +155,8 @@ class Copier:
             parts.setdefault(index, []).append(Part(*part))
         table = Base.metadata.tables["log_entry"]
         columns = [column.name for column in table.columns]
-        place = _value(table.c.place_id, spec, 0, set(), set())
-        subject = _value(table.c.subject_id, spec, 0, set(), set())
+        place = _copied_value_sql(table.c.place_id, spec, 0, set(), set())
+        subject = _copied_value_sql(table.c.subject_id, spec, 0, set(), set())
         chosen = ", ".join(
             {"place_id": place, "subject_id": subject}.get(name, f'"{name}"') for name in columns
         )
@@ -163,7 +165,7 @@ class Copier:
             f'SELECT {chosen} FROM {spec.source}.log_entry WHERE "index" >= ? ORDER BY "index"', (first,)
         ).fetchall():
             entry = dict(zip(columns, row, strict=True))
-            copied_parts = _said(entry, parts.get(entry["index"], []), replacements, moved)
+            copied_parts = _rewrite_log_entry(entry, parts.get(entry["index"], []), replacements, moved)
             entries.append(tuple(entry.values()))
             contents += [(1, entry["index"], *part) for part in copied_parts]
             for level, index, digest in merkle.appended(entry["index"], entry["leaf"], self._last):
@@ -193,12 +195,12 @@ class Part(NamedTuple):
     body: bytes | None
 
 
-def _said(
+def _rewrite_log_entry(
     entry: dict[str, Any], parts: list[Part], replacements: Mapping[str, str], moved: int
 ) -> list[Part]:
     """Make an entry's row that of its copy, hashes included; its parts."""
     for name in ("issued_at", "path", "subject_code", "sentence_facts"):
-        entry[name] = entry[name] and _reworded(entry[name], replacements)
+        entry[name] = entry[name] and _apply_replacements(entry[name], replacements)
     entry["index"] += moved
     if entry["supersedes"] is not None:
         entry["supersedes"] += moved
@@ -209,52 +211,54 @@ def _said(
         if part.name == "text" and body is not None:
             body = format_message(entry["sentence"], json.loads(entry["sentence_facts"]), "zh").encode()
         elif body is not None and part.media != "application/pdf":
-            body = _reworded(body.decode(), replacements).encode()
+            body = _apply_replacements(body.decode(), replacements).encode()
         if body is not None and part.salt is not None:
             listed[part.name] |= {"hash": part_hash(part.salt, body).hex(), "size": len(body)}
         copied_parts.append(part._replace(body=body))
     entry["manifest"] = canonical.dump({"parts": list(listed.values()), "v": 1})
     entry["content"] = hashlib.sha256(entry["manifest"]).digest()
-    fields = json.loads(_reworded(entry["entry"].decode(), replacements))
+    fields = json.loads(_apply_replacements(entry["entry"].decode(), replacements))
     fields |= {"content": f"sha256:{entry['content'].hex()}", "supersedes": entry["supersedes"]}
     entry["entry"] = canonical.dump_entry(fields)
     entry["leaf"] = merkle.leaf_hash(entry["entry"])
     return copied_parts
 
 
-def _reworded(text: str, replacements: Mapping[str, str]) -> str:
+def _apply_replacements(text: str, replacements: Mapping[str, str]) -> str:
     for old, new in replacements.items():
         text = text.replace(old, new)
     return text
 
 
-def _founding(connection: sqlite3.Connection, source: str) -> int:
+def _count_setup_entries(connection: sqlite3.Connection, source: str) -> int:
     """How many entries a log begins with that are of the first day: who holds what office, how long the rolls are."""
     query = f'SELECT MIN("index") FROM {source}.log_entry WHERE subject_id IS NOT NULL'
     return int(connection.execute(query).fetchone()[0])
 
 
 @cache
-def leads_to(column: sa.Column[Any]) -> str:
+def referenced_table(column: sa.Column[Any]) -> str:
     """The table whose ids a column holds; empty when it holds something else."""
     if str(column) in LOOSE:
         return LOOSE[str(column)]
     for key in column.foreign_keys:
-        return leads_to(key.column) or (key.column.table.name if column.type.python_type is int else "")
+        return referenced_table(key.column) or (
+            key.column.table.name if column.type.python_type is int else ""
+        )
     return column.table.name if column.name == "id" and column.type.python_type is int else ""
 
 
 # -- columns -----------------------------------------------------------------------------------------------
 
 
-def _value(
+def _copied_value_sql(
     column: sa.Column[Any], spec: Copy, entries: int, text_columns: set[str], unique_columns: set[str]
 ) -> str:
     """What stands in a column of the copy, as SQL."""
-    name, to = f'"{column.name}"', leads_to(column)
+    name, to = f'"{column.name}"', referenced_table(column)
     if to == "log_entry":
         return f"{name} + {entries}"
-    if to in ONCE or (to in STANDING and spec.years):
+    if to in SHARED_TABLES or (to in PERMANENT_TABLES and spec.years):
         return name
     if to in STAYING:
         stays = f"SELECT id FROM temp.stays WHERE of = '{to}'"
@@ -270,13 +274,13 @@ def _value(
         return f"(CAST({name} AS INTEGER) + {spec.more}) || ltrim({expression}, '0123456789')"
     if column.name not in unique_columns:
         return expression
-    drawn = _drawn(column, name, spec)
+    drawn = _unique_value_sql(column, name, spec)
     return (
         drawn if expression == name else f"CASE WHEN {expression} = {name} THEN {drawn} ELSE {expression} END"
     )
 
 
-def _drawn(column: sa.Column[Any], name: str, spec: Copy) -> str:
+def _unique_value_sql(column: sa.Column[Any], name: str, spec: Copy) -> str:
     """Another value than in any other copy, as long as it was."""
     if column.type.python_type is bytes:
         return f"CASE WHEN {name} IS NOT NULL THEN randomblob(length({name})) END"
@@ -289,32 +293,34 @@ def _drawn(column: sa.Column[Any], name: str, spec: Copy) -> str:
     return f"{name} || '-{'Y' if spec.years else 'C'}{spec.number}'"
 
 
-def _anew(table: sa.Table, spec: Copy) -> set[str]:
+def _columns_needing_new_values(table: sa.Table, spec: Copy) -> set[str]:
     """Columns that would break a constraint if they were copied as they are: the last of each that nothing moves."""
     keys = [c for c in table.constraints if isinstance(c, sa.UniqueConstraint | sa.PrimaryKeyConstraint)]
     unique = [list(key.columns) for key in keys]
     unique += [list(index.columns) for index in table.indexes if index.unique]
     found = {name.partition(".")[2] for name in DRAWN if name.startswith(f"{table.name}.")}
     for columns in unique:
-        if not any(_moves(column, spec) for column in columns):
+        if not any(_is_id_shifted(column, spec) for column in columns):
             found.add(columns[-1].name)
     return found
 
 
-def _moves(column: sa.Column[Any], spec: Copy) -> bool:
-    to = leads_to(column)
-    return str(column) in NUMBERED or (bool(to) and to not in ONCE and not (spec.years and to in STANDING))
+def _is_id_shifted(column: sa.Column[Any], spec: Copy) -> bool:
+    to = referenced_table(column)
+    return str(column) in NUMBERED or (
+        bool(to) and to not in SHARED_TABLES and not (spec.years and to in PERMANENT_TABLES)
+    )
 
 
-def _which(table: sa.Table, spec: Copy) -> str:
+def _row_filter_sql(table: sa.Table, spec: Copy) -> str:
     """The rows that are the community's, without the first day's journal."""
     if table.name == "journal":
         first = f"SELECT MIN(at) FROM {spec.source}.journal"
         return f"(subject_id IS NOT NULL OR at > ({first})) AND subject_kind IS NOT 'payee_account'"
-    if table.name not in STANDING:
+    if table.name not in PERMANENT_TABLES:
         return "1"
-    own = next(column for column in table.columns if leads_to(column) in STAYING)
-    return f"\"{own.name}\" NOT IN (SELECT id FROM temp.stays WHERE of = '{leads_to(own)}')"
+    own = next(column for column in table.columns if referenced_table(column) in STAYING)
+    return f"\"{own.name}\" NOT IN (SELECT id FROM temp.stays WHERE of = '{referenced_table(own)}')"
 
 
 def _is_text(column: sa.Column[Any]) -> bool:

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
-from machine import Times, beside, measure, progress, table
+from machine import Times, measure, measure_alternately, progress, table
 from micro_projects.voting.counting import Rule, Ties, count
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.counting.pabulib.reading import read
@@ -31,7 +31,7 @@ RAISED = (10_000, 106)
 Winners = Callable[[], set[str]]
 
 
-def generated(ballots: int, projects: int, rule: str) -> str:
+def generate_pb_file(ballots: int, projects: int, rule: str) -> str:
     """A round as files are published: a budget for about a third of the projects, popular ones drawn more often."""
     draw = random.Random(f"{ballots}-{projects}")
     head = {
@@ -98,7 +98,7 @@ def rows(folder: Path) -> Iterator[list[object]]:
     """Each size by greedy and equal shares, by turns with each peer."""
     for ballots, projects in SIZES:
         path = folder / f"{ballots}.pb"
-        path.write_text(generated(ballots, projects, "greedy"))
+        path.write_text(generate_pb_file(ballots, projects, "greedy"))
         kinds = len(read(path.read_bytes()).ballots)
         progress(f"counting {ballots:,} ballots")
         for rule in ("greedy", "mes"):
@@ -106,16 +106,16 @@ def rows(folder: Path) -> Iterator[list[object]]:
             yield [
                 f"{rule}, {ballots:,} × {projects}, {kinds:,} distinct",
                 measure(mine, runs=RUNS),
-                *_peer(mine, partial(pabutools, path, rule), ballots),
+                *_compare_with_peer(mine, partial(pabutools, path, rule), ballots),
                 *(
-                    _peer(mine, partial(pabumeasures, path, rule), ballots)
-                    if _has("pabumeasures")
+                    _compare_with_peer(mine, partial(pabumeasures, path, rule), ballots)
+                    if _is_installed("pabumeasures")
                     else ["", "missing", ""]
                 ),
             ]
 
 
-def _has(module: str) -> bool:
+def _is_installed(module: str) -> bool:
     try:
         __import__(module)
     except ImportError:
@@ -123,15 +123,15 @@ def _has(module: str) -> bool:
     return True
 
 
-def _peer(mine: Winners, theirs: Winners, ballots: int) -> list[object]:
+def _compare_with_peer(mine: Winners, theirs: Winners, ballots: int) -> list[object]:
     """Its times, how many times quicker ours is in the same turns, and whether it funds the same."""
-    if not _has("pabutools"):
+    if not _is_installed("pabutools"):
         return ["", "missing", ""]
     if ballots > SLOW and "--quick" in sys.argv:
         return ["", "not run", ""]
     winners: dict[str, set[str]] = {}
     runs, warm_up = (1, 0) if ballots >= SLOW else (RUNS, 1)
-    here, there = beside(
+    here, there = measure_alternately(
         lambda: winners.__setitem__("ours", mine()),
         lambda: winners.__setitem__("theirs", theirs()),
         runs=runs,
@@ -158,7 +158,7 @@ def main() -> None:
         heads += ["pabumeasures", "ours is quicker", "same winners"]
         print(table(heads, rows(folder)))
         print("\nReading, counting and explaining every project, with what would have changed it:\n")
-        print(table(["rule, ballots × projects", "measured"], _explained(folder)))
+        print(table(["rule, ballots × projects", "measured"], _measure_explaining(folder)))
         print(
             "\n`mes_add1`, exact, every step of 1 proved or looked at. pabutools ends as soon as nothing more fits, so "
             "it looks at fewer steps, and its winners may be others:\n"
@@ -170,23 +170,23 @@ def main() -> None:
             "pabutools (one run)",
             "ours is quicker",
         ]
-        print(table(heads, _raised(folder)))
+        print(table(heads, _measure_add1(folder)))
 
 
-def _explained(folder: Path) -> Iterator[list[object]]:
+def _measure_explaining(folder: Path) -> Iterator[list[object]]:
     for ballots, projects in ((10_000, 106), (60_000, 83)):
         source = (folder / f"{ballots}.pb").read_bytes()
         yield [f"greedy, {ballots:,} × {projects}", measure(partial(count_file, source), runs=3)]
 
 
-def _raised(folder: Path) -> Iterator[list[object]]:
+def _measure_add1(folder: Path) -> Iterator[list[object]]:
     ballots, projects = RAISED
     path = folder / f"{ballots}.pb"
     trace = count(read(path.read_bytes()).data(), Rule("mes_add1"), Ties("id")).allocation.trace
     assert trace is not None
     mine = measure(partial(ours, path, "mes_add1"), runs=3)
     there: Times | str = "missing"
-    if _has("pabutools") and "--quick" not in sys.argv:
+    if _is_installed("pabutools") and "--quick" not in sys.argv:
         there = measure(partial(pabutools, path, "mes_add1"), runs=1, warm_up=0)
     ratio = mine.times_quicker_than(there) if isinstance(there, Times) else ""
     yield [f"{ballots:,} × {projects}", mine, trace.raises, there, ratio]

@@ -21,12 +21,12 @@ from datetime import datetime
 from functools import partial
 from pathlib import Path
 
-from filled import COMMUNITY, DATABASE, Size, at_work, fill
+from filled import COMMUNITY, DATABASE, Size, app_session, fill
 from flask import Flask
 from flask.testing import FlaskClient
 from pages import READER, application
 
-from machine import measure, progress, show, table
+from machine import format_duration, measure, progress, table
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.signing.signer import sign_due
@@ -36,7 +36,7 @@ from micro_projects.server.scheduler import tick
 from support import ballot, postgres, rundir
 from support.databases import Databases
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 USUAL, WHOLE = 10, 100
 RUNS = 15
@@ -102,21 +102,21 @@ def pages(app: Flask) -> Iterator[tuple[str, str]]:
     """Statements and CPU of pages, signed out and as those who work there; and of signing in."""
     visitor = app.test_client()
     for name, path in PUBLIC.items():
-        yield name, looked_at(visitor, path)
+        yield name, measure_page(visitor, path)
     for login, paths in INSIDE.items():
         client = app.test_client()
         entered = partial(sign_in, client, login)
         if login == READER:
-            yield "signing in", asked_and_taken(entered)
+            yield "signing in", measure_queries_and_cpu(entered)
         entered()
         for name, path in paths.items():
-            yield name, looked_at(client, path)
+            yield name, measure_page(client, path)
 
 
-def looked_at(client: FlaskClient, path: str) -> str:
+def measure_page(client: FlaskClient, path: str) -> str:
     """One page."""
     assert client.get(path).status_code == 200, path
-    return asked_and_taken(lambda: client.get(path))
+    return measure_queries_and_cpu(lambda: client.get(path))
 
 
 def sign_in(client: FlaskClient, login: str) -> None:
@@ -128,30 +128,33 @@ def sign_in(client: FlaskClient, login: str) -> None:
     assert client.post("/sign-in", data=who).status_code == 303, login
 
 
-def clock_and_roll(app: Flask) -> Iterator[tuple[str, str]]:
+def measure_scheduler_and_search(app: Flask) -> Iterator[tuple[str, str]]:
     """A tick with nothing due, and somebody found half typed among the people of a community."""
-    yield "a tick with nothing due", asked_and_taken(lambda: tick(app))
-    yield "the first tick of an hour", asked_and_taken(lambda: (app.extensions.pop("nothing_due"), tick(app)))
+    yield "a tick with nothing due", measure_queries_and_cpu(lambda: tick(app))
+    yield (
+        "the first tick of an hour",
+        measure_queries_and_cpu(lambda: (app.extensions.pop("nothing_due"), tick(app))),
+    )
     with app.app_context():
         place = places.community(COMMUNITY).id
-        yield f"“{TYPED}” found on the roll", asked_and_taken(lambda: search.search(place, TYPED))
+        yield f"“{TYPED}” found on the roll", measure_queries_and_cpu(lambda: search.search(place, TYPED))
 
 
-def asked_and_taken(work: Callable[[], object]) -> str:
+def measure_queries_and_cpu(work: Callable[[], object]) -> str:
     """Statements, the CPU of several runs, and how long each waited besides: for the database's server."""
     work()
-    with counted() as asked:
+    with record_statements() as asked:
         work()
     began = time.perf_counter() - time.process_time()
     times = measure(work, runs=RUNS, warm_up=0, clock=time.process_time)
     waited = (time.perf_counter() - time.process_time() - began) / RUNS
-    return f"{len(asked)}: {times}" + (f"; {show(waited)} more" if waited > WAITED else "")
+    return f"{len(asked)}: {times}" + (f"; {format_duration(waited)} more" if waited > WAITED else "")
 
 
 # -- what an operator does, each in a process of its own -----------------------------------------------------
 
 
-def examined(url: str, home: Path, at: datetime) -> None:
+def run_doctor(url: str, home: Path, at: datetime) -> None:
     """Doctor finds nothing."""
     app = application(url, home, at)
     with app.app_context():
@@ -159,14 +162,14 @@ def examined(url: str, home: Path, at: datetime) -> None:
     assert not findings, findings[:5]
 
 
-def backed_up(url: str, home: Path, at: datetime) -> None:
+def run_backup(url: str, home: Path, at: datetime) -> None:
     """Database and files, copied."""
     app = application(url, home, at)
     with app.app_context():
         backup.back_up(app, home / "copy")
 
 
-def restored(url: str, home: Path, at: datetime) -> None:
+def run_restore(url: str, home: Path, at: datetime) -> None:
     """Brought back into an empty place, after the log in the copy was found whole."""
     again = home / "again"
     shutil.copytree(home / "keys", again / "keys")
@@ -175,17 +178,17 @@ def restored(url: str, home: Path, at: datetime) -> None:
         assert backup.restore(app, home / "copy") is None
 
 
-def moved(url: str, home: Path, at: datetime) -> None:
+def run_move(url: str, home: Path, at: datetime) -> None:
     """From SQLite into an empty PostgreSQL database, proved equal."""
     app = application(f"sqlite:///{home / DATABASE}", home, at)
     with app.app_context():
         sqlite_to_postgresql.move(db.engine, url)
 
 
-TASKS = {"doctor": examined, "back-up": backed_up, "restore": restored, "move": moved}
+TASKS = {"doctor": run_doctor, "back-up": run_backup, "restore": run_restore, "move": run_move}
 
 
-def apart(what: str, url: str, home: Path, at: datetime) -> str:
+def measure_in_subprocess(what: str, url: str, home: Path, at: datetime) -> str:
     """How long a task takes, its CPU, and the most memory it held."""
     result = subprocess.run(
         [sys.executable, __file__, what, url, home, at.isoformat()],
@@ -205,7 +208,9 @@ def task(what: str, url: str, home: str, at: str) -> None:
     status = Path("/proc/self/status").read_text()  # rusage knows the parent's peak too
     most = re.search(r"VmHWM:\s+(\d+)", status)
     assert most is not None
-    print(f"{show(took)}, CPU {show(time.process_time())}, {int(most[1]) // 1024:,} MB of memory")
+    print(
+        f"{format_duration(took)}, CPU {format_duration(time.process_time())}, {int(most[1]) // 1024:,} MB of memory"
+    )
 
 
 def megabytes(size: int) -> str:
@@ -213,14 +218,14 @@ def megabytes(size: int) -> str:
     return f"{size / 1e6:,.0f} MB"
 
 
-def used(url: str, home: Path, at: datetime, empty: str) -> dict[str, str]:
+def measure_operations(url: str, home: Path, at: datetime, empty: str) -> dict[str, str]:
     """Pages, the clock, and what an operator does; `empty`: the database that the back-up is brought back into."""
     app = application(url, home, at)
-    found = {**dict(pages(app)), **dict(clock_and_roll(app))}
-    with at_work(app):
+    found = {**dict(pages(app)), **dict(measure_scheduler_and_search(app))}
+    with app_session(app):
         sign_due(app)
-    found |= {what: apart(what, url, home, at) for what in ("doctor", "back-up")}
-    found["restore"] = apart("restore", empty, home, at)
+    found |= {what: measure_in_subprocess(what, url, home, at) for what in ("doctor", "back-up")}
+    found["restore"] = measure_in_subprocess("restore", empty, home, at)
     for left in ("copy", "again"):
         shutil.rmtree(home / left)
     return found
@@ -235,25 +240,29 @@ def on_postgresql(home: Path, at: datetime) -> dict[str, str]:
     try:
         databases = Databases(folder)
         url = databases.bare("postgres")
-        found = {"moved there": apart("move", url, home, at)}
+        found = {"moved there": measure_in_subprocess("move", url, home, at)}
         (home / DATABASE).unlink()
         with postgres.connect(postgres.start(folder)) as asked:
             [(size,)] = asked.execute("SELECT max(pg_database_size(oid)) FROM pg_database")
-        return found | {"database": megabytes(size)} | used(url, home, at, databases.bare("postgres"))
+        return (
+            found
+            | {"database": megabytes(size)}
+            | measure_operations(url, home, at, databases.bare("postgres"))
+        )
     finally:
         postgres.stop(folder)
 
 
-def measured(databases: Databases, folder: Path, size: Size) -> Iterator[dict[str, str]]:
+def measure_district(databases: Databases, folder: Path, size: Size) -> Iterator[dict[str, str]]:
     """Everything about a district of one size: on SQLite; of many communities on PostgreSQL too."""
     with tempfile.TemporaryDirectory(prefix="micro-projects-district-") as disk:
         home, start = Path(disk), time.process_time()
         progress(f"filling {size.communities} communities")
         fill(databases, folder, home, size)
-        found = {"CPU to fill it": show(time.process_time() - start), **dict(sizes(home))}
-        at, url = ballot.opened(folder), f"sqlite:///{home / DATABASE}"
+        found = {"CPU to fill it": format_duration(time.process_time() - start), **dict(sizes(home))}
+        at, url = ballot.current_time(folder), f"sqlite:///{home / DATABASE}"
         progress("measuring on SQLite")
-        yield found | used(url, home, at, f"sqlite:///{home / 'again' / DATABASE}")
+        yield found | measure_operations(url, home, at, f"sqlite:///{home / 'again' / DATABASE}")
         if size.communities > 1 and postgres.binaries():
             progress("measuring on PostgreSQL")
             yield on_postgresql(home, at)
@@ -265,7 +274,9 @@ def main(communities: int) -> None:
     databases = Databases(folder)
     try:
         columns = [
-            column for number in (1, communities) for column in measured(databases, folder, Size(number))
+            column
+            for number in (1, communities)
+            for column in measure_district(databases, folder, Size(number))
         ]
     finally:
         rundir.remove(folder)

@@ -10,10 +10,10 @@ from datetime import datetime, timedelta
 from flask import Flask
 from founded import Founded, founded_application
 
-from machine import progress, show, table
+from machine import format_duration, progress, table
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import disclosing
@@ -33,10 +33,10 @@ COMMENT = "路灯晚上不亮，老人出门看不清台阶，希望能在今年
 def main() -> None:
     """Fill a cycle, then make its bundle as the page does."""
     with founded_application(ManualClock(START)) as founded:
-        measured(founded)
+        measure_bundle(founded)
 
 
-def measured(founded: Founded) -> None:
+def measure_bundle(founded: Founded) -> None:
     """All figures, as a table."""
     app = founded.app
     with app.app_context():
@@ -57,9 +57,9 @@ def measured(founded: Founded) -> None:
         total = time.perf_counter() - began
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     rows: list[list[object]] = [
-        [f"bundle of {SIZE:,} entries, whole", show(total)],
-        ["until its first byte", show(first)],
-        ["longest pause between two pieces", show(longest)],
+        [f"bundle of {SIZE:,} entries, whole", format_duration(total)],
+        ["until its first byte", format_duration(first)],
+        ["longest pause between two pieces", format_duration(longest)],
         ["size", f"{size / 1e6:.1f} MB"],
         ["memory of the process at most, filling included", f"{memory:.0f} MB"],
     ]
@@ -96,9 +96,9 @@ def _cycle(app: Flask) -> Cycle:
     }
     by = known.actor("moderator", clock.now())
     with begin_write() as now:
-        cycle = cycles.plan(by, known.place(), 2026, Pack(), dates, now)
+        cycle = cycles.plan(by, known.place(), 2026, Ruleset(), dates, now)
     with begin_write() as now:
-        cycles.decided(cycle.id, True, by, now)
+        cycles.apply_council_decision(cycle.id, True, by, now)
     with begin_write() as now:
         cycles.open_cycle(known.actor("officer", now), cycle, now)
     return cycle

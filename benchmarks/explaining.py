@@ -36,7 +36,7 @@ SLOW = ("mes_add1", "mes_add1+greedy")
 SMALLER = (2_000, 30)
 
 
-def a_round(ballots: int, projects: int) -> RoundData:
+def random_round(ballots: int, projects: int) -> RoundData:
     """Up to ten approvals each, some projects much liked; a budget for about a fifth of what they cost."""
     chance = Random(1)
     lines = tuple(Project(str(n), chance.randint(1_000, 50_000)) for n in range(projects))
@@ -77,7 +77,7 @@ def peer(counted: Count) -> Callable[[], object] | None:
     return ask
 
 
-def raised(data: RoundData, name: str) -> tuple[Times, str]:
+def measure_add1(data: RoundData, name: str) -> tuple[Times, str]:
     """Explaining a round by raised starts, and how many times as long it takes as counting it."""
     rule, ties = Rule(name), Ties("cost")
     counting = measure(partial(count, data, rule, ties), runs=RUNS)
@@ -89,18 +89,18 @@ def main() -> None:
     """One line per rule."""
     if sys.argv[1:2] and sys.argv[1].endswith(".pb"):
         data = read(Path(sys.argv[1]).read_bytes()).data()
-        print(f"{data.cast:,} ballots, {len(data.projects)} projects:", *raised(data, "mes_add1"))
+        print(f"{data.cast:,} ballots, {len(data.projects)} projects:", *measure_add1(data, "mes_add1"))
         return
     arguments = sys.argv[1:3] + ["10000", "100"][len(sys.argv[1:3]) :]
     ballots, projects = int(arguments[0]), int(arguments[1])
-    data, smaller = a_round(ballots, projects), a_round(*SMALLER)
+    data, smaller = random_round(ballots, projects), random_round(*SMALLER)
     print(f"{ballots:,} ballots, {len(data.ballots):,} distinct, {projects} projects\n")
     rows = []
     for name in RULES:
         progress(f"explaining {name}")
         if name in SLOW:
             shown = f"{name}, {SMALLER[0]:,} × {SMALLER[1]}"
-            rows.append([shown, *raised(smaller, name)])
+            rows.append([shown, *measure_add1(smaller, name)])
             continue
         counted = count(
             data, Rule(name, data.cast // 20 if name == "greedy_threshold" else None), Ties("cost")

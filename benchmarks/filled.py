@@ -19,7 +19,7 @@ from typing import Any
 
 from copying import Copier, Copy
 from flask import Flask
-from pages import application, relisted
+from pages import application, list_rebuild_statements
 from roll import people
 from sqlalchemy import select, text
 
@@ -73,24 +73,24 @@ def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
     past = year.url(databases, "sqlite", folder, home).removeprefix("sqlite:///")
     open_ = ballot.url(databases, "sqlite", folder, home).removeprefix("sqlite:///")
     shutil.copyfile(open_, home / DATABASE)
-    with in_bulk(home) as connection:
-        stand_long(connection, past)
-    app = application(f"sqlite:///{home / DATABASE}", home, ballot.opened(folder))
-    with at_work(app):
-        bring_roll(size)
+    with without_triggers(home) as connection:
+        backdate_roles_and_roll(connection, past)
+    app = application(f"sqlite:///{home / DATABASE}", home, ballot.current_time(folder))
+    with app_session(app):
+        import_roll(size)
         while tick(app):
             pass
-    with in_bulk(home) as connection:
+    with without_triggers(home) as connection:
         enfranchise(connection)
         propose(connection, size)
-    with at_work(app):
+    with app_session(app):
         vote(size)
-        search_terms = clue_words()
-    with app.app_context(), in_bulk(home) as connection:
-        live_through(connection, past, size)
-        multiply(connection, home, size, search_terms)
-        keep_files(connection, home)
-    with at_work(app):
+        search_terms = collect_search_terms()
+    with app.app_context(), without_triggers(home) as connection:
+        add_past_years(connection, past, size)
+        copy_communities(connection, home, size, search_terms)
+        link_copied_files(connection, home)
+    with app_session(app):
         for copy in {round_.code for round_ in queries.in_states("open")} - {ballot.ROUND}:
             shutil.copy(keys.path(ballot.ROUND), keys.path(copy))
         while tick(app):
@@ -100,7 +100,7 @@ def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
 
 
 @contextmanager
-def at_work(app: Flask) -> Iterator[None]:
+def app_session(app: Flask) -> Iterator[None]:
     """In the application; afterwards nobody is connected to its database."""
     with app.app_context():
         try:
@@ -111,7 +111,7 @@ def at_work(app: Flask) -> Iterator[None]:
 
 
 @contextmanager
-def in_bulk(home: Path) -> Iterator[sqlite3.Connection]:
+def without_triggers(home: Path) -> Iterator[sqlite3.Connection]:
     """The district's file with its triggers asleep: they would ask for every step. Nobody else is connected."""
     with closing(sqlite3.connect(home / DATABASE)) as connection:
         for pragma in ("journal_mode=OFF", "synchronous=OFF", "cache_size=-500000", "temp_store=MEMORY"):
@@ -122,12 +122,12 @@ def in_bulk(home: Path) -> Iterator[sqlite3.Connection]:
         for kind, name, _ in dropped:
             connection.execute(f'DROP {kind} "{name}"')
         yield connection
-        for statement in (*relisted(), *(create_sql for _, _, create_sql in dropped)):
+        for statement in (*list_rebuild_statements(), *(create_sql for _, _, create_sql in dropped)):
             connection.execute(statement)
         connection.commit()
 
 
-def stand_long(connection: sqlite3.Connection, past: Path) -> None:
+def backdate_roles_and_roll(connection: sqlite3.Connection, past: Path) -> None:
     """People have held their offices, and stood on the roll, since before the first of the years."""
     connection.execute("ATTACH ? AS past", (str(past),))
     for table in KEPT:
@@ -141,11 +141,13 @@ def stand_long(connection: sqlite3.Connection, past: Path) -> None:
     connection.execute("UPDATE roll_entry SET added_at = '2015' || substr(added_at, 5)")
 
 
-def bring_roll(size: Size) -> None:
+def import_roll(size: Size) -> None:
     """Everybody else, as a file brings them."""
     place = places.community(COMMUNITY)
     lines = people(size.people, 1_000)
-    renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False)
+    renewing.run_import(
+        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
+    )
     db.session.remove()
 
 
@@ -176,10 +178,12 @@ def propose(connection: sqlite3.Connection, size: Size) -> None:
             ("similar_term", "proposal_id", {}),
             ("journal", "about_id", {"id": None, "subject_id": key}),
         ):
-            again(connection, table, column, model, {column: key, **other})
+            duplicate_rows(connection, table, column, model, {column: key, **other})
 
 
-def again(connection: sqlite3.Connection, table: str, column: str, of: int, other: dict[str, Any]) -> None:
+def duplicate_rows(
+    connection: sqlite3.Connection, table: str, column: str, of: int, other: dict[str, Any]
+) -> None:
     """The rows of one thing once more, with other values in some columns."""
     names = [name for _, name, *_ in connection.execute(f"PRAGMA table_info({table})")]
     values = [f":{name}" if name in other else f'"{name}"' for name in names]
@@ -207,19 +211,19 @@ def vote(size: Size) -> None:
         db.session.execute(text(journalled), {"at": f"{now:%Y-%m-%d %H:%M:%S.%f}"})
 
 
-def clue_words() -> dict[int, str]:
+def collect_search_terms() -> dict[int, str]:
     """Every clue by which somebody on the community's roll is found half typed, by its mark there."""
     place, found = places.community(COMMUNITY), {}
     entries = db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id)).all()
     for some in (entries[start : start + 500] for start in range(0, len(entries), 500)):
-        secrets = clues.opened([entry.person_id for entry in some])
+        secrets = clues.decrypt_search_fields([entry.person_id for entry in some])
         for entry in some:
-            for clue in clue_rules.clues(clues.known(entry, secrets[entry.person_id])):
+            for clue in clue_rules.clues(clues.build_searchable_details(entry, secrets[entry.person_id])):
                 found[clues.mark(place.id, clue)] = clue
     return found
 
 
-def live_through(connection: sqlite3.Connection, past: str, size: Size) -> None:
+def add_past_years(connection: sqlite3.Connection, past: str, size: Size) -> None:
     """The years behind the community, each like the one that was played to its end."""
     connection.execute("ATTACH ? AS past", (past,))
     copier = Copier(connection)
@@ -240,7 +244,7 @@ def live_through(connection: sqlite3.Connection, past: str, size: Size) -> None:
     connection.commit()
 
 
-def multiply(connection: sqlite3.Connection, home: Path, size: Size, words: dict[int, str]) -> None:
+def copy_communities(connection: sqlite3.Connection, home: Path, size: Size, words: dict[int, str]) -> None:
     """The other communities, each like the first, people included."""
     model = home / "model.sqlite3"
     connection.execute("VACUUM INTO ?", (str(model),))
@@ -252,13 +256,13 @@ def multiply(connection: sqlite3.Connection, home: Path, size: Size, words: dict
         code = f"FT-{number:02d}"
         copier.copy(Copy("model", number, more, {COMMUNITY: code}))
         connection.execute("UPDATE place SET name = ? WHERE code = ?", (f"{number}号社区", code))
-        found_half_typed(connection, more, words)
+        copy_blind_index(connection, more, words)
         connection.commit()
     connection.execute("DETACH model")
     model.unlink()
 
 
-def found_half_typed(connection: sqlite3.Connection, more: int, words: dict[int, str]) -> None:
+def copy_blind_index(connection: sqlite3.Connection, more: int, words: dict[int, str]) -> None:
     """Keyed by the community, each clue has another mark in each."""
     (first,) = connection.execute("SELECT id FROM model.place WHERE code = ?", (COMMUNITY,)).fetchone()
     connection.execute("CREATE TEMP TABLE marked (old INTEGER PRIMARY KEY, new INTEGER)")
@@ -272,7 +276,7 @@ def found_half_typed(connection: sqlite3.Connection, more: int, words: dict[int,
     connection.execute("DROP TABLE marked")
 
 
-def keep_files(connection: sqlite3.Connection, home: Path) -> None:
+def link_copied_files(connection: sqlite3.Connection, home: Path) -> None:
     """Each copy's photos and documents: other names of the same bytes."""
     known = {path.name[8:]: path for path in (home / "files").glob("*/*")}
     for (token,) in connection.execute("SELECT token FROM file"):

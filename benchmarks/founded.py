@@ -14,7 +14,7 @@ from micro_projects.app import create_app
 from micro_projects.kernel.clock import Clock
 from support import ballot, founded, rundir, year
 from support.databases import Databases
-from support.serving import Served
+from support.serving import ServerProcess
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,13 +56,13 @@ def founded_application(
         rundir.remove(folder)
 
 
-def one_worker(folder: Path, kind: str = "sqlite") -> tuple[Served, str]:
+def one_worker(folder: Path, kind: str = "sqlite") -> tuple[ServerProcess, str]:
     """`serve` with one web worker over a played year, not started yet; and its database."""
     url = year.url(Databases(folder), kind, folder, folder / "home")
-    ballot.stamp(url)
+    ballot.stamp_newest_migration(url)
     environment = {
         "MICRO_PROJECTS_HOME": str(folder / "home"),
         "MICRO_PROJECTS_DATABASE_URL": url,
         "MICRO_PROJECTS_WORKERS": "1",
     }
-    return Served(environment, folder / "serve.log", year.ended(folder)), url
+    return ServerProcess(environment, folder / "serve.log", year.ended_at(folder)), url

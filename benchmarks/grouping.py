@@ -7,7 +7,7 @@ from typing import Any
 
 import numpy as np
 
-from machine import beside, measure, progress, table
+from machine import measure, measure_alternately, progress, table
 from micro_projects.deliberation.viewpoints.groups import grouping, results
 from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
@@ -32,7 +32,7 @@ def by_scikit_learn(matrix: Any) -> None:
     from sklearn.metrics import silhouette_score  # type: ignore[import-untyped]
 
     enough = (matrix != MISSING).sum(axis=1) >= grouping.ENOUGH
-    points = PCA(2, svd_solver="full").fit_transform(grouping.filled(matrix[enough]))
+    points = PCA(2, svd_solver="full").fit_transform(grouping.impute_missing(matrix[enough]))
     for k in range(2, grouping.MOST_GROUPS + 1):
         labels = KMeans(k, n_init=grouping.STARTS, tol=0, random_state=1).fit_predict(points)
         silhouette_score(points, labels)
@@ -42,10 +42,10 @@ def main() -> None:
     """Time it, beside scikit-learn where that is installed."""
     matrix = answers()
     progress("grouping")
-    times = measure(lambda: results.figure(matrix, range(1, STATEMENTS + 1)), runs=3, warm_up=1)
+    times = measure(lambda: results.compute_result(matrix, range(1, STATEMENTS + 1)), runs=3, warm_up=1)
     rows = [[f"{PEOPLE:,} × {STATEMENTS}: groups, counts, what they stand for", times]]
     if find_spec("sklearn"):
-        ours, theirs = beside(
+        ours, theirs = measure_alternately(
             lambda: grouping.find(matrix), lambda: by_scikit_learn(matrix), runs=1, warm_up=0
         )
         rows += [["groups alone", ours], ["the same by scikit-learn", theirs]]

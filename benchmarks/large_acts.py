@@ -7,7 +7,7 @@ import sys
 import large_crowds as crowds
 import large_mishaps as mishaps
 import large_plays as large
-from acts import Watch, tell
+from acts import LockTimer, print_report
 
 from machine import progress
 
@@ -39,7 +39,7 @@ PLAYED = {
 
 def main(kind: str = "sqlite") -> None:
     """All of it, or what is named; the database's files are in memory."""
-    watch = Watch(kind)
+    watch = LockTimer(kind)
     for name in sys.argv[1:] or PLAYED:
         progress(f"playing {name}")
         PLAYED[name](watch)
@@ -54,7 +54,7 @@ def main(kind: str = "sqlite") -> None:
         f"notices, a tie, too few voters, {mishaps.LATE:,} late troubles, {mishaps.VOLUNTEERS} who would supervise; "
         "the demo's whole year on that roll. What takes longer says why."
     )
-    tell(watch, WHY)
+    print_report(watch, WHY)
 
 
 if __name__ == "__main__":

@@ -8,11 +8,11 @@ from contextlib import contextmanager
 from dataclasses import replace
 from datetime import date, timedelta
 
-from acts import Watch
-from counting import generated
-from large_plays import PROJECTS, cast, community, without_clues
+from acts import LockTimer
+from counting import generate_pb_file
+from large_plays import PROJECTS, cast, community, skip_blind_indexing
 from sqlalchemy import insert, select
-from tables import drawn
+from tables import make_map_file
 
 from micro_projects.community.delivery import paper, sending
 from micro_projects.community.delivery.models import Announcement
@@ -47,16 +47,16 @@ from micro_projects.voting.opening import import_actions, import_chain
 from micro_projects.web.models import SentForm
 from micro_projects.web.transactions import begin_form_write, begin_write
 from support import boards
-from support.voting import Story
+from support.voting import VotingScenario
 
 FOLLOWERS, ARGUMENTS, OBJECTIONS, PUBLISHED = 200, 60, 100, 20_000
 STALE, TIMES = 50_000, 5
 """A busy day's forms and tries; how often a press is measured."""
-SAID = "".join(map(chr, range(0x4E00, 0x5200)))
+LONG_TEXT = "".join(map(chr, range(0x4E00, 0x5200)))
 
 
 @contextmanager
-def by_message(story: Story) -> Iterator[None]:
+def sms_enabled(story: VotingScenario) -> Iterator[None]:
     """Meanwhile the installation has a channel for SMS. Nothing is sent there: `deliver` takes all."""
     settings = story.app.extensions["settings"]
     story.app.extensions["settings"] = replace(settings, sms_url="http://127.0.0.1/")
@@ -64,18 +64,18 @@ def by_message(story: Story) -> Iterator[None]:
     story.app.extensions["settings"] = settings
 
 
-def deliver(story: Story) -> None:
+def deliver(story: VotingScenario) -> None:
     """Some hundred of the messages that wait."""
     for _ in range(TIMES):
         assert sending.send_due(story.app, {"sms": lambda address, message: None})
 
 
-def play_reaching(watch: Watch) -> None:
+def play_reaching(watch: LockTimer) -> None:
     """Codes that open an account, on slips and by message; a vote is told by message and at the doors."""
-    with community(watch) as story, boards.at_once():
+    with community(watch) as story, boards.auto_posting():
         worker, place = story.actor("worker1"), again().place()
         for _ in range(TIMES):
-            issued = activation.draw(
+            issued = activation.generate_codes(
                 [
                     resident.person_id
                     for resident in waiting.residents(place.id, story.clock.now(), slips.MOST)
@@ -83,25 +83,25 @@ def play_reaching(watch: Watch) -> None:
             )
             with begin_write() as now:
                 activation.issue(worker, place, issued, now)
-        with by_message(story):
-            for some in message_actions.in_turns(place, story.clock.now())[:TIMES]:
+        with sms_enabled(story):
+            for some in message_actions.batch_waiting_residents(place, story.clock.now())[:TIMES]:
                 with begin_write() as now:
                     message_actions.send_to_waiting(worker, place, some, now)
             story.clock.forward(timedelta(hours=24))
             deliver(story)
         with watch.away():
-            without_clues()
+            skip_blind_indexing()
             story.open_cycle()
             story.advance({"项目": 10_000})
             story.freeze()
-        with by_message(story):
+        with sms_enabled(story):
             story.to(story.round.opens_at + timedelta(hours=10))
             deliver(story)
         began = db.session.scalars(select(Announcement).where(Announcement.but != "")).one()
         for _ in range(TIMES):
-            doors = paper.next_doors(began)
+            doors = paper.list_next_recipients(began)
             with begin_write() as now:
-                paper.note(worker, place, began, doors, now)
+                paper.record_printed(worker, place, began, doors, now)
             to = letters.to_print(story.round.id, None, MOST_LETTERS)
             round_, issued = (
                 story.round,
@@ -111,9 +111,9 @@ def play_reaching(watch: Watch) -> None:
                 codes.issue(worker, round_, issued, now)
 
 
-def play_followed(watch: Watch) -> None:
+def play_followed(watch: LockTimer) -> None:
     """Many follow each project of a ballot, from its freezing to its approval; their letters go on by message."""
-    with community(watch, 10 * FOLLOWERS) as story, boards.at_once():
+    with community(watch, 10 * FOLLOWERS) as story, boards.auto_posting():
         with watch.away():
             story.open_cycle()
             advanced = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
@@ -129,7 +129,7 @@ def play_followed(watch: Watch) -> None:
         story.to(story.round.opens_at)
         with watch.away():
             cast(story.round)
-        with by_message(story):
+        with sms_enabled(story):
             story.close()
             story.adopt()
             story.pass_days(1)
@@ -141,26 +141,28 @@ def play_followed(watch: Watch) -> None:
                 decision_actions.decide(story.actor("officer"), proposal, ruling, now)
 
 
-def play_tables(watch: Watch) -> None:
+def play_tables(watch: LockTimer) -> None:
     """A published round, a calendar, a list and a map, the last three as long as they may be."""
     with community(watch, 0) as story:
         worker, place = story.actor("worker1"), again().place()
-        counted = count_file(generated(PUBLISHED, 4 * PROJECTS, "greedy").encode())
-        import_chain.bring_in(worker, place, counted, import_actions.ahead(counted))
+        counted = count_file(generate_pb_file(PUBLISHED, 4 * PROJECTS, "greedy").encode())
+        import_chain.import_round(worker, place, counted, import_actions.prepare_import(counted))
         days = [date(2030, 1, 1) + timedelta(days=n) for n in range(10_000)]
         lines = [places.DayLine(on, on.weekday() < 5 and on.day > 1, "节", "通知", False) for on in days]
         with begin_write() as now:
             places.import_calendar(story.actor("admin"), lines, now)
-        services = [Entry(f"服务{n}", SAID[n:][:100], whom="居民", how="到窗口") for n in range(MOST_LINES)]
+        services = [
+            Entry(f"服务{n}", LONG_TEXT[n:][:100], whom="居民", how="到窗口") for n in range(MOST_LINES)
+        ]
         with begin_write() as now:
             lists.publish(worker, place, "services", services, now)
         tick(story.app)
-        outlines = map_rules.read(drawn(300), map_rules.codes_in(drawn(300)))
+        outlines = map_rules.read(make_map_file(300), map_rules.codes_in(make_map_file(300)))
         with begin_write() as now:
             map_actions.import_map(worker, place, outlines, now)
 
 
-def play_forgetting(watch: Watch) -> None:
+def play_forgetting(watch: LockTimer) -> None:
     """The first form and the first wrong password, days after a busy one."""
     with community(watch, 0) as story:
         with watch.away(), begin_write() as now:
@@ -178,16 +180,18 @@ def play_forgetting(watch: Watch) -> None:
         tick(story.app)
 
 
-def play_arguing(watch: Watch) -> None:
+def play_arguing(watch: LockTimer) -> None:
     """A proposal that many argue about: each of them has found half of its arguments right or wrong."""
-    with community(watch, 3 * FOLLOWERS) as story, boards.at_once():
+    with community(watch, 3 * FOLLOWERS) as story, boards.auto_posting():
         with watch.away():
             story.open_cycle()
             story.deliberate([proposal := story.propose("项目", 10_000)])
         there = db.session.scalars(select(RollEntry).order_by(RollEntry.id.desc()).limit(3 * FOLLOWERS)).all()
         for n in range(ARGUMENTS):
             with begin_write() as now:
-                arguments.write(story.actor(f"resident{n + 1:02d}"), proposal, "for", f"理由{SAID[n]}", now)
+                arguments.write(
+                    story.actor(f"resident{n + 1:02d}"), proposal, "for", f"理由{LONG_TEXT[n]}", now
+                )
         with watch.away(), begin_write():
             argument_ids = db.session.scalars(select(Argument.id)).all()
             marks = [
@@ -199,12 +203,12 @@ def play_arguing(watch: Watch) -> None:
         for n in range(TIMES):
             by = story.actor(f"resident{n + 1:02d}")
             with begin_write() as now:
-                arguments.mark(by, proposal, ARGUMENTS, True, now)
+                arguments.rate_argument(by, proposal, ARGUMENTS, True, now)
 
 
-def play_objecting(watch: Watch) -> None:
+def play_objecting(watch: LockTimer) -> None:
     """Many object to one proposal; an officer takes them all up, and answers them with one answer."""
-    with community(watch, OBJECTIONS) as story, boards.at_once():
+    with community(watch, OBJECTIONS) as story, boards.auto_posting():
         with watch.away():
             story.open_cycle()
             notice = story.disclose("D1", [proposal := story.propose("项目", 10_000)])
@@ -214,10 +218,12 @@ def play_objecting(watch: Watch) -> None:
         ).all():
             by = Actor(entry.person_id, "居民", (), (OnRoll(entry.id, place.id, place.path),))
             with begin_write() as now:
-                objections.file_objection(by, notice, objections.Said(proposal.ref, SAID[:100]), now)
+                objections.file_objection(
+                    by, notice, objections.ObjectionInput(proposal.ref, LONG_TEXT[:100]), now
+                )
         with begin_write() as now:
             deciding.acknowledge_together(officer, db.session.scalars(select(Objection)).all(), now)
         with begin_write() as now:
             deciding.decide_together(
-                officer, db.session.scalars(select(Objection)).all(), "rejected", SAID, now
+                officer, db.session.scalars(select(Objection)).all(), "rejected", LONG_TEXT, now
             )

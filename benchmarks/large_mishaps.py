@@ -5,12 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import timedelta
 
-from acts import Watch
-from large_plays import BALLOTS, PROJECTS, PROPOSALS, cast, community, opened, without_clues
+from acts import LockTimer
+from large_plays import (
+    BALLOTS,
+    PROJECTS,
+    PROPOSALS,
+    cast,
+    community,
+    open_round_and_cast,
+    skip_blind_indexing,
+)
 from sqlalchemy import select
 
-from makers.oversight import Watched
-from makers.troubles import Neighbourhood, many
+from makers.oversight import SupervisionScenario
+from makers.troubles import Neighbourhood, insert_request_copies
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
@@ -25,17 +33,19 @@ from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import boards
-from support.voting import Story
+from support.voting import VotingScenario
 
 LATE, VOLUNTEERS = 1000, 200
 """Troubles that one office lets lie until the same moment; residents who would supervise one project."""
 
 
-def upheld(story: Story, notice: Notice, against: Subject | None, outcome: str) -> None:
+def file_and_uphold_objection(
+    story: VotingScenario, notice: Notice, against: Subject | None, outcome: str
+) -> None:
     """Somebody objects to one thing of a notice, or to its procedure, and is right."""
     with begin_write() as now:
         objection = objections.file_objection(
-            story.actor("resident02"), notice, objections.Said(against, "没有按规定办"), now
+            story.actor("resident02"), notice, objections.ObjectionInput(against, "没有按规定办"), now
         )
     by = next(
         officer
@@ -56,38 +66,38 @@ def newest(proposals: Sequence[Proposal], kind: str) -> Notice:
     return found[0]
 
 
-def play_upheld(watch: Watch) -> None:
+def play_upheld(watch: LockTimer) -> None:
     """An objection to the procedure is upheld: against the notice of all proposals, and that of an agenda's."""
     for outcome in ("fact", "substance", "procedure"):
-        with community(watch, 0) as story, boards.at_once():
+        with community(watch, 0) as story, boards.auto_posting():
             with watch.away():
                 story.open_cycle()
                 proposals = [story.propose(f"项目{n}", 10_000) for n in range(PROPOSALS)]
                 notice = story.disclose("D1", proposals)
-            upheld(story, notice, None, outcome)
-        with community(watch, 0) as story, boards.at_once():
+            file_and_uphold_objection(story, notice, None, outcome)
+        with community(watch, 0) as story, boards.auto_posting():
             with watch.away():
                 story.open_cycle()
                 proposals = story.advance({f"项目{n}": 10_000 for n in range(PROJECTS)})
-            upheld(story, newest(proposals, "D2"), None, outcome)
+            file_and_uphold_objection(story, newest(proposals, "D2"), None, outcome)
 
 
-def play_result(watch: Watch) -> None:
+def play_result(watch: LockTimer) -> None:
     """A published result is corrected, then falls."""
     with community(watch) as story:
-        opened(watch, story)
+        open_round_and_cast(watch, story)
         story.close()
         round_ = story.adopt()
-        upheld(story, queries.notice_of(round_.id), round_.ref, "fact")
-        upheld(story, queries.notice_of(round_.id), None, "procedure")
+        file_and_uphold_objection(story, queries.notice_of(round_.id), round_.ref, "fact")
+        file_and_uphold_objection(story, queries.notice_of(round_.id), None, "procedure")
         assert queries.by_id(round_.id).state == "void"
 
 
-def play_tie(watch: Watch) -> None:
+def play_tie(watch: LockTimer) -> None:
     """Two projects have the same votes and cost, and money is there for one; by equal shares."""
-    with community(watch, BALLOTS) as story, boards.at_once():
+    with community(watch, BALLOTS) as story, boards.auto_posting():
         with watch.away():
-            without_clues()
+            skip_blind_indexing()
             story.open_cycle(pool=500_000_00, rule="mes_add1+greedy")
             story.advance({"一": 300_000, "二": 300_000})
             story.freeze()
@@ -102,11 +112,11 @@ def play_tie(watch: Watch) -> None:
         assert story.round.state == "counted"
 
 
-def play_few(watch: Watch) -> None:
+def play_few(watch: LockTimer) -> None:
     """Too few voted: the council resolves in their place."""
-    with community(watch, BALLOTS) as story, boards.at_once():
+    with community(watch, BALLOTS) as story, boards.auto_posting():
         with watch.away():
-            without_clues()
+            skip_blind_indexing()
             story.open_cycle(min_turnout=10_000)
             proposals = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             story.freeze()
@@ -121,10 +131,10 @@ def play_few(watch: Watch) -> None:
         assert story.round.state == "adopted"
 
 
-def play_volunteers(watch: Watch) -> None:
+def play_volunteers(watch: LockTimer) -> None:
     """Many put themselves forward to supervise one project."""
-    with community(watch, VOLUNTEERS) as story, boards.at_once():
-        watched = Watched(story.app, story.clock, story.founded)
+    with community(watch, VOLUNTEERS) as story, boards.auto_posting():
+        watched = SupervisionScenario(story.app, story.clock, story.founded)
         with watch.away():
             watched.begin().born()
             newest = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
@@ -138,11 +148,11 @@ def play_volunteers(watch: Watch) -> None:
         watched.pass_days(30)
 
 
-def play_late(watch: Watch) -> None:
+def play_late(watch: LockTimer) -> None:
     """Many troubles are not answered in time, by one office after the other."""
     with community(watch, 0) as story:
         here = Neighbourhood(story.app, story.clock, story.founded)
         with watch.away():
-            many(here.listed().trouble(), LATE - 1)
+            insert_request_copies(here.listed().trouble(), LATE - 1)
         for _ in range(3):
             story.to(story.clock.now() + timedelta(days=7))

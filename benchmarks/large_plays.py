@@ -8,16 +8,16 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from datetime import date, timedelta
 
-from acts import Watch
+from acts import LockTimer
 from founded import founded_application
 from roll import people
 from sqlalchemy import func, insert, select, update
 
 from makers.bank import NUMBERS, Bank, Entry, csv_of, name
-from makers.conditions import opine
+from makers.conditions import give_opinions
 from makers.council import Council
 from micro_projects.community.people import account_file_actions
-from micro_projects.community.people.account_file import RoleLine, in_turns
+from micro_projects.community.people.account_file import RoleLine, split_into_batches
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import renewal_actions, renewing
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -29,13 +29,13 @@ from micro_projects.deliberation.viewpoints.models import Participant, Stance, S
 from micro_projects.demo import year as demo_year
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.bank.models import BankMatch
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.statements import explain_actions, explain_queries
 from micro_projects.extensions import db
 from micro_projects.founding import actions as founding
-from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
+from micro_projects.founding.plan import ListedPerson, Member, NewPlace, Office, Plan
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import ManualClock
@@ -53,10 +53,10 @@ from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.voting.samples import actions as samples
 from micro_projects.web.transactions import begin_write
 from support import papers, rundir
-from support.boards import HANG
+from support.boards import AUTO_POSTING
 from support.databases import Databases
-from support.staging import staged
-from support.voting import Story
+from support.staging import new_stage
+from support.voting import VotingScenario
 from support.year import BEGAN
 
 PEOPLE, BALLOTS, PROPOSALS, PROJECTS, LINES, SEATS = 20_000, 10_000, 120, 30, 5_000, 400
@@ -66,7 +66,7 @@ NOW = BEGAN + timedelta(days=49)
 
 
 @contextmanager
-def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
+def community(watch: LockTimer, people_: int = PEOPLE) -> Iterator[VotingScenario]:
     """The founded district, its first community with so many people more on the roll."""
     clock = ManualClock(NOW)
     with watch.away():
@@ -74,7 +74,7 @@ def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
         there = founded.__enter__()
     try:
         with there.app.app_context():
-            story = Story(there.app, clock, again())
+            story = VotingScenario(there.app, clock, again())
             if people_:
                 put_on_roll(people_)
             yield story
@@ -85,10 +85,12 @@ def community(watch: Watch, people_: int = PEOPLE) -> Iterator[Story]:
 def put_on_roll(more: int) -> None:
     """So many people, in the first community."""
     place, lines = again().place(), people(more, 1_000)
-    renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False)
+    renewing.run_import(
+        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=False, arrivals=lambda _: False
+    )
 
 
-def without_clues() -> None:
+def skip_blind_indexing() -> None:
     """The clock leaves out how people are found half typed: no vote asks, and `play_forum` measures those acts."""
     with begin_write():
         db.session.execute(update(RollEntry).values(has_clues=True))
@@ -116,11 +118,11 @@ def cast(round_: Round, *, alike: bool = False) -> None:
         db.session.execute(insert(SealedBallot), sealed)
 
 
-def opened(watch: Watch, story: Story) -> None:
+def open_round_and_cast(watch: LockTimer, story: VotingScenario) -> None:
     """A round frozen and opened, its sealed ballots cast."""
-    HANG.register()
+    AUTO_POSTING.register()
     with watch.away():
-        without_clues()
+        skip_blind_indexing()
         story.open_cycle()
         story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
     story.freeze()
@@ -141,10 +143,10 @@ def hand_in(round_: Round) -> None:
         db.session.execute(update(PaperStub).where(PaperStub.number <= PAPER).values(ended="used"))
 
 
-def play_round(watch: Watch) -> None:
+def play_round(watch: LockTimer) -> None:
     """From the freezing to the published result, paper read from two tables, with the auditor's sample of who voted."""
     with community(watch) as story:
-        opened(watch, story)
+        open_round_and_cast(watch, story)
         sheets = PAPER + IN_AN_ORDER
         serials = [
             serial for _ in range(sheets // IN_AN_ORDER) for serial in papers.print_sheets(story, IN_AN_ORDER)
@@ -170,10 +172,10 @@ def play_round(watch: Watch) -> None:
         story.adopt()
 
 
-def play_void(watch: Watch) -> None:
+def play_void(watch: LockTimer) -> None:
     """A round that is voided while people vote."""
     with community(watch) as story:
-        opened(watch, story)
+        open_round_and_cast(watch, story)
         moderator, round_ = story.actor("moderator"), story.round
         with begin_write() as now:
             results.void(moderator, round_, next(iter(GROUNDS)), now)
@@ -181,10 +183,10 @@ def play_void(watch: Watch) -> None:
         assert not queries.sealed_count(round_.id)
 
 
-def play_end(watch: Watch) -> None:
+def play_end(watch: LockTimer) -> None:
     """What the end of a cycle does where no proposal came to a vote."""
     with community(watch, 0) as story:
-        HANG.register()
+        AUTO_POSTING.register()
         with watch.away():
             story.open_cycle(min_turnout=0)
             for n in range(PROPOSALS):
@@ -198,7 +200,7 @@ def play_end(watch: Watch) -> None:
             cycle_hooks.cycle_ended.emit(cycle, CLOCK_ACTOR, now)
 
 
-def play_conversation(watch: Watch) -> None:
+def play_conversation(watch: LockTimer) -> None:
     """Many answer every statement; their groups are found, and the conversation closes."""
     with community(watch, TALKING) as story:
         place, drawn = story.founded.place(), random.Random(1)
@@ -240,20 +242,20 @@ def play_conversation(watch: Watch) -> None:
         assert talk.state == "closed"
 
 
-def play_staff(watch: Watch) -> None:
+def play_staff(watch: LockTimer) -> None:
     """The operator gives the people of a table their roles."""
     with community(watch, 0) as story:
         place, since = story.founded.place(), NOW.date()
         lines = [RoleLine(f"王{n}", f"staff{n}", "worker", place.id, since, None) for n in range(STAFF)]
-        for turn in in_turns(lines):
+        for turn in split_into_batches(lines):
             with begin_write() as now:
-                account_file_actions.take_up(CLOCK_ACTOR, turn, {}, now)
+                account_file_actions.import_roles(CLOCK_ACTOR, turn, {}, now)
 
 
-def play_council(watch: Watch) -> None:
+def play_council(watch: LockTimer) -> None:
     """From the notice of all proposals, through a session left open and one that advances some, to their notice."""
     with community(watch, 0) as story:
-        HANG.register()
+        AUTO_POSTING.register()
         with watch.away():
             story.open_cycle()
             proposals = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
@@ -261,7 +263,7 @@ def play_council(watch: Watch) -> None:
             story.pass_days(1)
         for proposal in proposals[:PROJECTS]:
             with watch.away(), begin_write() as now:
-                opine(story.actor("officer"), proposal, proposal.estimate, now)
+                give_opinions(story.actor("officer"), proposal, proposal.estimate, now)
         council = Council(story.app, story.clock, story.founded)
         for forgotten in (True, False):
             convening.due_motions(story.founded.place().id, story.clock.now())  # as its view does
@@ -286,7 +288,7 @@ def play_council(watch: Watch) -> None:
         story.wait_for("D2", proposals[:PROJECTS])
 
 
-def play_forum(watch: Watch) -> None:
+def play_forum(watch: LockTimer) -> None:
     """A forum whose participants are drawn from the whole roll; they stay silent, and others are asked."""
     with community(watch) as story:
         soon = story.clock.now() + timedelta(hours=1)
@@ -304,7 +306,7 @@ def play_forum(watch: Watch) -> None:
         )
         with begin_write() as now:
             forum = forums.call(story.actor("worker1"), story.founded.place(), plan, now)
-        ahead = draw_actions.frozen(forum)
+        ahead = draw_actions.snapshot_roll(forum)
         with begin_write() as now:
             draw = draw_actions.prepare(
                 story.actor("worker1"), forum, "体彩排列五第26001期", soon, now, ahead
@@ -312,15 +314,15 @@ def play_forum(watch: Watch) -> None:
         story.clock.move_to(soon)
         for login in ("worker1", "moderator"):
             with begin_write() as now:
-                lots.enter_number(story.actor(login), db.session.get_one(Lot, draw.id), "47110", now)
+                lots.enter_number(story.actor(login), db.session.get_one(RandomDraw, draw.id), "47110", now)
         tick(story.app)
         story.pass_days(4)
 
 
-def play_bank(watch: Watch) -> None:
+def play_bank(watch: LockTimer) -> None:
     """A year's statement of the account that a community pays from."""
     with community(watch, 0) as story:
-        HANG.register()
+        AUTO_POSTING.register()
         bank, drawn = Bank(story.app, story.clock, story.founded), random.Random(1)
         with watch.away():
             bank.begin().to_execution()
@@ -344,22 +346,25 @@ def play_bank(watch: Watch) -> None:
         bank.imported(csv_of(lines, Money.yuan(90_000_000)))
         assert db.session.scalar(select(func.count()).select_from(BankMatch)) == PAID
         finance, place = bank.as_("finance"), bank.place
-        there = explain_queries.foreign(place)
+        there = explain_queries.list_unrelated_lines(place)
         like = [line for line in there if line.words.name == "第7号公司"]
-        keys, only = [line.key for line in like], explain_queries.among(like, there)  # as its view does
+        keys, only = (
+            [line.key for line in like],
+            explain_queries.build_line_filter(like, there),
+        )  # as its view does
         with begin_write() as now:
-            explain_actions.remember(
+            explain_actions.save_rule(
                 finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
             )
         story.pass_days(35)
 
 
-def play_founding(watch: Watch) -> None:
+def play_founding(watch: LockTimer) -> None:
     """A district of twenty communities from its workbook."""
     since, until = date(BEGAN.year, 1, 1), date(BEGAN.year + 5, 1, 1)
     district, office = ("青禾区",), ("青禾区", "福田坊街道")
     communities = [(*office, f"第{n}社区") for n in range(SEATS // 20)]
-    who = iter(Human(f"王{n}", "", f"138{n:08d}") for n in range(2 * SEATS))
+    who = iter(ListedPerson(f"王{n}", "", f"138{n:08d}") for n in range(2 * SEATS))
     plan = Plan(
         district,
         [
@@ -383,11 +388,11 @@ def play_founding(watch: Watch) -> None:
         empty.app.app_context(),
     ):
         with begin_write() as now:
-            result = founding.found(first, now)
+            result = founding.set_up_district(first, now)
         founding.add_rest(rest, result.administrator)
 
 
-def play_year(watch: Watch) -> None:
+def play_year(watch: LockTimer) -> None:
     """Every act of the demo's year, through the pages, with everybody on the roll; its sixty voters are enough."""
     demo_year.MONEY["min_turnout"] = "0"
     folder = rundir.make()
@@ -395,7 +400,7 @@ def play_year(watch: Watch) -> None:
         with ExitStack() as stack:
             with watch.away():
                 url = Databases(folder).fresh(watch.kind)
-                stage = stack.enter_context(staged(folder / "home", url, BEGAN))
+                stage = stack.enter_context(new_stage(folder / "home", url, BEGAN))
             with stage.app.app_context():
                 put_on_roll(PEOPLE)
             demo_year.Year(stage, BEGAN.year).play()

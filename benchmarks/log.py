@@ -18,7 +18,7 @@ from typing import Any
 from flask import Flask
 from founded import Founded, founded_application
 
-from machine import Times, beside, durable_write, measure, progress, show, table
+from machine import Times, durable_write, format_duration, measure, measure_alternately, progress, table
 from micro_projects.community.places import queries as places
 from micro_projects.compat.legacy import disclosure
 from micro_projects.disclosure.log import disclosing
@@ -43,17 +43,17 @@ _CONTENT = sha256(_MANIFEST)
 def main() -> None:
     """Build the log in bulk, then measure what a running application does with it."""
     with founded_application() as founded:
-        measured(founded)
+        measure_log(founded)
 
 
-def measured(founded: Founded) -> None:
+def measure_log(founded: Founded) -> None:
     """All figures, as a table."""
     app = founded.app
     progress(f"writing {SIZE:,} entries")
     began = time.perf_counter()
-    grown = in_bulk(founded.url.removeprefix("sqlite:///"), SIZE)
+    grown = append_in_bulk(founded.url.removeprefix("sqlite:///"), SIZE)
     rows: list[list[object]] = [
-        [f"{grown:,} entries and their nodes written in bulk", show(time.perf_counter() - began)]
+        [f"{grown:,} entries and their nodes written in bulk", format_duration(time.perf_counter() - began)]
     ]
     with app.app_context():
         began = time.perf_counter()
@@ -61,19 +61,19 @@ def measured(founded: Founded) -> None:
         rows.append(
             [
                 f"first signature over {SIZE:,} entries, each hashed again",
-                show(time.perf_counter() - began),
+                format_duration(time.perf_counter() - began),
             ]
         )
         progress("appending and signing")
-        rows += in_process(app, founded.home)
+        rows += measure_append(app, founded.home)
         progress("reading proofs and tiles")
-        rows += read(app)
+        rows += measure_reads(app)
         progress("publishing")
-        rows += published(app, founded.environment)
+        rows += measure_publication_delay(app, founded.environment)
     print(table(["what", "measured"], rows))
 
 
-def in_bulk(path: str, size: int) -> int:
+def append_in_bulk(path: str, size: int) -> int:
     """Entries up to `size`, past the act's way: guards and indexes are laid aside and put back as they were."""
     connection = sqlite3.connect(path)
     connection.execute("PRAGMA synchronous = OFF")
@@ -147,7 +147,7 @@ def append(app: Flask) -> None:
         )
 
 
-def in_process(app: Flask, home: Path) -> list[list[object]]:
+def measure_append(app: Flask, home: Path) -> list[list[object]]:
     """Append, root and signature; by turns with the raw ceiling: two durable rows, a durable file, one Ed25519."""
     raw = sqlite3.connect(home / "raw.sqlite3", isolation_level=None)
     raw.execute("PRAGMA journal_mode = WAL")
@@ -167,7 +167,7 @@ def in_process(app: Flask, home: Path) -> list[list[object]]:
         append(app)
         assert sign_due(app) == 1
 
-    ours, theirs = beside(append_and_sign, bare, runs=RUNS, warm_up=3)
+    ours, theirs = measure_alternately(append_and_sign, bare, runs=RUNS, warm_up=3)
     cpu = measure(append_and_sign, runs=RUNS, clock=time.process_time)
     signature = measure(lambda: note.ed25519_signature(bytes(32), b"x" * 100), runs=200)
     return [
@@ -175,14 +175,14 @@ def in_process(app: Flask, home: Path) -> list[list[object]]:
         ["the same, CPU only", cpu],
         [
             "raw: two durable inserts, one durable file, one Ed25519",
-            f"{theirs}; ours {over(ours, theirs)}",
+            f"{theirs}; ours {format_ratio(ours, theirs)}",
         ],
         ["raw: one Ed25519 signature", signature],
         ["raw: one durable write", durable_write(home)],
     ]
 
 
-def read(app: Flask) -> list[list[object]]:
+def measure_reads(app: Flask) -> list[list[object]]:
     """Proofs out of stored nodes, and what a stranger's program asks for over its own pages."""
     chance = Random(6962)
     newest = log_queries.head()
@@ -237,7 +237,7 @@ def read(app: Flask) -> list[list[object]]:
     ]
 
 
-def published(app: Flask, environment: dict[str, str]) -> list[list[object]]:
+def measure_publication_delay(app: Flask, environment: dict[str, str]) -> list[list[object]]:
     """From the act's commit to the checkpoint in the table, by a signer in a process of its own."""
     process = subprocess.Popen(
         [sys.executable, "-c", COMMAND, "signer"],
@@ -270,7 +270,7 @@ def _latency(app: Flask) -> float:
         time.sleep(0.005)
 
 
-def over(ours: Times, theirs: Times) -> str:
+def format_ratio(ours: Times, theirs: Times) -> str:
     """How many times the raw ceiling ours takes."""
     return f"{ours.median / theirs.median:.1f} ×"
 

@@ -41,7 +41,9 @@ class Times:
         return max(self.runs)
 
     def __str__(self) -> str:
-        return f"{show(self.least)} / {show(self.median)} / {show(self.most)}"
+        return (
+            f"{format_duration(self.least)} / {format_duration(self.median)} / {format_duration(self.most)}"
+        )
 
     def times_quicker_than(self, other: Times) -> str:
         """The ratio of the medians, as ``4.2 ×``."""
@@ -74,7 +76,7 @@ def measure(
     return Times(tuple(taken), warm_up)
 
 
-def beside(
+def measure_alternately(
     ours: Callable[[], object], theirs: Callable[[], object], *, runs: int = 7, warm_up: int = 1
 ) -> tuple[Times, Times]:
     """Time two things by turns, so that a slow minute of the machine meets both."""
@@ -96,7 +98,7 @@ def percentile(values: Sequence[float], share: float) -> float:
     return ordered[min(len(ordered) - 1, int(share * len(ordered)))]
 
 
-def show(seconds: float) -> str:
+def format_duration(seconds: float) -> str:
     """A duration a person can read: ``420 µs``, ``7.31 ms``, ``2.05 s``."""
     if seconds < 0.001:
         return f"{seconds * 1e6:.0f} µs"

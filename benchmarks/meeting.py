@@ -283,7 +283,7 @@ class Release:
 
 def main() -> None:
     """This release, and another beside it."""
-    from machine import Times, progress, show, table
+    from machine import Times, format_duration, progress, table
 
     folders = [
         Path(__file__).resolve().parent.parent,
@@ -300,7 +300,7 @@ def main() -> None:
         for release, name in zip(releases, ["before", "now"][-len(releases) :], strict=True):
             times = Times(tuple(release.seconds[what][WARM_UP:]), WARM_UP)
             taps, swipes = release.fingers[what]
-            by_hand = show(times.median + A_TAP * (taps + swipes))
+            by_hand = format_duration(times.median + A_TAP * (taps + swipes))
             rows.append([f"{what}: {description}", name, taps, swipes, times, by_hand])
     print(table(["what", "release", "taps", "swipes", "the machine", f"with {A_TAP} s a touch"], rows))
 

@@ -19,7 +19,7 @@ from micro_projects.demo.visitor import Visitor
 from support import rundir, year
 from support.founded import PASSWORD
 from support.routes import addresses
-from support.serving import PATIENCE, Served
+from support.serving import TIMEOUT, ServerProcess
 
 ROUNDS = 4
 REQUESTS, AT_ONCE = int(sys.argv[1]) if sys.argv[1:] else 10_000, 8
@@ -27,7 +27,7 @@ USUAL = (*PAGES.values(), *ENDED.values(), "/desk", "/search?q=路灯")
 """What residents ask for, by turns and several at once."""
 
 
-def held(served: Served) -> list[str]:
+def worker_memory(served: ServerProcess) -> list[str]:
     """MiB that the worker has in memory: all, and of it what it shares with no other process."""
     assert served._process is not None
     leader = served._process.pid
@@ -41,9 +41,9 @@ def mib(process: int, what: str) -> str:
     return str(int(kb[what]) // 1024)
 
 
-def browse(served: Served, pages: int, number: int) -> None:
+def browse(served: ServerProcess, pages: int, number: int) -> None:
     """One resident, signed in."""
-    with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+    with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
         Visitor(client, f"resident{number + 1:02d}").sign_in(PASSWORD)
         for path in islice(cycle(USUAL), number, number + pages):
             client.get(path).raise_for_status()
@@ -61,7 +61,9 @@ def main() -> None:
         rundir.enable_bytecode_cache()
         progress("playing a year")
         served, url = one_worker(folder)
-        paths = [path for _, path in addresses(application(url, folder / "home", year.ended(folder))) if path]
+        paths = [
+            path for _, path in addresses(application(url, folder / "home", year.ended_at(folder))) if path
+        ]
         program = Path(sys.executable).with_name("micro-projects")
         served.environment["MALLOC_ARENA_MAX"] = "1"  # as in the systemd unit
         served.command = (str(program),)  # not forked: nothing of this process is in it
@@ -69,15 +71,19 @@ def main() -> None:
         served.stop()
         served.start()
         try:
-            rows = [["started", "", *held(served)]]
+            rows = [["started", "", *worker_memory(served)]]
             for part in (1, 2):
                 progress(f"residents' requests, part {part} of 2")
                 with ThreadPoolExecutor(AT_ONCE) as residents:
                     list(residents.map(partial(browse, served, REQUESTS // 2 // AT_ONCE), range(AT_ONCE)))
                 rows.append(
-                    [f"{REQUESTS // 2 * part:,} requests of residents", str(len(USUAL)), *held(served)]
+                    [
+                        f"{REQUESTS // 2 * part:,} requests of residents",
+                        str(len(USUAL)),
+                        *worker_memory(served),
+                    ]
                 )
-            clients = [httpx.Client(base_url=served.address, timeout=PATIENCE) for _ in STAFF]
+            clients = [httpx.Client(base_url=served.address, timeout=TIMEOUT) for _ in STAFF]
             for client, login in zip(clients, STAFF, strict=True):
                 Visitor(client, login).sign_in(PASSWORD)
             for number in range(1, ROUNDS + 1):
@@ -85,7 +91,7 @@ def main() -> None:
                 with ThreadPoolExecutor(AT_ONCE if number > 1 else 1) as staff:
                     opened = sum(staff.map(partial(opens, clients), paths))
                 how = f"{AT_ONCE} at once" if number > 1 else "one by one"
-                rows.append([f"every kind, {how}", str(opened), *held(served)])
+                rows.append([f"every kind, {how}", str(opened), *worker_memory(served)])
         finally:
             served.stop()
             print(served.log.read_text(), file=sys.stderr)  # it goes with the folder

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from checkouts import prepare_interpreter
 
-from machine import progress, show, table
+from machine import format_duration, progress, table
 from micro_projects.demo import snapshot
 
 HERE = Path(__file__).resolve().parent
@@ -122,7 +122,7 @@ def print_report(pages: list[Page], missing: list[str], runs: int) -> None:
     over = sum(ratio > TARGET for ratio in ratios)
     print(
         f"{len(pages)} pages of the demo on SQLite, in process, each the median of {runs} requests after a warm-up. "
-        f"Mean CPU: {show(before)} in the other checkout, {show(now)} here, {now / before:.2f} ×. Ratio per page "
+        f"Mean CPU: {format_duration(before)} in the other checkout, {format_duration(now)} here, {now / before:.2f} ×. Ratio per page "
         f"(least / median / most): {min(ratios):.2f} / {statistics.median(ratios):.2f} / {max(ratios):.2f}; "
         f"{over} over the target of {TARGET} ×.\n"
     )
@@ -130,8 +130,8 @@ def print_report(pages: list[Page], missing: list[str], runs: int) -> None:
         [
             f"`{page.path}`",
             page.login or "anonymous",
-            show(page.cpu_before),
-            show(page.cpu_now),
+            format_duration(page.cpu_before),
+            format_duration(page.cpu_now),
             f"{page.ratio:.2f} ×",
             f"{page.bytes_before / 1000:.0f} → {page.bytes_now / 1000:.0f}",
         ]

@@ -19,7 +19,7 @@ from page_comparison import compare
 from sqlalchemy import Connection, text
 
 from config import from_environment
-from machine import Times, measure, progress, show, table
+from machine import Times, format_duration, measure, progress, table
 from micro_projects.app import create_app
 from micro_projects.db.engine import create_engine
 from micro_projects.extensions import db
@@ -29,7 +29,7 @@ from support import ballot, engines, quick, rundir, year
 from support.databases import Databases
 from support.founded import PASSWORD
 from support.routes import addresses
-from support.statements import counted
+from support.statements import record_statements
 
 SIZES = (50, 5_000, 50_000)
 RUNS = 50
@@ -53,7 +53,7 @@ ENDED = {"project": f"/projects/{CYCLE}-001", "result": f"/rounds/{ballot.ROUND}
 """On the year that was played to its end."""
 
 
-def more(connection: Connection, total: int) -> None:
+def add_proposals(connection: Connection, total: int) -> None:
     """Copies of one proposal, its text and its journal, until its cycle has `total`."""
     asked = text("SELECT id, cycle_id FROM subject WHERE kind = 'proposal' AND code = :code")
     model, cycle = connection.execute(asked, {"code": f"{CYCLE}-001"}).one()
@@ -69,7 +69,7 @@ def more(connection: Connection, total: int) -> None:
     _copy(connection, "journal", "subject_id", {"id": "NULL", "subject_id": ":first + i"}, given)
 
 
-def choices(connection: Connection) -> None:
+def add_ballot_projects(connection: Connection) -> None:
     """Copies of one line of the ballot until it has two hundred."""
     model, there = connection.execute(text("SELECT min(id), count(*) FROM round_project")).one()
     named = {
@@ -102,20 +102,20 @@ def in_bulk(url: str, work: Callable[[Connection], None]) -> None:
         for name in names:
             connection.exec_driver_sql(f'DROP TRIGGER "{name}"')
         work(connection)
-        for statement in relisted():
+        for statement in list_rebuild_statements():
             connection.exec_driver_sql(statement)
         connection.commit()
     engine.dispose()
 
 
-def relisted() -> Iterator[str]:
+def list_rebuild_statements() -> Iterator[str]:
     """The statements that derive the lists of proposals, where the triggers slept."""
     for model, query in derived().items():
         yield f"DELETE FROM {model.__tablename__}"  # noqa: S608 - our own names
         yield f"INSERT INTO {model.__tablename__} {query}"
 
 
-def bare(html: str) -> FlaskClient:
+def bare_flask_client(html: str) -> FlaskClient:
     """The floor: Flask rendering the same HTML, with nothing to ask and nobody to recognise."""
     app = Flask("bare")
     page = app.jinja_env.from_string("{% for part in parts %}{{ part|safe }}{% endfor %}")
@@ -124,7 +124,7 @@ def bare(html: str) -> FlaskClient:
     return app.test_client()
 
 
-def filled_again(app: Flask, client: FlaskClient, path: str) -> Callable[[], object]:
+def make_template_renderer(app: Flask, client: FlaskClient, path: str) -> Callable[[], object]:
     """The same template filled again from memory: what the page would cost without database and sign-in."""
     seen: list[tuple[object, dict[str, object]]] = []
 
@@ -142,7 +142,7 @@ def filled_again(app: Flask, client: FlaskClient, path: str) -> Callable[[], obj
     return fill
 
 
-def by_turns(*works: Callable[[], object]) -> list[Times]:
+def measure_cpu_in_turns(*works: Callable[[], object]) -> list[Times]:
     """CPU of several things, one after the other in each turn."""
     taken: list[list[float]] = [[] for _ in works]
     for turn in range(WARM_UP + RUNS):
@@ -164,7 +164,7 @@ def signed_in(app: Flask, login: str) -> FlaskClient:
     return client
 
 
-def figures(
+def measure_pages(
     app: Flask, pages: dict[str, str], size: int, *, signed_out: bool = True
 ) -> Iterator[list[object]]:
     """One row per page."""
@@ -175,16 +175,16 @@ def figures(
         asked = []
         for client in (visitor, reader):
             client.get(path)
-            with counted() as statements:
+            with record_statements() as statements:
                 answer = client.get(path)
             asked.append(str(len(statements)) if answer.status_code == 200 else "–")
         client = visitor if signed_out else reader
         answer = client.get(path)
         assert answer.status_code == 200, (path, answer.status_code)
-        floor = bare(answer.text)
+        floor = bare_flask_client(answer.text)
         with app.app_context():
-            again = filled_again(app, client, path)
-        ours, filled, flask = by_turns(
+            again = make_template_renderer(app, client, path)
+        ours, filled, flask = measure_cpu_in_turns(
             lambda client=client, path=path: client.get(path), again, lambda floor=floor: floor.get("/")
         )
         yield [
@@ -216,25 +216,25 @@ def rows(folder: Path) -> Iterator[list[object]]:
         progress(f"an open vote with {size:,} proposals")
         home = folder / f"open-{size}"
         url = ballot.url(databases, "sqlite", folder, home)
-        in_bulk(url, lambda connection, size=size: more(connection, size))
-        yield from figures(application(url, home, ballot.opened(folder)), PAGES, size)
+        in_bulk(url, lambda connection, size=size: add_proposals(connection, size))
+        yield from measure_pages(application(url, home, ballot.current_time(folder)), PAGES, size)
     home = folder / "open-ballot"
     url = ballot.url(databases, "sqlite", folder, home)
-    in_bulk(url, choices)
-    yield from figures(application(url, home, ballot.opened(folder)), ONCE, 8, signed_out=False)
+    in_bulk(url, add_ballot_projects)
+    yield from measure_pages(application(url, home, ballot.current_time(folder)), ONCE, 8, signed_out=False)
     for size in SIZES:
         progress(f"a finished year with {size:,} proposals")
         home = folder / f"ended-{size}"
         url = year.url(databases, "sqlite", folder, home)
-        in_bulk(url, lambda connection, size=size: more(connection, size))
-        yield from figures(application(url, home, year.ended(folder)), ENDED, size)
+        in_bulk(url, lambda connection, size=size: add_proposals(connection, size))
+        yield from measure_pages(application(url, home, year.ended_at(folder)), ENDED, size)
 
 
-def every_kind(folder: Path) -> str:
+def measure_all_page_kinds(folder: Path) -> str:
     """Each kind of page of the played year, as the first of `STAFF` sees it who may; the dearest by name."""
     progress("every kind of page")
     home = folder / "ended-all"
-    app = application(year.url(Databases(folder), "sqlite", folder, home), home, year.ended(folder))
+    app = application(year.url(Databases(folder), "sqlite", folder, home), home, year.ended_at(folder))
     clients, taken = [signed_in(app, login) for login in STAFF], {}
     for path in [path for _, path in addresses(app) if path]:
         answers = ((client, client.get(path, buffered=True)) for client in clients)
@@ -246,8 +246,8 @@ def every_kind(folder: Path) -> str:
     dearest = sorted(taken, key=taken.get, reverse=True)[:5]
     return (
         f"All {len(taken)} kinds of pages, signed in, each the median of 7: half take under "
-        f"{show(statistics.median(taken.values()))}. "
-        f"The slowest: {', '.join(f'`{path}` {show(taken[path])}' for path in dearest)}."
+        f"{format_duration(statistics.median(taken.values()))}. "
+        f"The slowest: {', '.join(f'`{path}` {format_duration(taken[path])}' for path in dearest)}."
     )
 
 
@@ -267,7 +267,9 @@ def main() -> None:
 def measure_growth() -> None:
     """A year played through the pages, then copies of its first proposal in bulk."""
     folder = rundir.make()
-    quick.templates(folder / "templates")  # compiling belongs to the warm-up: once for all applications
+    quick.share_template_bytecode(
+        folder / "templates"
+    )  # compiling belongs to the warm-up: once for all applications
     try:
         print(
             f"CPU of a request in process, {RUNS} after {WARM_UP}, by turns with the same template filled again from "
@@ -277,7 +279,7 @@ def measure_growth() -> None:
         heads = ["page", "proposals", "statements out / in", "CPU (least / median / most)"]
         heads += ["filled from memory", "ratio", "bare Flask", "ratio"]
         print(table(heads, rows(folder)))
-        print(f"\n{every_kind(folder)}")
+        print(f"\n{measure_all_page_kinds(folder)}")
     finally:
         rundir.remove(folder)
 

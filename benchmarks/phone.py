@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import httpx
 from playwright.sync_api import sync_playwright
 
-from machine import progress, show, table
+from machine import format_duration, progress, table
 from support.browser import ARGUMENTS, chromium
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ PATIENCE = 60
 COMMAND = [sys.executable, "-c", "from micro_projects.cli.main import main; main()"]
 SLOWER = 6
 """Times slower than this machine: what a phone of 2019 at 1,000 yuan computes."""
-LINE = {"latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 94_000}
+NETWORK = {"latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 94_000}
 """Milliseconds, and bytes a second: 1.6 Mbit/s down."""
 BARE = "<!doctype html><meta name=viewport content=width=device-width><title>bare</title><p>bare"
 ROUND = "/rounds/FT-GY-2026-R1/vote"
@@ -88,7 +88,7 @@ def _row(browser: Browser, what: str, target: str, url: str, login: str = "") ->
         phone = context.new_cdp_session(page)
         phone.send("Network.enable")
         phone.send("Network.clearBrowserCache")
-        phone.send("Network.emulateNetworkConditions", {"offline": False, **LINE})
+        phone.send("Network.emulateNetworkConditions", {"offline": False, **NETWORK})
         phone.send("Emulation.setCPUThrottlingRate", {"rate": SLOWER})
         seen: list[float] = []
         phone.on("Network.loadingFinished", lambda event, seen=seen: seen.append(event["encodedDataLength"]))
@@ -102,8 +102,8 @@ def _row(browser: Browser, what: str, target: str, url: str, login: str = "") ->
     return [
         what,
         target,
-        " / ".join(map(show, sorted(paint_times))),
-        " / ".join(map(show, sorted(load_times))),
+        " / ".join(map(format_duration, sorted(paint_times))),
+        " / ".join(map(format_duration, sorted(load_times))),
         str(weight),
     ]
 

@@ -9,7 +9,7 @@ import random
 import time
 
 from conftest import START
-from similar import RUNS, application, in_bulk, words
+from similar import RUNS, application, in_bulk, random_title_and_problem
 from sqlalchemy import insert, select
 
 from machine import progress, table
@@ -39,7 +39,7 @@ def fill() -> str:
     for start in range(0, PAST, 2_000):
         subjects, entries, terms = [], [], []
         for n in range(start, start + 2_000):
-            key, (title, wish), kind = 1_000_000 + n, words(draw, n), KINDS[n % 3]
+            key, (title, wish), kind = 1_000_000 + n, random_title_and_problem(draw, n), KINDS[n % 3]
             subjects.append({"id": key, "kind": "project", "code": f"BENCH-{n}", **where})
             entries.append(
                 {
@@ -71,15 +71,15 @@ def fill() -> str:
     return str(where["path"])
 
 
-def ask(path: str) -> tuple[list[float], int]:
+def time_lookups(path: str) -> tuple[list[float], int]:
     """Milliseconds of each question; how many found something."""
     draw, times, answered = random.Random(2), [], 0
     for run in range(RUNS + 20):
-        title, wish = words(draw, run)
+        title, wish = random_title_and_problem(draw, run)
         kind = draw.choice(("", *KINDS))
         db.session.rollback()
         start = time.perf_counter()
-        guidance = rules.guidance(queries.alike(title, wish, kind, path), wish)
+        guidance = rules.guidance(queries.find_similar_projects(title, wish, kind, path), wish)
         taken = (time.perf_counter() - start) * 1000
         if run >= 20:  # the first warm the caches
             times.append(taken)
@@ -95,7 +95,7 @@ def main() -> None:
         progress("filling and searching")
         app = application(databases, folder, "sqlite")
         with app.app_context():
-            times, answered = ask(fill())
+            times, answered = time_lookups(fill())
     finally:
         databases.drop_all()
         rundir.remove(folder)

@@ -14,13 +14,13 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from filled import COMMUNITY, DATABASE, Size, fill, in_bulk
+from filled import COMMUNITY, DATABASE, Size, fill, without_triggers
 from pages import application
 
 from machine import progress, table
 from support import ballot, rundir
 from support.databases import Databases
-from support.statements import counted
+from support.statements import record_statements
 
 SIZE = Size(100, people=400, proposals=12, ballots=10)
 PAGES = ("", "/disclosures")
@@ -33,7 +33,7 @@ def measure_reports(home: Path, at: datetime) -> list[list[object]]:
 
     def fetch(url: str) -> tuple[int, float]:
         start = time.process_time()
-        with counted() as statements:
+        with record_statements() as statements:
             assert client.get(url).status_code == 200, url
         return len(statements), time.process_time() - start
 
@@ -53,7 +53,7 @@ def fill_district(folder: Path, home: Path) -> int:
     """Fill the district and return its number of projects."""
     home.mkdir()
     fill(Databases(folder), folder, home, SIZE)
-    with in_bulk(home) as connection:
+    with without_triggers(home) as connection:
         connection.execute("UPDATE cycle SET batch = 2026 - year, year = 2025 WHERE year < 2026")
         return connection.execute("SELECT count(*) FROM project").fetchone()[0]
 
@@ -64,7 +64,7 @@ def main() -> None:
     try:
         progress("a district of 100 communities")
         projects = fill_district(folder, folder / "home")
-        command = [sys.executable, __file__, folder / "home", ballot.opened(folder).isoformat()]
+        command = [sys.executable, __file__, folder / "home", ballot.current_time(folder).isoformat()]
         rows = json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout)
     finally:
         rundir.remove(folder)

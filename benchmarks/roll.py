@@ -15,14 +15,14 @@ from typing import Any
 from founded import founded_application
 from sqlalchemy import event
 
-from machine import measure, progress, show, table
+from machine import format_duration, measure, progress, table
 from micro_projects.community.people.roll import renewal_actions, renewing, search
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
-from support.statements import counted
+from support.statements import record_statements
 
 BROUGHT, MORE, MOST = 20_000, 30_000, 200_000
 COLUMNS = ["roll", "people", "in all", "acts", "longest lock", "median lock"]
@@ -51,7 +51,7 @@ def next_year(lines: list[RollLine]) -> list[RollLine]:
     return [*called, *people(len(lines) - len(stay), 900_000)]
 
 
-def bring(place: Any, lines: list[RollLine]) -> tuple[str, int, str, str]:
+def measure_import(place: Any, lines: list[RollLine]) -> tuple[str, int, str, str]:
     """Seconds in all, how many acts, and how long the longest and most of them held the write lock."""
     held: list[float] = []
     began = [0.0]
@@ -66,11 +66,18 @@ def bring(place: Any, lines: list[RollLine]) -> tuple[str, int, str, str]:
     event.listen(db.engine, "begin", begin)
     event.listen(db.session, "after_commit", end)
     start = time.perf_counter()
-    renewing.renew(CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=True, arrivals=lambda _: False)
+    renewing.run_import(
+        CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=True, arrivals=lambda _: False
+    )
     took = time.perf_counter() - start
     event.remove(db.engine, "begin", begin)
     event.remove(db.session, "after_commit", end)
-    return show(took), len(held), show(max(held)), show(sorted(held)[len(held) // 2])
+    return (
+        format_duration(took),
+        len(held),
+        format_duration(max(held)),
+        format_duration(sorted(held)[len(held) // 2]),
+    )
 
 
 def main() -> None:
@@ -84,18 +91,18 @@ def main() -> None:
             ("once more", next_year(first)),
         ):
             progress(f"importing: {what}")
-            rows.append([what, f"{len(lines):,}", *bring(place, lines)])
+            rows.append([what, f"{len(lines):,}", *measure_import(place, lines)])
         print(table(COLUMNS, rows), "\n")
         progress("importing more, then searching")
-        bring(place, [*next_year(first), *people(MORE, 100_000)])
+        measure_import(place, [*next_year(first), *people(MORE, 100_000)])
         start, ticked = time.perf_counter(), tick(founded.app)
         print(
-            f"{ticked} acts of the clock make all of them found half typed: {show(time.perf_counter() - start)}\n"
+            f"{ticked} acts of the clock make all of them found half typed: {format_duration(time.perf_counter() - start)}\n"
         )
         db.session.rollback()
         found = []
         for typed in TYPED:
-            with counted() as asked:
+            with record_statements() as asked:
                 hits = search.search(place.id, typed)
             times = measure(lambda typed=typed: search.search(place.id, typed), clock=time.process_time)
             found.append([typed, len(hits.hits), len(asked), times])
@@ -104,7 +111,7 @@ def main() -> None:
             return
         progress(f"importing {MOST:,}")
         large = [replace(x, national_id=f"LARGE{x.line:09d}") for x in people(MOST, 1_000_000)]
-        print(table(COLUMNS, [["new", f"{MOST:,}", *bring(places.community("FT-LH"), large)]]))
+        print(table(COLUMNS, [["new", f"{MOST:,}", *measure_import(places.community("FT-LH"), large)]]))
 
 
 if __name__ == "__main__":

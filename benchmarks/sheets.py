@@ -17,15 +17,15 @@ from typing import Any
 import typst
 
 from config import from_environment
-from machine import beside, progress, table
+from machine import measure_alternately, progress, table
 from micro_projects.app import create_app
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.web.pdf import documents
-from micro_projects.web.pdf.compiler import _fonts
-from micro_projects.web.pdf.render import STANDARDS, on_one_side, pages, typeset
+from micro_projects.web.pdf.compiler import _load_fonts
+from micro_projects.web.pdf.render import STANDARDS, pages, typeset, typeset_on_one_page
 
 RUNS = 15
 WARM_UP = 2
@@ -80,7 +80,7 @@ def notice(n: int, form: str) -> dict[str, Any]:
             "count": "公示 5 个工作日，公布当天不算。",
             "law": "本年度实施细则。",
         },
-        "object": printing.ways(BASE, "FT-LH-2026-D1", place, Pack()),
+        "object": printing.objection_instructions(BASE, "FT-LH-2026-D1", place, Ruleset()),
         "contact": printing.contact(BASE, "FT-LH-2026-D1", place),
         "issuer": place.name,
         "issued_on": "2026年3月2日",
@@ -97,7 +97,9 @@ def sign_in_sheet() -> dict[str, Any]:
     return {**documents.frame("居民议事会签到表", "莲花社区", "S01"), "paper": "a4", "pieces": pieces}
 
 
-def another(data: dict[str, Any], make: Callable[..., bytes], template: str) -> Callable[[], bytes]:
+def make_uncached_typesetter(
+    data: dict[str, Any], make: Callable[..., bytes], template: str
+) -> Callable[[], bytes]:
     """Sets `data` under a title of its own each time."""
     count = itertools.count()
     return lambda: make(template, {**data, "title": f"{data['title']}（{next(count)}）"}, dated=AT)
@@ -110,7 +112,7 @@ def bare() -> Callable[[], bytes]:
     def line() -> bytes:
         inputs = {"t": f"你好（{next(count)}）"}
         pdf = typst.compile(
-            BARE, font_paths=_fonts(), sys_inputs=inputs, pdf_standards=STANDARDS, timestamp=0
+            BARE, font_paths=_load_fonts(), sys_inputs=inputs, pdf_standards=STANDARDS, timestamp=0
         )
         assert isinstance(pdf, bytes)
         return pdf
@@ -122,22 +124,22 @@ def main() -> None:
     """Print the table."""
     with tempfile.TemporaryDirectory() as home, create_app(_settings(home)).app_context():
         kinds: list[tuple[str, dict[str, Any], Callable[..., bytes], str]] = [
-            ("notice, 8 proposals, A4", notice(8, "a4"), on_one_side, "notice"),
-            ("notice, 8 proposals, A3", notice(8, "a3"), on_one_side, "notice"),
+            ("notice, 8 proposals, A4", notice(8, "a4"), typeset_on_one_page, "notice"),
+            ("notice, 8 proposals, A3", notice(8, "a3"), typeset_on_one_page, "notice"),
             ("notice, 8 proposals, large print", notice(8, "large"), typeset, "notice"),
-            ("notice, 60 proposals, A4", notice(60, "a4"), on_one_side, "notice"),
+            ("notice, 60 proposals, A4", notice(60, "a4"), typeset_on_one_page, "notice"),
             ("notice, 60 proposals, large print", notice(60, "large"), typeset, "notice"),
             ("sign-in sheet", sign_in_sheet(), typeset, "document"),
         ]
         rows = []
         for name, data, make, template in kinds:
             progress(f"typesetting {name}")
-            work = another(data, make, template)
+            work = make_uncached_typesetter(data, make, template)
             pdf = work()
-            ours, line = beside(work, bare(), runs=RUNS, warm_up=WARM_UP)
+            ours, line = measure_alternately(work, bare(), runs=RUNS, warm_up=WARM_UP)
             rows.append([name, pages(pdf), f"{len(pdf) / 1000:.0f} kB", ours, line])
         print(table(["what", "pages", "size", "least / median / most", "one bare line"], rows))
-        again, before = another(notice(8, "a4"), on_one_side, "notice"), _memory()
+        again, before = make_uncached_typesetter(notice(8, "a4"), typeset_on_one_page, "notice"), _memory()
         for _ in range(MANY):
             again()
         print(f"\nMemory after {MANY} more sheets in one process: {before:.0f} → {_memory():.0f} MiB.")

@@ -21,7 +21,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -80,7 +80,7 @@ def application(databases: Databases, folder: Path, kind: str) -> Flask:
     return create_app(from_environment(environment), ManualClock(START))
 
 
-def words(draw: random.Random, number: int) -> tuple[str, str]:
+def random_title_and_problem(draw: random.Random, number: int) -> tuple[str, str]:
     """A title and a problem."""
     if number % 20 == 0:
         title, problem = draw.choice(ENGLISH)
@@ -97,13 +97,13 @@ def words(draw: random.Random, number: int) -> tuple[str, str]:
 def texts(count: int) -> list[tuple[str, str, tuple[str, ...]]]:
     """Title, problem and the words by which they are found: the same for both databases."""
     draw = random.Random(1)
-    pairs = [words(draw, n) for n in range(count)]
+    pairs = [random_title_and_problem(draw, n) for n in range(count)]
     return [(*pair, tuple(map(sys.intern, weights(*pair)))) for pair in pairs]
 
 
 def fill() -> int:
     """Rows in bulk; the community's id."""
-    ruleset = Pack().frozen().decode()
+    ruleset = Ruleset().frozen().decode()
     place = db.session.scalars(select(Place).where(Place.level == "community").order_by(Place.id)).first()
     author = db.session.scalars(select(Person).order_by(Person.id)).first()
     assert place is not None and author is not None
@@ -123,7 +123,7 @@ def fill() -> int:
     connection.execute(insert(SubjectRow), [subject | {"cycle_id": None}])
     connection.execute(insert(Cycle), [cycle])
     for start in range(0, PROPOSALS, 2_000):
-        for model, rows in _some(first, *where, range(start, start + 2_000)):
+        for model, rows in _build_proposal_rows(first, *where, range(start, start + 2_000)):
             connection.execute(insert(model), rows)
         some = enumerate(texts(PROPOSALS)[start : start + 2_000], first + 1 + start)
         terms = [(where[0], term, key) for key, (*_, found) in some for term in found]
@@ -151,7 +151,9 @@ def in_bulk(*, orphans: bool = False) -> Connection:
     return connection
 
 
-def _some(cycle: int, place_id: int, path: str, author: int, numbers: range) -> list[tuple[type, Any]]:
+def _build_proposal_rows(
+    cycle: int, place_id: int, path: str, author: int, numbers: range
+) -> list[tuple[type, Any]]:
     subjects, proposals, versions = [], [], []
     for n in numbers:
         key, (title, problem, _) = cycle + 1 + n, texts(PROPOSALS)[n]
@@ -200,11 +202,11 @@ def _some(cycle: int, place_id: int, path: str, author: int, numbers: range) -> 
     return [(SubjectRow, subjects), (Proposal, proposals), (ProposalVersion, versions)]
 
 
-def ask(place_id: int) -> tuple[list[float], int]:
+def time_searches(place_id: int) -> tuple[list[float], int]:
     """Milliseconds of each question, as a title grows and with a problem; how many found something."""
     draw, times, answered = random.Random(2), [], 0
     for run in range(RUNS + 20):
-        title, problem = words(draw, run)
+        title, problem = random_title_and_problem(draw, run)
         cut = draw.choice((2, 4, len(title)))
         typed_problem = problem if cut == len(title) else ""
         db.session.rollback()
@@ -227,7 +229,7 @@ def main() -> None:
             app = application(databases, folder, kind)
             with app.app_context():
                 place_id = fill()
-                times, answered = ask(place_id)
+                times, answered = time_searches(place_id)
                 size = db.session.scalar(text("SELECT count(*) FROM similar_term"))
             p50, p99 = times[len(times) // 2], times[int(len(times) * 0.99)]
             figures = [f"{p50:.1f} ms", f"{p99:.1f} ms", f"{times[-1]:.1f} ms"]

@@ -115,7 +115,7 @@ def camt(count: int) -> bytes:
     ).encode()
 
 
-def drawn(count: int) -> bytes:
+def make_map_file(count: int) -> bytes:
     """A community's map: so many grids, each with sixteen corners."""
     turn = [(cos(n * pi / 8), sin(n * pi / 8)) for n in range(17)]
     features = [
@@ -137,7 +137,7 @@ def drawn(count: int) -> bytes:
     return json.dumps({"type": "FeatureCollection", "features": features}).encode()
 
 
-def office(count: int) -> bytes:
+def make_setup_workbook(count: int) -> bytes:
     """A founding workbook: so many people in office, and a grid for every second of them."""
     import openpyxl
 
@@ -155,18 +155,18 @@ def office(count: int) -> bytes:
     return kept.getvalue()
 
 
-WHOLE: dict[str, tuple[str, Callable[[int], bytes], int]] = {
+FILE_BUILDERS: dict[str, tuple[str, Callable[[int], bytes], int]] = {
     "bank": ("xml", camt, 50_000),
-    "map": ("geojson", drawn, 300),
-    "founding": ("xlsx", office, 20_000),
+    "map": ("geojson", make_map_file, 300),
+    "founding": ("xlsx", make_setup_workbook, 20_000),
 }
 """Files that are no single table: their form, how one is written, and how many rows the largest has."""
 
 
-def written(kind: str, count: int, form: str) -> bytes:
+def make_file(kind: str, count: int, form: str) -> bytes:
     """A file of so many rows."""
-    if WHOLE.get(kind, ("",))[0] == form:
-        return WHOLE[kind][1](count)
+    if FILE_BUILDERS.get(kind, ("",))[0] == form:
+        return FILE_BUILDERS[kind][1](count)
     heading, row, _ = FILES[kind]
     if form == "csv":
         return "\n".join(
@@ -183,20 +183,20 @@ def written(kind: str, count: int, form: str) -> bytes:
     return kept.getvalue()
 
 
-def one(kind: str, count: int, form: str) -> None:
+def measure_file(kind: str, count: int, form: str) -> None:
     """Read one file and print rows, seconds and megabytes."""
-    from micro_projects.cli.validate_import import Asked, answer
+    from micro_projects.cli.validate_import import ValidationOptions, validate_file
     from micro_projects.founding import reading, sheets
     from micro_projects.tables import read_workbook
 
     resource.setrlimit(resource.RLIMIT_AS, (2_000_000 * 1024, 2_000_000 * 1024))
-    data = written(kind, count, form)
+    data = make_file(kind, count, form)
     began = time.process_time()
     if kind == "founding":
         plan = reading.read(sheets.rows(read_workbook(data)), {}, date(2026, 3, 2))
         rows, faults = len(plan.offices) - 1, plan.faults
     else:
-        found = answer(kind, data, Asked())
+        found = validate_file(kind, data, ValidationOptions())
         rows, faults = len(found.rows), found.faults
     took = time.process_time() - began
     most = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024
@@ -204,8 +204,8 @@ def one(kind: str, count: int, form: str) -> None:
     print(count, f"{took:.2f} s", f"{most} MB", sep="\t")
 
 
-def apart(kind: str, form: str, count: int) -> list[str]:
-    """`one`, in a process of its own; as a row of the table."""
+def measure_in_subprocess(kind: str, form: str, count: int) -> list[str]:
+    """`measure_file`, in a process of its own; as a row of the table."""
     progress(f"reading {kind} as {form}, {count:,} rows")
     command = [sys.executable, __file__, kind, str(count), form]
     cells = subprocess.run(command, capture_output=True, text=True, check=True).stdout.split("\t")
@@ -215,10 +215,10 @@ def apart(kind: str, form: str, count: int) -> list[str]:
 def main() -> None:
     """Each kind, as text and as a spreadsheet."""
     every = [(kind, form, most) for kind, (_h, _r, most) in FILES.items() for form in ("csv", "xlsx")]
-    every += [(kind, form, most) for kind, (form, _w, most) in WHOLE.items()]
+    every += [(kind, form, most) for kind, (form, _w, most) in FILE_BUILDERS.items()]
     with ThreadPoolExecutor(2) as both:
         begun = [
-            both.submit(apart, kind, form, count)
+            both.submit(measure_in_subprocess, kind, form, count)
             for kind, form, most in every
             if (kind, form) != ("round", "xlsx")
             for count in (most // 10, most)
@@ -229,6 +229,6 @@ def main() -> None:
 
 if __name__ == "__main__":
     if len(sys.argv) == 4:
-        one(sys.argv[1], int(sys.argv[2]), sys.argv[3])
+        measure_file(sys.argv[1], int(sys.argv[2]), sys.argv[3])
     else:
         main()

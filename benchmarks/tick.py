@@ -9,7 +9,7 @@ from pathlib import Path
 
 from conftest import START
 from flask import Flask
-from pages import relisted
+from pages import list_rebuild_statements
 from sqlalchemy import insert
 
 from config import from_environment
@@ -19,7 +19,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.kernel.money import Money
@@ -28,7 +28,7 @@ from micro_projects.server.scheduler import jobs, tick
 from micro_projects.web.context import now
 from support import founded, rundir
 from support.databases import Databases
-from support.statements import counted
+from support.statements import record_statements
 
 SIZES = (1, 1_000)
 PROPOSALS = 30
@@ -56,7 +56,7 @@ def application(databases: Databases, folder: Path, communities: int) -> Flask:
 
 def fill(communities: int) -> None:
     """Rows in bulk: a community, its open cycle, its proposals, some still seeking seconds, some screened."""
-    at, ruleset = now(), Pack().frozen().decode()
+    at, ruleset = now(), Ruleset().frozen().decode()
     above = db.session.query(Place).filter_by(level="subdistrict").first()
     author = db.session.query(Person).first()
     assert above is not None and author is not None
@@ -104,7 +104,7 @@ def fill(communities: int) -> None:
     connection.exec_driver_sql("PRAGMA defer_foreign_keys = ON")  # a cycle and its subject name each other
     for model, values in rows.items():
         connection.execute(insert(model), values)
-    for statement in relisted():
+    for statement in list_rebuild_statements():
         connection.exec_driver_sql(statement)
     db.session.commit()
 
@@ -140,14 +140,14 @@ def main() -> None:
         for communities in SIZES:
             progress(f"filling {communities:,} communities")
             app = application(databases, folder, communities)
-            with app.app_context(), counted() as first:
+            with app.app_context(), record_statements() as first:
                 tick(app)
             per_kind: Counter[str] = Counter()
             with app.app_context():
                 for job in jobs():
                     list(job.due(now()))  # the calendar is read once for all kinds
                 for job in jobs():
-                    with counted() as asked:
+                    with record_statements() as asked:
                         waiting = list(job.due(now()))
                     assert not waiting, job.name
                     per_kind[job.name] = len(asked)

@@ -8,9 +8,9 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-from verification.verifying.bench import Bench, zipped
+from verification.verifying.bench import LogBuilder, zipped
 
-from machine import beside, progress, show, table
+from machine import format_duration, measure_alternately, progress, table
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.tree import Tree
@@ -18,9 +18,9 @@ from micro_projects.verification.verifying.tree import Tree
 ENTRIES, LEAVES, RUNS = 10_000, 1_000_000, 3
 
 
-def bundle(entries: int) -> Bench:
+def bundle(entries: int) -> LogBuilder:
     """A log whose every fourth entry is about money, as those are looked at most."""
-    log = Bench()
+    log = LogBuilder()
     money = 0
     for number in range(entries):
         if number % 4:
@@ -65,10 +65,10 @@ def main() -> None:
         progress("building and verifying a bundle")
         zipped(bundle(ENTRIES).files(), path)
         size = path.stat().st_size
-        ours, raw = beside(lambda: verify(path), lambda: read_and_hash(path), runs=RUNS)
+        ours, raw = measure_alternately(lambda: verify(path), lambda: read_and_hash(path), runs=RUNS)
     progress("computing the root")
     leaves = b"".join(hashlib.sha256(b"%d" % n).digest() for n in range(LEAVES))
-    tree, plain = beside(lambda: root(leaves), lambda: plain_root(leaves), runs=RUNS)
+    tree, plain = measure_alternately(lambda: root(leaves), lambda: plain_root(leaves), runs=RUNS)
     rows = [
         [
             f"bundle of {ENTRIES:,} entries ({size / 2**20:.0f} MiB)",
@@ -84,7 +84,7 @@ def main() -> None:
         "Ceiling of the bundle: reading every file of the ZIP and hashing it once. Of the root: `merkle.root_of`,"
     )
     print(
-        f"which keeps no nodes. {RUNS} runs by turns after one warm-up; the median bundle took {show(ours.median)}."
+        f"which keeps no nodes. {RUNS} runs by turns after one warm-up; the median bundle took {format_duration(ours.median)}."
     )
 
 

@@ -9,7 +9,17 @@ from pathlib import Path
 
 from flask import Flask
 from flask.testing import FlaskClient
-from pages import CHOICES, CYCLE, READER, application, bare, by_turns, filled_again, in_bulk, more
+from pages import (
+    CHOICES,
+    CYCLE,
+    READER,
+    add_proposals,
+    application,
+    bare_flask_client,
+    in_bulk,
+    make_template_renderer,
+    measure_cpu_in_turns,
+)
 from sqlalchemy import Connection, text
 
 from machine import Times, progress, table
@@ -18,7 +28,7 @@ from micro_projects.voting.rounds.ballot_rules import FORMS
 from support import ballot, rundir
 from support.databases import Databases
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 PATH = f"/rounds/{ballot.ROUND}/vote"
 CAST = f"/rounds/{ballot.ROUND}/ballot"
@@ -26,7 +36,7 @@ CAST = f"/rounds/{ballot.ROUND}/ballot"
 
 def long_ballot(connection: Connection) -> None:
     """Two hundred proposals with their texts, all of them on the ballot."""
-    more(connection, CHOICES)
+    add_proposals(connection, CHOICES)
     connection.execute(
         text(
             "INSERT INTO round_project (round_id, proposal_id, code, title, text_hash, cost, place, exclusive_group, "
@@ -40,7 +50,7 @@ def long_ballot(connection: Connection) -> None:
     )
 
 
-def in_form(url: str, form: str) -> None:
+def set_ballot_form(url: str, form: str) -> None:
     """The open round as if its pack had named this form; a ballot may choose ten of them."""
     engine = create_engine(url)
     with engine.connect().execution_options(write=True) as connection:
@@ -70,10 +80,10 @@ def page(app: Flask, client: FlaskClient, form: str) -> list[object]:
     shown = answer.text.count('class="choice')
     assert answer.status_code == 200
     assert shown >= CHOICES, shown
-    floor = bare(answer.text)
+    floor = bare_flask_client(answer.text)
     with app.app_context():
-        again = filled_again(app, client, PATH)
-    times = by_turns(lambda: client.get(PATH), again, lambda: floor.get("/"))
+        again = make_template_renderer(app, client, PATH)
+    times = measure_cpu_in_turns(lambda: client.get(PATH), again, lambda: floor.get("/"))
     weight = f"{len(gzip.compress(answer.data)) / 1000:.0f} kB"
     return _row(f"ballot, {form}", lambda: client.get(PATH), times, weight)
 
@@ -89,12 +99,14 @@ def casting(app: Flask, client: FlaskClient, token: str) -> list[object]:
         return answer
 
     html = client.post(CAST, data=data, headers=as_browser).text
-    floor = bare(html)
-    return _row("casting a ballot", cast, by_turns(cast, lambda: None, lambda: floor.get("/")), "")
+    floor = bare_flask_client(html)
+    return _row(
+        "casting a ballot", cast, measure_cpu_in_turns(cast, lambda: None, lambda: floor.get("/")), ""
+    )
 
 
 def _row(name: str, ask: Callable[[], object], times: list[Times], weight: str) -> list[object]:
-    with counted() as statements:
+    with record_statements() as statements:
         ask()
     ours, filled, flask = times
     ratio = f"{ours.median / flask.median:.1f} ×"
@@ -107,12 +119,12 @@ def rows(folder: Path) -> Iterator[list[object]]:
     progress("preparing an open vote")
     url = ballot.url(Databases(folder), "sqlite", folder, home)
     in_bulk(url, long_ballot)
-    app = application(url, home, ballot.opened(folder))
+    app = application(url, home, ballot.current_time(folder))
     client, token = signed_in(app)
     for form in FORMS:
-        in_form(url, form)
+        set_ballot_form(url, form)
         yield page(app, client, form)
-    in_form(url, "approval")
+    set_ballot_form(url, "approval")
     yield casting(app, client, token)
 
 

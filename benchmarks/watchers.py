@@ -21,17 +21,17 @@ from urllib.parse import urlencode
 import httpx
 
 from config import from_environment
-from machine import percentile, progress, show, table
+from machine import format_duration, percentile, progress, table
 from micro_projects.app import create_app
 from micro_projects.demo.founding import again
 from micro_projects.demo.visitor import Visitor
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from support import founded, rundir
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 from support.databases import Databases
 from support.founded import PASSWORD
-from support.serving import COMMAND, PATIENCE, Served
+from support.serving import COMMAND, TIMEOUT, ServerProcess
 
 WATCHERS = 100
 SECONDS = 30.0
@@ -63,7 +63,7 @@ def running_session(environment: dict[str, str]) -> tuple[str, datetime]:
 
 
 @dataclass
-class Course:
+class PollResults:
     """What the watchers saw, and what it cost them."""
 
     polls: int = 0
@@ -75,9 +75,9 @@ class Course:
     lock: threading.Lock = field(default_factory=threading.Lock)
 
 
-def watch(host: str, code: str, until: float, course: Course) -> None:
+def watch(host: str, code: str, until: float, course: PollResults) -> None:
     """One watcher: a poll each second, as the page's script does, on a connection kept open."""
-    connection = http.client.HTTPConnection(host, timeout=PATIENCE)
+    connection = http.client.HTTPConnection(host, timeout=TIMEOUT)
     tag, view = "", random.choice(["wall", "phone", ""])
     time.sleep(random.random() * EVERY)
     while time.monotonic() < until:
@@ -110,7 +110,7 @@ def watch(host: str, code: str, until: float, course: Course) -> None:
 
 def read_home(host: str, until: float, waits: list[float]) -> None:
     """Another page, read steadily meanwhile."""
-    connection = http.client.HTTPConnection(host, timeout=PATIENCE)
+    connection = http.client.HTTPConnection(host, timeout=TIMEOUT)
     while (began := time.monotonic()) < until:
         connection.request("GET", "/")
         connection.getresponse().read()
@@ -142,7 +142,7 @@ FORM = "application/x-www-form-urlencoded"
 
 def version(host: str, code: str) -> int:
     """The session's number now."""
-    found: int = httpx.get(f"http://{host}/sessions/{code}/state", timeout=PATIENCE).json()["version"]
+    found: int = httpx.get(f"http://{host}/sessions/{code}/state", timeout=TIMEOUT).json()["version"]
     return found
 
 
@@ -161,7 +161,7 @@ def memory(leader: int) -> dict[int, int]:
     return {pid: resident(pid) for pid in workers}
 
 
-def measure(served: Served, code: str, seconds: float) -> None:
+def measure(served: ServerProcess, code: str, seconds: float) -> None:
     """First the other page alone, then everybody."""
     host = served.address.removeprefix("http://")
     alone: list[float] = []
@@ -170,7 +170,7 @@ def measure(served: Served, code: str, seconds: float) -> None:
     process = served._process
     assert process is not None
     beside: list[float] = []
-    course, until = Course(), time.monotonic() + seconds
+    course, until = PollResults(), time.monotonic() + seconds
     threads = [
         threading.Thread(target=watch, args=(host, code, until, course), daemon=True) for _ in range(WATCHERS)
     ]
@@ -180,7 +180,7 @@ def measure(served: Served, code: str, seconds: float) -> None:
     time.sleep(2)
     sizes = [memory(process.pid)]
     pressed: dict[int, tuple[float, float]] = {}
-    with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+    with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
         Visitor(client, "moderator").sign_in(PASSWORD)
         n = 0
         while time.monotonic() < until - ACT_EVERY:
@@ -192,12 +192,12 @@ def measure(served: Served, code: str, seconds: float) -> None:
                 sizes.append(memory(process.pid))
             time.sleep(max(0.0, next_at - time.monotonic()))
     for thread in threads:
-        thread.join(PATIENCE)
+        thread.join(TIMEOUT)
     report(course, pressed, alone, beside, [*sizes, memory(process.pid)], seconds)
 
 
 def report(
-    course: Course,
+    course: PollResults,
     pressed: dict[int, tuple[float, float]],
     alone: list[float],
     beside: list[float],
@@ -217,17 +217,29 @@ def report(
     rows = [
         [
             "an act, from pressing to being seen by all",
-            show(statistics.median(to_all)),
-            show(max(to_all)),
+            format_duration(statistics.median(to_all)),
+            format_duration(max(to_all)),
         ],
-        ["… by one watcher", show(statistics.median(to_each)), show(percentile(to_each, 0.99))],
-        ["… the act itself", show(statistics.median(acts)), show(max(acts))],
-        ["a poll", show(statistics.median(course.waits)), show(percentile(course.waits, 0.99))],
-        ["the home page, nobody watching", show(statistics.median(alone)), show(percentile(alone, 0.99))],
+        [
+            "… by one watcher",
+            format_duration(statistics.median(to_each)),
+            format_duration(percentile(to_each, 0.99)),
+        ],
+        ["… the act itself", format_duration(statistics.median(acts)), format_duration(max(acts))],
+        [
+            "a poll",
+            format_duration(statistics.median(course.waits)),
+            format_duration(percentile(course.waits, 0.99)),
+        ],
+        [
+            "the home page, nobody watching",
+            format_duration(statistics.median(alone)),
+            format_duration(percentile(alone, 0.99)),
+        ],
         [
             "the home page, all watching",
-            show(statistics.median(beside)),
-            show(percentile(beside, 0.99)),
+            format_duration(statistics.median(beside)),
+            format_duration(percentile(beside, 0.99)),
         ],
     ]
     print(table(["what", "p50", "max (acts) or p99"], rows))
@@ -243,7 +255,7 @@ def main() -> None:
         url = Databases(folder).fresh("sqlite", "founded", lambda empty: founded.fill(folder, empty))
         home = folder / "home"
         founded.copy_keys(folder, url, home)
-        stamp(url)
+        stamp_newest_migration(url)
         environment = {
             "MICRO_PROJECTS_HOME": str(home),
             "MICRO_PROJECTS_DATABASE_URL": url,
@@ -252,7 +264,7 @@ def main() -> None:
         progress("opening a session")
         code, at = running_session({**environment, "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1"})
         progress(f"watching for {seconds:.0f} s")
-        served = Served({**environment, "MICRO_PROJECTS_WORKERS": "2"}, folder / "serve.log", at)
+        served = ServerProcess({**environment, "MICRO_PROJECTS_WORKERS": "2"}, folder / "serve.log", at)
         served.command = (sys.executable, "-c", COMMAND)  # forked, it would have our memory too
         served.start()
         try:

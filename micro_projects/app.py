@@ -22,7 +22,7 @@ from micro_projects.disclosure.signing.queries import signing_failed
 from micro_projects.extensions import db
 from micro_projects.kernel import shared_folder
 from micro_projects.kernel.clock import Clock, SystemClock
-from micro_projects.kernel.clock_jump import Steady
+from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.monitoring import logs
 from micro_projects.monitoring.gauges import TICK_MARK as TICK_MARK
 from micro_projects.paths import top
@@ -55,7 +55,7 @@ MAX_TEXT = 13 * 1024 * 1024
 STALE_SECONDS = 60
 CLOCK_MARK = "clock"
 """File in HOME that pairs the wall clock with a monotonic one, to detect clock jumps."""
-_FRAME = "micro_projects.frame"
+_CONTEXT_CACHE_KEY = "micro_projects.frame"
 
 
 def create_app(settings: Settings | None = None, clock: Clock | None = None) -> Flask:
@@ -67,7 +67,7 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     app.config.update(
         SECRET_KEY=settings.secret_key,
         SQLALCHEMY_DATABASE_URI=settings.database_url,
-        SQLALCHEMY_ENGINE_OPTIONS=_engine_options(settings.database_url),
+        SQLALCHEMY_ENGINE_OPTIONS=_build_engine_options(settings.database_url),
         MAX_CONTENT_LENGTH=MAX_REQUEST,
         MAX_FORM_MEMORY_SIZE=1024 * 1024,
         SESSION_COOKIE_SAMESITE="Lax",
@@ -84,15 +84,17 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     if settings.shared:
         shared_folder.note_seen(settings.shared, settings.home)
     if isinstance(clock, SystemClock) and not (settings.clock or settings.demo):
-        app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # simulated clocks jump on purpose
+        app.extensions["steady"] = ClockJumpDetector(
+            settings.home / CLOCK_MARK
+        )  # simulated clocks jump on purpose
     # take the scheme from the nearest proxy, unless each proxy added its own
     if proxies := settings.trusted_proxies:
         proxied_app = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
         app.wsgi_app = ProxyFix(proxied_app, x_for=0, x_proto=1)  # type: ignore[method-assign]
     app.url_map.converters.update(converters.CONVERTERS)
     registry.load_models()
-    _database(app)
-    app.before_request(_limit_text)  # before anything reads the form
+    _init_database(app)
+    app.before_request(_limit_text_request_size)  # before anything reads the form
     request_filters.init(app)  # before the CSRF check, whose error page shows what was typed
     CSRFProtect(app)
     locale.init(app)
@@ -111,24 +113,24 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
     idempotency.init(app)
     optimistic_lock.init(app)
     app.after_request(wechat_browser.explain_download)  # runs first, so that its page gets the usual headers
-    _sign_in(app)
+    _init_login_manager(app)
     for module in registry.modules("access"):
         if hasattr(module, "ACTS"):
-            access.enter(module.ACTS)
+            access.register_permissions(module.ACTS)
     registry.connect()
     for blueprint in registry.blueprints():
         app.register_blueprint(blueprint)
     api.init(app)
-    app.context_processor(_context)
+    app.context_processor(_get_template_context)
     if settings.demo:
         from micro_projects.demo import guide
 
         guide.init(app)
-    app.extensions["unready"] = lambda: _unready(app)
+    app.extensions["unready"] = lambda: _find_readiness_problem(app)
     return app
 
 
-def _database(app: Flask) -> None:
+def _init_database(app: Flask) -> None:
     """Set up the engine without connecting.
 
     Raises `WrongSetting` for a malformed URL, hiding SQLAlchemy's message because it may contain the password.
@@ -146,7 +148,7 @@ def _database(app: Flask) -> None:
             Path(str(db.engine.url.database)).parent.mkdir(parents=True, exist_ok=True)
 
 
-def _engine_options(url: str) -> dict[str, Any]:
+def _build_engine_options(url: str) -> dict[str, Any]:
     """Return the SQLAlchemy engine options for a database URL.
 
     Parameters are hidden from logged errors because they include ballots and user text. The query cache is larger
@@ -164,13 +166,13 @@ def _engine_options(url: str) -> dict[str, Any]:
     return {**common, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
 
 
-def _limit_text() -> None:
+def _limit_text_request_size() -> None:
     """Apply the smaller size limit to requests that are not file uploads."""
     if request.mimetype != "multipart/form-data":
         request.max_content_length = MAX_TEXT
 
 
-def _sign_in(app: Flask) -> None:
+def _init_login_manager(app: Flask) -> None:
     """Set up Flask-Login with the application's user loader."""
     from micro_projects.community.people.sign_in.sessions import load
 
@@ -179,7 +181,7 @@ def _sign_in(app: Flask) -> None:
     manager.user_loader(load)
 
 
-def _unready(app: Flask) -> str:
+def _find_readiness_problem(app: Flask) -> str:
     """Return why the server is not ready for traffic, or "" if it is. Raises if the database is unreachable."""
     if measure_clock_jump(app) is not None:
         return "the machine's clock has leapt; see micro-projects clock"
@@ -191,16 +193,16 @@ def _unready(app: Flask) -> str:
     return ""
 
 
-def _context() -> dict[str, Any]:
+def _get_template_context() -> dict[str, Any]:
     """Return the template context, cached per request until the language or the signed-in user changes."""
     cache_key = (locale.language(), get_actor_or_none())
-    cached: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
+    cached: tuple[object, dict[str, Any]] | None = request.environ.get(_CONTEXT_CACHE_KEY)
     if cached is None or cached[0] != cache_key:
-        cached = request.environ[_FRAME] = (cache_key, _frame())
+        cached = request.environ[_CONTEXT_CACHE_KEY] = (cache_key, _build_base_context())
     return cached[1]
 
 
-def _frame() -> dict[str, Any]:
+def _build_base_context() -> dict[str, Any]:
     """Build the variables that the base template needs."""
     from micro_projects.front.frame import frame
 
@@ -223,12 +225,12 @@ def _frame() -> dict[str, Any]:
 def static_url(path: str) -> str:
     """Return a static file's URL with a content fingerprint, so that browsers can cache it indefinitely."""
     if current_app.debug:  # the file may have been edited
-        _fingerprint.cache_clear()
-    return current_app.url_for("static", filename=path, v=_fingerprint(path))
+        _hash_static_file.cache_clear()
+    return current_app.url_for("static", filename=path, v=_hash_static_file(path))
 
 
 @lru_cache(maxsize=256)
-def _fingerprint(path: str) -> str:
+def _hash_static_file(path: str) -> str:
     """Return a short content hash of a static file, or "" if it does not exist."""
     file = TOP / "static" / path
     return hashlib.sha256(file.read_bytes()).hexdigest()[:12] if file.is_file() else ""

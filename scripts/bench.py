@@ -76,7 +76,7 @@ def main(wanted: list[str]) -> int:
     from support import rundir
 
     results = FOLDER / "output.md"
-    known = _known(results.read_text(encoding="utf-8")) if results.exists() else {}
+    known = _parse_sections(results.read_text(encoding="utf-8")) if results.exists() else {}
     names = [path.stem for path in sorted(FOLDER.glob("*.py")) if path.stem not in PARTS]
     numbers = tuple(word for word in wanted if word.isdigit())
     usual = [name for name in names if name not in BY_NAME and WHOLE not in known.get(name, "")]
@@ -96,7 +96,7 @@ def main(wanted: list[str]) -> int:
         played.mkdir(exist_ok=True)
         for name in some:
             given = numbers if wanted else SHORTER.get(name, ())
-            section, exit_code = _section(FOLDER / f"{name}.py", played, given)
+            section, exit_code = _run_benchmark(FOLDER / f"{name}.py", played, given)
             if exit_code:
                 crashed.append(name)
             below = f"*{' '.join((f'{name}.py', *given))}, {strftime('%Y-%m-%d')}{how}: {describe()}*"
@@ -118,7 +118,7 @@ def main(wanted: list[str]) -> int:
     return 1 if crashed else 0
 
 
-def _known(text: str) -> dict[str, str]:
+def _parse_sections(text: str) -> dict[str, str]:
     """Split the existing output into sections, keyed by benchmark name."""
     sections = (f"## {section.strip()}" for section in text.split("\n## ")[1:])
     return {
@@ -126,7 +126,7 @@ def _known(text: str) -> dict[str, str]:
     }
 
 
-def _section(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str], int]:
+def _run_benchmark(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str], int]:
     """Run one benchmark in a subprocess; return its Markdown heading and output, and its exit code."""
     docstring = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"{path.stem} …", flush=True)
@@ -145,7 +145,7 @@ def _section(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str
     return [f"## {docstring.splitlines()[0]}", output.strip()], run.returncode
 
 
-def one(played: Path, path: str) -> None:
+def run_in_process(played: Path, path: str) -> None:
     """Run one benchmark in this process, sharing seeded data with others through the folder `played`."""
     from support import rundir
 
@@ -180,6 +180,6 @@ if __name__ == "__main__":
     if sys.argv[1:2] == ["--one"]:
         played = Path(sys.argv[2])
         sys.argv[:] = sys.argv[3:]
-        one(played, sys.argv[0])
+        run_in_process(played, sys.argv[0])
     else:
         sys.exit(main(sys.argv[1:]))

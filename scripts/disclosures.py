@@ -43,12 +43,12 @@ LIMITS = {"convene_days": "days"}
 """Cycle rule keys measured in calendar days rather than working days."""
 
 
-def limit(key: str) -> str:
+def describe_time_limit(key: str) -> str:
     """Describe the default time limit of a cycle rule key and its source, in Markdown."""
-    from micro_projects.cycles.pack import SOURCE, Pack
+    from micro_projects.cycles.pack import SOURCE, Ruleset
 
     name, _, kind = key.partition(".")
-    value = getattr(Pack(), name)
+    value = getattr(Ruleset(), name)
     ground = "guidance" if name in SOURCE else "our default"
     return f"{value[kind] if kind else value} {LIMITS.get(name, 'working days')} (`{key}`), {ground}"
 
@@ -81,7 +81,7 @@ def pages() -> dict[Path, str]:
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
     """Yield the Markdown list item for each kind of log entry."""
     for kind in kinds:
-        until = f" · {limit(kind.days)}" if kind.days else ""
+        until = f" · {describe_time_limit(kind.days)}" if kind.days else ""
         yield f"- [`{kind.code}`](../../schemas/{kind.code}.json) **{kind.name}** · {said.get(kind.name, '')}\n"
         text = f"{said.get(kind.says, '')} `{kind.act}`{until}"
         yield fill(text, WIDTH, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False) + "\n"
@@ -89,25 +89,25 @@ def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterato
 
 def schemas() -> dict[Path, str]:
     """Return, by path, the JSON schemas that contain proposal text, updated to include every text field."""
-    from micro_projects.proposals.proposal.text_fields import SAID
+    from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 
     english_, generated = english(), {}
     for path in sorted((DOCS / "schemas").glob("*.json")):
         schema = json.loads(path.read_text(encoding="utf-8"))
-        for properties in texts(schema):
-            for name, about in SAID.items():
+        for properties in find_text_properties(schema):
+            for name, about in FIELD_SPECS.items():
                 title = f"{about.label} / {english_.get(about.label, '')}"
                 properties.setdefault(name, {"title": title, "$ref": "#/$defs/own"})
             generated[path] = json.dumps(schema, indent=2, ensure_ascii=False) + "\n"
     return generated
 
 
-def texts(schema: Any) -> Iterator[dict[str, Any]]:
+def find_text_properties(schema: Any) -> Iterator[dict[str, Any]]:
     """Yield the ``properties`` of each proposal text object nested in a JSON schema."""
     if isinstance(schema, dict) and {"problem", "wish", "estimate"} <= schema.get("properties", {}).keys():
         yield schema["properties"]
     for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
-        yield from texts(inner)
+        yield from find_text_properties(inner)
 
 
 if __name__ == "__main__":

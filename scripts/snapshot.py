@@ -18,7 +18,7 @@ sys.path[0] = str(Path(__file__).resolve().parent.parent)
 from micro_projects.app import create_app  # noqa: E402
 from micro_projects.demo import filling, snapshot  # noqa: E402
 from micro_projects.extensions import db  # noqa: E402
-from micro_projects.kernel.clock import KeptClock  # noqa: E402
+from micro_projects.kernel.clock import StoredOffsetClock  # noqa: E402
 from micro_projects.ops import migrations  # noqa: E402
 from micro_projects.settings import from_environment  # noqa: E402
 
@@ -53,7 +53,7 @@ def play() -> None:
         app = create_app(from_environment({"MICRO_PROJECTS_HOME": folder, "MICRO_PROJECTS_DEMO": "1"}))
         app.config["REWRITE_NOTICE_PDF"] = decompress_pdf
         clock = app.extensions["clock"]
-        assert isinstance(clock, KeptClock)
+        assert isinstance(clock, StoredOffsetClock)
         clock.set(PRESENT)
         with app.app_context():
             migrations.upgrade(db.engine)

@@ -48,7 +48,7 @@ OTHER_LANGUAGE = re.compile(r"""<(\w+)[^>]*\slang=["']zh[^>]*>[^<]*</\1>""")
 
 
 @dataclass
-class Found:
+class SourceMessage:
     """One message id and where it is used; `plural` when it comes from ngettext."""
 
     context: str | None
@@ -67,9 +67,9 @@ class Found:
         return self.context, self.id
 
 
-def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], Found]:
+def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], SourceMessage]:
     """Extract every message id from the code and templates, keyed by (context, id)."""
-    found: dict[tuple[str | None, str], Found] = {}
+    found: dict[tuple[str | None, str], SourceMessage] = {}
     for path, method, options in _sources(root):
         for line, extracted, _, context in extract_from_file(
             method, path, keywords=KEYWORDS, options=options
@@ -79,7 +79,7 @@ def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], Found]:
             )
             if not singular:
                 continue
-            message = found.setdefault((context, singular), Found(context, singular, plural))
+            message = found.setdefault((context, singular), SourceMessage(context, singular, plural))
             message.plural = message.plural or plural
             message.places.append(f"{path.relative_to(root)}:{line}")
     return found
@@ -125,11 +125,17 @@ def faults(root: Path = ROOT) -> list[str]:
         if message.key not in english
     ]
     ids = {message.id for message in code.values()} | {message.plural for message in code.values()}
-    wrong += _run_together(root, {key[1]: str(entries[0][1].string) for key, entries in english.items()})
-    return sorted(wrong) + sorted(_bare_in_templates(root, ids)) + sorted(_bare_in_code(root, ids))
+    wrong += _find_missing_spaces(
+        root, {key[1]: str(entries[0][1].string) for key, entries in english.items()}
+    )
+    return (
+        sorted(wrong)
+        + sorted(_find_unmarked_in_templates(root, ids))
+        + sorted(_find_unmarked_in_code(root, ids))
+    )
 
 
-def _faults_of(entry: Message, used: Found) -> Iterator[str]:
+def _faults_of(entry: Message, used: SourceMessage) -> Iterator[str]:
     """Yield the problems of one catalogue entry: fuzzy, empty, wrong plural or placeholders, or leftover Chinese."""
     strings = entry.string if isinstance(entry.string, tuple) else (entry.string,)
     if entry.fuzzy:
@@ -149,7 +155,7 @@ def _faults_of(entry: Message, used: Found) -> Iterator[str]:
             yield "{one|many} stands whole, after a number"
 
 
-def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
+def _find_missing_spaces(root: Path, english: dict[str, str]) -> Iterator[str]:
     """Yield a problem line where a template joins two sentences that need a space between them in English."""
     for path in sorted((root / "templates").rglob("*.html")):
         # White space that a "-" strips moves inside the tag, which keeps the line numbers.
@@ -162,7 +168,7 @@ def _run_together(root: Path, english: dict[str, str]) -> Iterator[str]:
                 yield f"{path.relative_to(root)}:{number}: no space before: {_short(second)}"
 
 
-def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
+def _find_unmarked_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
     """Yield a problem line for each Chinese text in a template outside ``_()`` or an element with ``lang="zh…"``."""
 
     def blank(match: re.Match[str]) -> str:
@@ -186,7 +192,7 @@ OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py", "validate_import.p
 """Paths that may contain unmarked Chinese: the demo, and standalone tools that print both languages."""
 
 
-def _bare_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
+def _find_unmarked_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
     """Yield a problem line for each unmarked Chinese phrase in code, except in `OWN_WORDS` or on ``zh only`` lines."""
     for path in sorted((root / "micro_projects").rglob("*.py")):
         if OWN_WORDS & set(path.relative_to(root).parts):
@@ -218,23 +224,23 @@ def missing(root: Path = ROOT) -> str:
             source = Path(place.rpartition(":")[0])
             for above in (source, *source.parents):
                 beside[above][known[message.key]] += 1
-    per_file: dict[Path, list[Found]] = defaultdict(list)
+    per_file: dict[Path, list[SourceMessage]] = defaultdict(list)
     for message in found.values():
         if message.needs_english and message.key not in known:
-            per_file[_home(Path(message.places[0].rpartition(":")[0]), beside)].append(message)
+            per_file[_choose_po_file(Path(message.places[0].rpartition(":")[0]), beside)].append(message)
     return "\n".join(
         f"# ---- paste into {file}\n\n" + "\n".join(map(_stanza, entries))
         for file, entries in sorted(per_file.items())
     )
 
 
-def _home(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
+def _choose_po_file(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
     """Return the .po file that holds most translations of a source file or, for a new file, of its folder."""
     near = next((path for path in (source, *source.parents) if path in beside), None)
     return beside[near].most_common(1)[0][0] if near else Path("micro_projects/translations/en")
 
 
-def _stanza(message: Found) -> str:
+def _stanza(message: SourceMessage) -> str:
     """Format an untranslated .po entry for a message."""
     lines = [f"#: {place}" for place in message.places[:3]]
     lines += ["#, python-format"] if PLACE.search(message.id) else []

@@ -130,16 +130,16 @@ def _instrument_application(run_folder: Path) -> None:
     belonging.watch()
     pressed.watch(run_folder)
     password_hashing.use_lowest_cost()
-    quick.templates(run_folder / "templates")
+    quick.share_template_bytecode(run_folder / "templates")
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Iterator[None]:
     """Select the tier, keep each file on one worker, and start with the long tests."""
     _deselect_other_tiers(config, items)
-    order.grouped(items)
+    order.group_by_file(items)
     yield
-    items[:] = order.arranged(items)
+    items[:] = order.sort_tests(items)
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
@@ -150,7 +150,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     )
     if stash[_USES_APPLICATION]:
         _instrument_application(stash[_RUN])
-    quick.little_garbage()
+    quick.reduce_garbage_collection()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -171,8 +171,8 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
         return
     from support import disclosed, pressed
 
-    missing = {f"the disclosure {kind}" for kind in disclosed.never_made(config.stash[_RUN])}
-    missing |= pressed.never_done(config.stash[_RUN])
+    missing = {f"the disclosure {kind}" for kind in disclosed.find_unwritten_kinds(config.stash[_RUN])}
+    missing |= pressed.find_unexercised(config.stash[_RUN])
     if tier == "fast":
         Path(handover).write_text("\n".join(missing), encoding="utf-8")
         return
@@ -204,7 +204,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool:
     """Run a test with pytest's standard protocol on a preallocated stack, collecting garbage occasionally."""
-    quick.sweep()
+    quick.collect_garbage_occasionally()
     return quick.with_deep_stack(runner.pytest_runtest_protocol, item, nextitem)
 
 
@@ -242,7 +242,7 @@ def no_network() -> Iterator[None]:
 @pytest.fixture(autouse=True)
 def no_error_is_logged(request: pytest.FixtureRequest) -> Iterator[None]:
     """Fail the test if the application logs an error, unless it is marked ``logs_errors``."""
-    with nullcontext() if request.node.get_closest_marker("logs_errors") else swallowed.nothing():
+    with nullcontext() if request.node.get_closest_marker("logs_errors") else swallowed.expect_none():
         yield
 
 
@@ -257,7 +257,7 @@ def sheets_are_hung(request: pytest.FixtureRequest) -> Iterator[None]:
 
     if "app" in request.fixturenames:
         application.connect()
-    with boards.at_once():
+    with boards.auto_posting():
         yield
 
 
@@ -266,15 +266,15 @@ def pytest_runtest_call(item: pytest.Item) -> Iterator[None]:
     """Restore any pending cached state before the test body runs."""
     if not item.config.stash[_USES_APPLICATION]:
         return (yield)
-    from support.kept import Stand
+    from support.kept import StateCache
 
-    if Stand.current is not None:
-        Stand.current.stand()
-    Stand.body = True
+    if StateCache.current is not None:
+        StateCache.current.stand()
+    StateCache.body = True
     try:
         return (yield)
     finally:
-        Stand.body = False
+        StateCache.body = False
 
 
 # Fixtures
@@ -295,7 +295,7 @@ def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
         from support import year as year_support
 
         request.getfixturevalue("database_url")
-        return ManualClock(year_support.ended(run_folder))
+        return ManualClock(year_support.ended_at(run_folder))
     return ManualClock(START)
 
 
@@ -384,17 +384,17 @@ def app(
     from micro_projects.web import sole_community
     from support import application
     from support.client import Client
-    from support.kept import Stand
+    from support.kept import StateCache
 
     served = "listening" in request.fixturenames  # the port becomes part of its settings
-    flask_app = application.new(settings, clock) if served else application.moved(settings, clock)
+    flask_app = application.new(settings, clock) if served else application.reuse_app(settings, clock)
     if not served:
-        Stand.current = Stand(flask_app, clock, databases, monkeypatch)
+        StateCache.current = StateCache(flask_app, clock, databases, monkeypatch)
     flask_app.extensions[sole_community.KEY] = sole_community.IN_DISTRICT  # keeps query counts steady
     flask_app.testing = True
     flask_app.test_client_class = Client
     yield flask_app
-    Stand.current = None
+    StateCache.current = None
     with flask_app.app_context():
         db.session.remove()
         for engine in db.engines.values():

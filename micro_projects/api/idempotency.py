@@ -22,19 +22,19 @@ from micro_projects.web.preview import guard_disclosures
 from micro_projects.web.transactions import begin_write
 
 HEADER = "Idempotency-Key"
-_PATTERN = "^[!-~]{1,255}$"
+_KEY_PATTERN = "^[!-~]{1,255}$"
 KEY_PARAMETER = {
     "name": HEADER,
     "in": "header",
     "description": "A new random value for each action. A retry with the same value is not carried out again.",
-    "schema": {"type": "string", "pattern": _PATTERN},
+    "schema": {"type": "string", "pattern": _KEY_PATTERN},
 }
 
 
 def get_key() -> str:
     """Return the request's idempotency key, or "" if it has none."""
     key = request.headers.get(HEADER)
-    if key is not None and not re.fullmatch(_PATTERN, key):
+    if key is not None and not re.fullmatch(_KEY_PATTERN, key):
         reject_fields({HEADER: ["Must be 1 to 255 visible ASCII characters."]})
     return key or ""
 
@@ -65,7 +65,7 @@ def write_once(
                 return action(now) or ""
             row = db.session.get(ApiRequest, key_hash)
             if row is not None and (key or now - row.at < SAME):
-                return _replay(row, fingerprint)
+                return _replay_result(row, fingerprint)
             result = action(now) or ""
             row = row or ApiRequest(key_hash=key_hash, fingerprint=fingerprint)
             row.result, row.at = result, now
@@ -78,10 +78,10 @@ def write_once(
         # Shared transactions overlap on PostgreSQL, so the retry may have committed first.
         if not shared or (row := db.session.get(ApiRequest, key_hash)) is None:
             raise
-        return _replay(row, fingerprint)
+        return _replay_result(row, fingerprint)
 
 
-def _replay(row: ApiRequest, fingerprint: bytes) -> str:
+def _replay_result(row: ApiRequest, fingerprint: bytes) -> str:
     """Return an earlier request's result. Raises `Refused` if it was a different request."""
     require(row.fingerprint == fingerprint, KEY_REUSED)
 

@@ -19,7 +19,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.forms import DecisionForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening.decision_actions import MOST_TEXT, Ruling, decide
-from micro_projects.proposals.told_queries import d3_let_go
+from micro_projects.proposals.told_queries import select_result_release_time
 from micro_projects.web.forms import (
     Form,
     at_most,
@@ -70,7 +70,7 @@ class ApprovalTable(ProposalTable):
         """Load the assessed prices, and which proposals have cleared the notice of the result."""
         ids = [proposal.id for proposal in proposals]
         self.prices = {proposal_id: opinions.price for proposal_id, opinions in in_force(ids).items()}
-        cleared = select(Proposal.id).where(Proposal.id.in_(ids), d3_let_go().is_not(None))
+        cleared = select(Proposal.id).where(Proposal.id.in_(ids), select_result_release_time().is_not(None))
         self.cleared = set(db.session.scalars(cleared))
 
     def is_waiting(self, record: Proposal) -> bool:

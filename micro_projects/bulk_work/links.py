@@ -21,7 +21,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.web.access import may
 
 TABLES: dict[str, type[BulkTable[Any]]] = {
@@ -42,7 +42,7 @@ def list_batch_links(actor: Actor | None, cycle: Cycle) -> list[tuple[str, str]]
     ]
 
 
-def list_task_links(actor: Actor, tasks: Sequence[DeskItem]) -> list[tuple[str, str]]:
+def list_task_links(actor: Actor, tasks: Sequence[TaskItem]) -> list[tuple[str, str]]:
     """Return (label, URL) of each table that covers several of the actor's tasks, in at most one query."""
     steps = {table.record_endpoint: step for step, table in TABLES.items()}
     covered = [

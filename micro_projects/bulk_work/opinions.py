@@ -13,8 +13,8 @@ from wtforms.validators import Optional
 from micro_projects.bulk_work.proposal_table import ProposalTable
 from micro_projects.bulk_work.table import EMPTY_ROW, Column, RowForm, build_choices
 from micro_projects.deliberation.discussion.opinions import queries, rules
-from micro_projects.deliberation.discussion.opinions.actions import Given, give_opinion
-from micro_projects.deliberation.discussion.opinions.forms import GivenForm, ItemsField
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
+from micro_projects.deliberation.discussion.opinions.forms import BaseOpinionForm, ItemsField
 from micro_projects.deliberation.discussion.rules import LONGEST_ANSWER, may_speak
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
@@ -25,7 +25,7 @@ from micro_projects.web.forms import (
 )
 
 
-class SharedOpinionForm(GivenForm):
+class SharedOpinionForm(BaseOpinionForm):
     """Who gives the opinions, with the explanation for the favourable ones."""
 
     explanation = StringField(
@@ -79,7 +79,7 @@ class OpinionTable(ProposalTable):
 
     def list_missing(self, proposal: Proposal) -> set[str]:
         """Return the kinds of opinion that the proposal lacks and the user may give now."""
-        opinions = self.given.get(proposal.id) or queries.InForce(proposal.version)
+        opinions = self.given.get(proposal.id) or queries.CurrentOpinions(proposal.version)
         if may_speak(proposal.state) and self.is_officer and opinions.assessed is None:
             return rules.KINDS.keys() - opinions.of.keys()
         return (
@@ -119,7 +119,7 @@ class OpinionTable(ProposalTable):
         for kind, favourable in verdicts.items():
             # Beside a negative opinion, the row's explanation is about that one only.
             row_explanation = data["explanation"] if not favourable or all(verdicts.values()) else ""
-            opinion = Given(
+            opinion = OpinionInput(
                 kind,
                 favourable,
                 row_explanation or (favourable and shared["explanation"]) or "",

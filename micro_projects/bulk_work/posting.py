@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from micro_projects.bulk_work.table import BulkTable, Row, RowForm
 from micro_projects.disclosure.boards.queries import boards
-from micro_projects.disclosure.desk_queries import at_board
+from micro_projects.disclosure.desk_queries import list_board_tasks
 from micro_projects.disclosure.forms import ReportPosted
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import showing
@@ -42,7 +42,7 @@ class PostingTable(BulkTable[Notice]):
     def load_records(self) -> Mapping[str, Notice]:
         """Return the batch's notices that have a period."""
         self.to_post = {
-            task.notice.id for task in at_board(self.by, self.now) if task.what in ("post", "new")
+            task.notice.id for task in list_board_tasks(self.by, self.now) if task.what in ("post", "new")
         }
         query = select(Notice).where(Notice.cycle_id == self.cycle.id, Notice.ends_at.is_not(None))
         query = query.order_by(Notice.id.not_in(self.to_post), Notice.id)

@@ -16,7 +16,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.page_queries import apart_from
+from micro_projects.proposals.proposal.page_queries import is_impartial
 from micro_projects.proposals.proposal.rules import OWN_INTEREST
 
 
@@ -29,7 +29,7 @@ class ProposalTable(BulkTable[Proposal]):
         """Return the batch's submitted proposals."""
         proposals = queries.of_cycle(self.cycle.id)
         impartial = select(Proposal.id).where(
-            Proposal.id.in_(candidate.id for candidate in proposals), apart_from(self.by.id)
+            Proposal.id.in_(candidate.id for candidate in proposals), is_impartial(self.by.id)
         )
         self.impartial = set(db.session.scalars(impartial))
         self.load_details(proposals)

@@ -19,7 +19,7 @@ from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.web.errors import format_refusal
-from micro_projects.web.forms import Form, mistakes
+from micro_projects.web.forms import Form, iter_errors
 from micro_projects.web.optimistic_lock import CHANGED
 
 Record = TypeVar("Record")
@@ -196,11 +196,11 @@ class BulkTable(ABC, Generic[Record]):
                 )
                 errors += [
                     (field.id, [*label_parts, field.label.text, error])
-                    for field, error in mistakes([outer_field])
+                    for field, error in iter_errors([outer_field])
                 ]
         for row in self.rows:
             name = f"{row.code} {row.title}"
-            errors += [(field.id, [name, field.label.text, error]) for field, error in mistakes(row.form)]
+            errors += [(field.id, [name, field.label.text, error]) for field, error in iter_errors(row.form)]
             if row.refusal:
                 errors.append((row.code, [name, row.refusal]))
         return errors

@@ -17,7 +17,7 @@ from micro_projects.web.access import allow, permit
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.preview import BACK, Unseen, list_hidden_fields, publish
+from micro_projects.web.preview import BACK, PreviewRequired, list_hidden_fields, publish
 
 
 @bp.route(f"/bulk/<code>/<any({', '.join(TABLES)}):step>", methods=["GET", "POST"])
@@ -43,11 +43,11 @@ def edit_table(code: str, step: str) -> Any:
             ahead=table.validate,
             within=partial(publish, always=True),
         )
-    except Unseen as unseen:
+    except PreviewRequired as unseen:
         return render_template(
             "bulk/preview.html",
             table=table,
-            would=previewing.shown(unseen.would),
+            would=previewing.build_previews(unseen.would),
             changed=unseen.changed,
             fields=list_hidden_fields(unseen),
             back_name=BACK,

@@ -26,26 +26,26 @@ if TYPE_CHECKING:
     from flask import Flask
 
 
-class Stopped(click.ClickException):
+class StartupError(click.ClickException):
     """A startup or configuration error (exit code 2)."""
 
     exit_code = 2
 
 
-class NotDone(click.ClickException):
+class CommandRefused(click.ClickException):
     """A refused command, with the reason and the next step (exit code 1)."""
 
     exit_code = 1
 
 
-class Unreadable(NotDone):
+class UnreadableInput(CommandRefused):
     """Unreadable input (exit code 2)."""
 
     exit_code = 2
 
 
 @contextmanager
-def _loading() -> Iterator[None]:
+def _pause_gc_for_imports() -> Iterator[None]:
     """Pause garbage collection during imports, then freeze the imported objects; saves a tenth of startup time."""
     module_count = len(sys.modules)
     gc.disable()
@@ -66,26 +66,26 @@ def application() -> Iterator[Flask]:
     one-line click errors.
     """
     try:
-        with _loading():
+        with _pause_gc_for_imports():
             from micro_projects.app import create_app
             from micro_projects.kernel.refusal import Refused
-            from micro_projects.web.errors import cause, format_refusal
+            from micro_projects.web.errors import format_refusal, to_operator_error
 
             app = create_app(from_environment())
     # OSError: an unreadable data directory or key is a configuration error too
     except (WrongSetting, OSError) as setting_error:
-        raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(setting_error))) from setting_error
+        raise StartupError(re.sub(r"^\[Errno \d+\] ", "", str(setting_error))) from setting_error
     with app.app_context():
         try:
             yield app
         except Refused as refused:
-            error_class = Unreadable if refused.refusal.status == 422 else NotDone
+            error_class = UnreadableInput if refused.refusal.status == 422 else CommandRefused
             raise error_class(format_refusal(refused)) from refused
         except WrongSetting as setting_error:
-            raise Stopped(str(setting_error)) from setting_error
+            raise StartupError(str(setting_error)) from setting_error
         except Exception as error:
-            if known_refusal := cause(error):
-                raise NotDone(format_refusal(known_refusal)) from error
+            if known_refusal := to_operator_error(error):
+                raise CommandRefused(format_refusal(known_refusal)) from error
             raise
 
 
@@ -94,16 +94,16 @@ class _LazyGroup(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Return the named command, loading the lighter ones first until it is found."""
-        for load in (_attach_counting_commands, attach):
+        for load in (_attach_counting_commands, register_commands):
             if cmd_name not in self.commands:
-                with _loading():
+                with _pause_gc_for_imports():
                     load()
         return super().get_command(ctx, cmd_name)
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Load every command and return their names."""
-        with _loading():
-            attach()
+        with _pause_gc_for_imports():
+            register_commands()
         return super().list_commands(ctx)
 
 
@@ -133,7 +133,7 @@ def demo() -> None:
     """Seed an empty database with the fictional demo community."""
     with application() as app:
         if app.extensions["settings"].production:
-            raise Stopped("the demo is not for production: everybody knows its accounts")
+            raise StartupError("the demo is not for production: everybody knows its accounts")
         _fill_demo(app)
 
 
@@ -150,7 +150,7 @@ def serve() -> None:
             startup.migrate_to_serve()
         startup.check_storage(app)
         startup.check_key()
-        startup.invite(app)
+        startup.print_setup_instructions(app)
     from micro_projects.server.supervisor import serve as run
 
     sys.exit(run(app))
@@ -165,15 +165,15 @@ def serve() -> None:
 def tick(until: str | None) -> None:
     """Run pending scheduled jobs once."""
     from micro_projects.community.people.checks import require_own_key
-    from micro_projects.kernel.clock import KeptClock, ManualClock
+    from micro_projects.kernel.clock import ManualClock, StoredOffsetClock
     from micro_projects.ops import rehearsal
-    from micro_projects.server.scheduler import Unasked, by_hand, tick
+    from micro_projects.server.scheduler import JobListingError, tick, tick_from_cli
     from micro_projects.web.transactions import measure_clock_jump
 
     with application() as app:
         if until and app.extensions["settings"].production:
             raise click.UsageError("--until is for demo clocks, not for production")
-        at = _instant(until) if until else None
+        at = _parse_time_option(until) if until else None
         require_own_key()  # with the wrong data directory, a round's key would be publicly reported as lost
         rehearsal.resume(app)
         configured_clock = app.extensions["clock"]
@@ -183,12 +183,12 @@ def tick(until: str | None) -> None:
             skip_to(app, at)
             app.extensions["clock"] = ManualClock(at)
             if measure_clock_jump(app) is not None:  # once served, jobs only run at the machine's time
-                raise NotDone(f"no jobs were run. {_describe_unmoved_clock(configured_clock.now())}")
+                raise CommandRefused(f"no jobs were run. {_describe_unmoved_clock(configured_clock.now())}")
         try:
-            click.echo(f"{tick(app) if until else by_hand(app)} done")
-        except Unasked as error:
-            raise NotDone(_describe_failed_job(error)) from error
-    if at and not isinstance(configured_clock, KeptClock):
+            click.echo(f"{tick(app) if until else tick_from_cli(app)} done")
+        except JobListingError as error:
+            raise CommandRefused(_describe_failed_job(error)) from error
+    if at and not isinstance(configured_clock, StoredOffsetClock):
         note = f"ran the jobs due by {_format_time(at)}. {_describe_unmoved_clock(configured_clock.now())}"
         click.echo(note, err=True)  # programs read standard output
 
@@ -209,23 +209,25 @@ def rehearse(to: str | None, days: int | None, yes: bool) -> None:
     from micro_projects.founding.queries import is_founded
     from micro_projects.kernel.clock import is_rehearsal
     from micro_projects.ops import rehearsal, schema, startup
-    from micro_projects.server.scheduler import Unasked, tick
+    from micro_projects.server.scheduler import JobListingError, tick
     from micro_projects.web.formatting import ZONE
 
     if bool(to) == bool(days):
         raise click.UsageError("give either --to TIME or --days N")
-    at = _instant(to, ZONE) if to else None
+    at = _parse_time_option(to, ZONE) if to else None
     with application() as app:
         movable_clock = rehearsal.require_movable_clock(app)
         startup.check_database()
         if not (schema.is_newest(db.engine) and is_founded()):
-            raise NotDone("no district is set up here; check MICRO_PROJECTS_HOME, or run micro-projects init")
+            raise CommandRefused(
+                "no district is set up here; check MICRO_PROJECTS_HOME, or run micro-projects init"
+            )
         require_own_key()
         rehearsal.resume(app)
         start = movable_clock.now()
         end = at or start + timedelta(days=days or 0)
         if not start < end <= start + timedelta(days=rehearsal.MOST_DAYS):
-            raise NotDone(
+            raise CommandRefused(
                 f"it is {_format_time(start)} here, and the clock only moves forward; "
                 f"give a later time, at most {rehearsal.MOST_DAYS} days ahead"
             )
@@ -243,8 +245,10 @@ def rehearse(to: str | None, days: int | None, yes: bool) -> None:
             rehearsal.move_clock(movable_clock, stop)
             try:
                 job_count += tick(app)
-            except Unasked as error:
-                raise NotDone(f"stopped at {_format_time(stop)}: {_describe_failed_job(error)}") from error
+            except JobListingError as error:
+                raise CommandRefused(
+                    f"stopped at {_format_time(stop)}: {_describe_failed_job(error)}"
+                ) from error
             finally:
                 sign_after(app)
             make_due(app)
@@ -270,7 +274,7 @@ def clock(right: bool) -> None:
     if is_rehearsal(app.extensions["clock"]):
         click.echo("this is a rehearsal: the clock was moved by micro-projects rehearse")
     if jump is not None:
-        raise NotDone(
+        raise CommandRefused(
             f"it leapt by {round(jump.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
             "Wrong: put it right (timedatectl), and everything goes on by itself. Right: micro-projects clock --right"
         )
@@ -314,7 +318,7 @@ def read_file(
     columns: tuple[str, ...] = (),
 ) -> None:
     """Validate an import file without importing it; exit 1 if it has errors."""
-    from micro_projects.cli.validate_import import TABLES, Asked, answer
+    from micro_projects.cli.validate_import import TABLES, ValidationOptions, validate_file
     from micro_projects.kernel.money import Money
     from micro_projects.kernel.refusal import Refused
     from micro_projects.tables import LARGEST, Table
@@ -327,7 +331,9 @@ def read_file(
     except Refused as error:
         raise click.UsageError("--opening and --closing are amounts like 12000.50") from error
     choices = parse_flags(TABLES.get(kind, Table(())), columns)
-    result = answer(kind, file.read(LARGEST + 1), Asked(opening_balance, closing_balance, account, choices))
+    result = validate_file(
+        kind, file.read(LARGEST + 1), ValidationOptions(opening_balance, closing_balance, account, choices)
+    )
     if as_json:
         click.echo(result.as_json())
     else:
@@ -380,7 +386,9 @@ def backup(path: Path) -> None:
         back_up(app, path)
         say_damaged(Folder(path / "files"))
         if say_lost():
-            raise NotDone(f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL")
+            raise CommandRefused(
+                f"{path} holds the database and no stored file; look at MICRO_PROJECTS_STORAGE_URL"
+            )
         with suppress(OSError):  # a backup of a read-only disk still counts as made
             (app.extensions["settings"].home / BACKUP_MARK).touch()
     click.echo(f"backed up to {path}")
@@ -471,7 +479,7 @@ def _format_time(at: datetime) -> str:
     return f"{at.astimezone(ZONE):%Y-%m-%d %H:%M} ({ZONE})"
 
 
-def _instant(text: str, zone: tzinfo | None = None) -> datetime:
+def _parse_time_option(text: str, zone: tzinfo | None = None) -> datetime:
     """Parse the ISO time given to a command-line option; `zone` applies if it names none.
 
     Raises `click.UsageError` if it is invalid, has no zone or is outside 1900-2299.
@@ -488,7 +496,7 @@ def _instant(text: str, zone: tzinfo | None = None) -> datetime:
     return at
 
 
-def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[..., Any]:
+def with_app_context(command: Callable[..., Any], *, signs: bool = True) -> Callable[..., Any]:
     """Wrap a click callback to run in an application and request context and, if `signs`, sign new public log
     entries afterwards.
 
@@ -517,10 +525,10 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
 
 
 # Standalone commands parse their own arguments and are imported lazily, to keep startup fast.
-_AS_ASKED: dict[str, Any] = {"ignore_unknown_options": True, "help_option_names": []}
+_PASS_THROUGH_SETTINGS: dict[str, Any] = {"ignore_unknown_options": True, "help_option_names": []}
 
 
-@cli.command(context_settings=_AS_ASKED)
+@cli.command(context_settings=_PASS_THROUGH_SETTINGS)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def witness(asked: tuple[str, ...]) -> None:
     """Act as a witness (见证): check that the log only grows, and cosign its checkpoint with a timestamp."""
@@ -529,7 +537,7 @@ def witness(asked: tuple[str, ...]) -> None:
     run.main(list(asked), prog_name="micro-projects witness")
 
 
-@cli.command(context_settings=_AS_ASKED)
+@cli.command(context_settings=_PASS_THROUGH_SETTINGS)
 @click.argument("asked", nargs=-1, type=click.UNPROCESSED)
 def verify(asked: tuple[str, ...]) -> None:
     """Verify an evidence bundle or a published log (核对); needs no database or server."""
@@ -547,7 +555,7 @@ def _attach_counting_commands() -> None:
     cli.add_command(simulate_command, "simulate")
 
 
-def attach() -> click.Group:
+def register_commands() -> click.Group:
     """Add the counting commands and each package's ``commands.COMMANDS`` to the `cli` group, and return it."""
     from micro_projects import registry
 
@@ -556,21 +564,21 @@ def attach() -> click.Group:
         for command in module.COMMANDS:
             if command.name not in cli.commands:
                 # `log` commands may change keys; the signer's next pass decides which of them sign
-                cli.add_command(_wrapped(command, signs=command.name != "log"))
+                cli.add_command(_wrap_command(command, signs=command.name != "log"))
     return cli
 
 
-def _wrapped(command: click.Command, signs: bool) -> click.Command:
+def _wrap_command(command: click.Command, signs: bool) -> click.Command:
     """Return a copy of a click command or group whose callbacks run inside the application and, if `signs`, sign
     the public log afterwards.
     """
     wrapped = copy(command)
     if isinstance(wrapped, click.Group):
         wrapped.commands = {
-            name: _wrapped(subcommand, signs) for name, subcommand in wrapped.commands.items()
+            name: _wrap_command(subcommand, signs) for name, subcommand in wrapped.commands.items()
         }
     elif wrapped.callback is not None:
-        wrapped.callback = in_house(wrapped.callback, signs=signs)
+        wrapped.callback = with_app_context(wrapped.callback, signs=signs)
     return wrapped
 
 
@@ -585,5 +593,5 @@ def set_library_defaults() -> None:
 def main() -> None:
     """Run the ``micro-projects`` console script."""
     set_library_defaults()
-    terminal.write_anything()
+    terminal.escape_unencodable_output()
     cli()

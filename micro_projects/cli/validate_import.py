@@ -18,12 +18,12 @@ from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.rules import quantity
 from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements.columns import STATEMENT
-from micro_projects.execution.bank.statements.rules import Line, is_of
+from micro_projects.execution.bank.statements.rules import StatementLine, matches_account_number
 from micro_projects.execution.imported.reading import read_ledger
 from micro_projects.execution.imported.table import LEDGER
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Choices, Note, Read, Table, kinds, read, read_workbook
+from micro_projects.tables import Choices, Note, ParsedTable, Table, kinds, read, read_workbook
 from micro_projects.tables.reading import EMPTY
 from micro_projects.tables.rows import Fault
 from micro_projects.voting.counting.figures import decimal
@@ -44,7 +44,7 @@ BUDGET = N_("预算：%(budget)s")
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class ValidationOptions:
     """Command-line options: a bank statement's balances and expected account, and how to read any table."""
 
     opening: Money | None = None
@@ -54,7 +54,7 @@ class Asked:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class ValidationResult:
     """The parse result: rows keyed by template heading, notes and errors. Any error would block the import."""
 
     rows: list[dict[str, str]] = field(default_factory=list)
@@ -77,7 +77,7 @@ class Answer:
         )
 
 
-def answer(kind: str, data: bytes, asked: Asked) -> Answer:
+def validate_file(kind: str, data: bytes, asked: ValidationOptions) -> ValidationResult:
     """Parse `data` as an import file of `kind` ("roll", "bank", ...) without importing it; return its rows, notes
     and errors.
 
@@ -87,37 +87,41 @@ def answer(kind: str, data: bytes, asked: Asked) -> Answer:
         result = KINDS[kind](data, asked)
     except Refused as refused:
         message = "".join(
-            _filled(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next)
+            _fill_placeholders(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next)
         )
         questions = build_column_questions(TABLES[kind], refused, asked.choices) if kind in TABLES else None
-        return Answer(
+        return ValidationResult(
             faults=[{"row": refused.facts.get("line", 0), "why": message}], flags=suggest_flags(questions)
         )
     if kind not in TABLES or not result.row_faults:
         return result
-    questions = build_column_questions(TABLES[kind], Read([], [], []), asked.choices, result.row_faults)
+    questions = build_column_questions(
+        TABLES[kind], ParsedTable([], [], []), asked.choices, result.row_faults
+    )
     return replace(result, flags=suggest_flags(questions, result.row_faults))
 
 
-def _filled(message: str, facts: Mapping[str, Any]) -> str:
+def _fill_placeholders(message: str, facts: Mapping[str, Any]) -> str:
     """Fill a message's placeholders with `facts`."""
     return message % dict(facts) if "%(" in message else message
 
 
-def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Sequence[Fault]) -> Answer:
+def _build_result(
+    rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Sequence[Fault]
+) -> ValidationResult:
     """Convert parsed rows, notes and faults to printable text."""
-    return Answer(
-        [{heading: _shown(value) for heading, value in row.items()} for row in rows],
-        [_filled(note.why, note.facts) for note in notes],
+    return ValidationResult(
+        [{heading: _format_cell(value) for heading, value in row.items()} for row in rows],
+        [_fill_placeholders(note.why, note.facts) for note in notes],
         [
-            {"row": error.line, "why": _filled(error.why, error.facts)}
+            {"row": error.line, "why": _fill_placeholders(error.why, error.facts)}
             for error in sorted(faults, key=lambda fault: fault.line)
         ],
         row_faults=faults,
     )
 
 
-def _shown(value: Any) -> str:
+def _format_cell(value: Any) -> str:
     """Format a parsed cell value as plain text."""
     if isinstance(value, Money):
         return value.plain()
@@ -126,41 +130,43 @@ def _shown(value: Any) -> str:
     return value.isoformat() if isinstance(value, date) else "" if value is None else str(value)
 
 
-def _by_heading(parsed: Read, table: Table) -> list[dict[str, Any]]:
+def _key_rows_by_heading(parsed: ParsedTable, table: Table) -> list[dict[str, Any]]:
     """Return the parsed rows keyed by template heading."""
     return [{column.heading: row.cells.get(column.key) for column in table.columns} for row in parsed.rows]
 
 
-def _roll(data: bytes, options: Asked) -> Answer:
+def _validate_roll(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a resident roll file without importing it; return its rows (minors left out), notes and errors."""
     parsed = read_table(read_workbook(data), options.choices)
     grids = {row.cells.get("grid", ""): 1 for row in parsed.rows}
     lines, faults = roll_rules.read(parsed.rows, grids, datetime.now(ZONE).date())
     faults += roll_rules.without_number(lines)
     minor_lines = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
-    labels = {"female": "女", "male": "男", **{band: label for label, band in _BANDS.items()}}
+    labels = {"female": "女", "male": "男", **{band: label for label, band in _AGE_BANDS.items()}}
     rows = [
         {heading: labels.get(str(value), value) for heading, value in cells.items()}
-        for row, cells in zip(parsed.rows, _by_heading(parsed, ROLL), strict=True)
+        for row, cells in zip(parsed.rows, _key_rows_by_heading(parsed, ROLL), strict=True)
         if row.line not in minor_lines
     ]
     extra_notes = [Note(CHILDREN, {"rows": "、".join(map(str, sorted(minor_lines)))})] if minor_lines else []
     adult_faults = [fault for fault in (*parsed.faults, *faults) if fault.line not in minor_lines]
-    return _answer(rows, [*parsed.notes, *extra_notes], adult_faults)
+    return _build_result(rows, [*parsed.notes, *extra_notes], adult_faults)
 
 
-_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}
+_AGE_BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}
 
 
-def _accounts(data: bytes, options: Asked) -> Answer:
+def _validate_accounts(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a staff file without importing it, accepting any area name; return its rows, notes and errors."""
     parsed = read(read_workbook(data), account_file.TABLE, options.choices)
     places = {row.cells["place"]: 1 for row in parsed.rows}
     _lines, faults = account_file.read(parsed.rows, places, frozenset())
-    return _answer(_by_heading(parsed, account_file.TABLE), parsed.notes, [*parsed.faults, *faults])
+    return _build_result(
+        _key_rows_by_heading(parsed, account_file.TABLE), parsed.notes, [*parsed.faults, *faults]
+    )
 
 
-def _calendar(data: bytes, options: Asked) -> Answer:
+def _validate_calendar(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a working-day calendar file without importing it; return its days, notes and errors."""
     parsed = read(read_workbook(data), calendar_file.CALENDAR, options.choices)
     days, faults = calendar_file.read(parsed.rows)
@@ -169,10 +175,10 @@ def _calendar(data: bytes, options: Asked) -> Answer:
         dict(zip(headings, (day.on, day.working, day.name, day.source, day.provisional), strict=True))
         for day in days
     ]
-    return _answer(rows, parsed.notes, [*parsed.faults, *faults])
+    return _build_result(rows, parsed.notes, [*parsed.faults, *faults])
 
 
-def _bank(data: bytes, options: Asked) -> Answer:
+def _validate_bank_statement(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a bank statement against the balances and account in `options`; return its lines, notes and errors."""
     parsed = statement_file.read(
         data, datetime.now(ZONE).date(), options.opening, options.closing, options.choices
@@ -182,14 +188,16 @@ def _bank(data: bytes, options: Asked) -> Answer:
         if statement.account:
             notes.append(Note(OF_ACCOUNT, {"account": statement.account}))
         notes.append(Note(BALANCES, {"opening": statement.opening, "closing": statement.closing}))
-        if options.account and not is_of(statement.account, options.account):
+        if options.account and not matches_account_number(statement.account, options.account):
             faults.append(Fault(0, OTHER_ACCOUNT, {"account": statement.account}))
-    return _answer(
-        [_line(line) for statement in parsed.statements for line in statement.lines], notes, faults
+    return _build_result(
+        [_bank_line_to_row(line) for statement in parsed.statements for line in statement.lines],
+        notes,
+        faults,
     )
 
 
-def _line(line: Line) -> dict[str, Any]:
+def _bank_line_to_row(line: StatementLine) -> dict[str, Any]:
     """Return a bank statement line as a dict keyed by the Chinese column headings, with the amount split into debit
     and credit.
     """
@@ -206,7 +214,7 @@ def _line(line: Line) -> dict[str, Any]:
     }
 
 
-def _ballots(data: bytes, options: Asked) -> Answer:
+def _validate_ballots(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
     parsed = ballot_table.table(data, options.choices)
     rows, faults = [], list(parsed.faults)
@@ -224,22 +232,24 @@ def _ballots(data: bytes, options: Asked) -> Answer:
         if serial and not re.fullmatch("[0-9]{8}", serial):
             faults.append(Fault(row.line, WRONG_SERIAL.why, {"typed": row.cells["serial"][:40]}))
         rows.append({"票号": serial, "选择": " ".join(marks)})
-    in_doubt = [str(row.line) for row in parsed.rows if isinstance(row.cells["marks"], ballot_table.InDoubt)]
+    in_doubt = [
+        str(row.line) for row in parsed.rows if isinstance(row.cells["marks"], ballot_table.AmbiguousMark)
+    ]
     extra_notes = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
-    return _answer(rows, [*extra_notes, *parsed.notes], faults)
+    return _build_result(rows, [*extra_notes, *parsed.notes], faults)
 
 
-def _map(data: bytes, _: Asked) -> Answer:
+def _validate_map(data: bytes, _: ValidationOptions) -> ValidationResult:
     """Parse a GeoJSON map and list its grid codes."""
     parsed_map = map_rules.read(data, map_rules.codes_in(data))
-    return _answer(
+    return _build_result(
         [{"网格编号": grid.code} for grid in parsed_map.grids],
         [] if map_rules.find_system(data) else [Note(map_rules.NO_SYSTEM)],
         [],
     )
 
 
-def _prices(data: bytes, options: Asked) -> Answer:
+def _validate_prices(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a bill of quantities without importing it; return its priced rows, notes and errors."""
     parsed = price_rows.read_prices(read_workbook(data), options.choices)
     rows = [
@@ -252,10 +262,10 @@ def _prices(data: bytes, options: Asked) -> Answer:
         }
         for item in (row.cells["row"] for row in parsed.rows)
     ]
-    return _answer(rows, parsed.notes, parsed.faults)
+    return _build_result(rows, parsed.notes, parsed.faults)
 
 
-def _projects(data: bytes, options: Asked) -> Answer:
+def _validate_project_ledger(data: bytes, options: ValidationOptions) -> ValidationResult:
     """Validate a project ledger without importing it; return its rows (amounts in yuan), notes and errors."""
     ledger, rows = read_ledger(data, options.choices), []
     for entry in ledger.entries:
@@ -269,10 +279,10 @@ def _projects(data: bytes, options: Asked) -> Answer:
                 if column.key in cells
             }
         )
-    return _answer(rows, ledger.read.notes, ledger.read.faults)
+    return _build_result(rows, ledger.read.notes, ledger.read.faults)
 
 
-def _round(data: bytes, _: Asked) -> Answer:
+def _validate_round(data: bytes, _: ValidationOptions) -> ValidationResult:
     """Parse a voting round file and list its projects."""
     parsed = read_file(data)
     rows = [
@@ -288,19 +298,19 @@ def _round(data: bytes, _: Asked) -> Answer:
         Note(BUDGET, {"budget": decimal(parsed.budget)}),
         *(Note(note.words, note.facts) for note in parsed.notes),
     ]
-    return _answer(rows, notes, [])
+    return _build_result(rows, notes, [])
 
 
-KINDS: Mapping[str, Callable[[bytes, Asked], Answer]] = {
-    "roll": _roll,
-    "accounts": _accounts,
-    "calendar": _calendar,
-    "bank": _bank,
-    "ballots": _ballots,
-    "map": _map,
-    "prices": _prices,
-    "round": _round,
-    "projects": _projects,
+KINDS: Mapping[str, Callable[[bytes, ValidationOptions], ValidationResult]] = {
+    "roll": _validate_roll,
+    "accounts": _validate_accounts,
+    "calendar": _validate_calendar,
+    "bank": _validate_bank_statement,
+    "ballots": _validate_ballots,
+    "map": _validate_map,
+    "prices": _validate_prices,
+    "round": _validate_round,
+    "projects": _validate_project_ledger,
 }
 TABLES: Mapping[str, Table] = {
     "roll": WITH_HOME,

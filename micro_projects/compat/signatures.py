@@ -21,9 +21,9 @@ def _discussion(
     """Call the current discussion page renderer `today` with old-style arguments, merging the separate comment and
     question forms and their errors.
     """
-    from micro_projects.deliberation.discussion.comments.forms import SayingForm
+    from micro_projects.deliberation.discussion.comments.forms import CommentOrQuestionForm
 
-    form = SayingForm(formdata=None, text=comment.text.data or question.text.data)
+    form = CommentOrQuestionForm(formdata=None, text=comment.text.data or question.text.data)
     return today(code, form, [*said, *asked])
 
 

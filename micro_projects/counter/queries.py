@@ -14,7 +14,7 @@ from micro_projects.community.people.activation import queries as slips
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.queries import asks
+from micro_projects.cycles.queries import is_phase_running
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Log, Notice
 from micro_projects.extensions import db
@@ -33,28 +33,28 @@ ASKED_FOR = 1000
 """The limit for notices and projects when more are requested; site search would lose the resident."""
 
 
-class Year(NamedTuple):
+class OpenCycle(NamedTuple):
     """An open cycle with its proposal phase."""
 
     cycle: Cycle
     proposing: Phase
 
 
-def open_year(place_id: int, now: datetime) -> Year | None:
+def open_year(place_id: int, now: datetime) -> OpenCycle | None:
     """Return the community's latest opened cycle, preferring one that is collecting proposals, or None."""
-    row = db.session.execute(*_open_year(place_id, now)).first()
-    return Year(row[0], row[1]) if row else None
+    row = db.session.execute(*_select_open_cycle(place_id, now)).first()
+    return OpenCycle(row[0], row[1]) if row else None
 
 
 @built_once
-def _open_year(place_id: int, now: datetime) -> Select[Cycle, Phase]:
+def _select_open_cycle(place_id: int, now: datetime) -> Select[Cycle, Phase]:
     """Build the query for a community's open cycle and its proposal phase."""
     return (
         select(Cycle, Phase)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
         .where(SubjectRow.place_id == place_id, Cycle.pack_hash.is_not(None))
-        .order_by(asks(now).desc(), Cycle.ordinal.desc())
+        .order_by(is_phase_running(now).desc(), Cycle.ordinal.desc())
         .limit(1)
     )
 
@@ -97,11 +97,11 @@ def seeking_seconds(place_id: int) -> Sequence[Proposal]:
 
 def offices(person_id: int, now: datetime) -> tuple[str, ...]:
     """Return the area paths where a person holds a current or future role."""
-    return tuple(db.session.scalars(*_offices(person_id, now.astimezone(ZONE).date())))
+    return tuple(db.session.scalars(*_select_office_paths(person_id, now.astimezone(ZONE).date())))
 
 
 @built_once
-def _offices(person_id: int, today: date) -> Select[str]:
+def _select_office_paths(person_id: int, today: date) -> Select[str]:
     """Build the query for the paths of the administrative areas where a person holds a role that has not expired."""
     query = select(Place.path).join(RoleHolding, RoleHolding.place_id == Place.id)
     not_over = or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > today)
@@ -110,11 +110,11 @@ def _offices(person_id: int, today: date) -> Select[str]:
 
 def notices(paths: Sequence[str], now: datetime, limit: int) -> Sequence[Notice]:
     """Return the notices in these areas that are open to objections, earliest end first."""
-    return db.session.scalars(*_notices(list(paths), now, limit)).all()
+    return db.session.scalars(*_select_open_notices(list(paths), now, limit)).all()
 
 
 @built_once
-def _notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
+def _select_open_notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
     """Build the query for up to `limit` public notices in these areas that are open to objections, earliest end
     first.
     """
@@ -125,13 +125,13 @@ def _notices(paths: Sequence[str], now: datetime, limit: int) -> Select[Notice]:
 def open_rounds(place_id: int, now: datetime) -> dict[Round, list[int]]:
     """Return a community's open voting rounds, newest first, each with the numbers of its currently staffed booths."""
     booths: dict[Round, list[int]] = {}
-    for round_, number in db.session.execute(*_open_rounds(place_id, now)):
+    for round_, number in db.session.execute(*_select_open_rounds(place_id, now)):
         booths.setdefault(round_, []).extend([number] if number else [])
     return booths
 
 
 @built_once
-def _open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
+def _select_open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
     """Build the query for a community's open voting rounds, newest first, as (round, booth number) rows: one per
     staffed booth, with None if there is no such booth.
     """
@@ -147,7 +147,7 @@ def _open_rounds(place_id: int, now: datetime) -> Select[Round, int]:
 
 def entry_of_slip(code: str, place_id: int) -> str:
     """Return the roll entry code of an activation slip's owner in this community, or an empty string."""
-    slip = slips.typed(code)
+    slip = slips.find_by_code(code)
     if slip is None:
         return ""
     query = select(RollEntry.code).where(
@@ -156,7 +156,7 @@ def entry_of_slip(code: str, place_id: int) -> str:
     return db.session.scalar(query) or ""
 
 
-class Thing(NamedTuple):
+class SubjectLink(NamedTuple):
     """The kind and URL of the record that a typed code identifies."""
 
     kind: str
@@ -169,14 +169,14 @@ def notice_at(log: str, index: int) -> str | None:
     return db.session.scalar(query.where(Log.code == log, Notice.log_index == index))
 
 
-def thing(code: str) -> Thing | None:
+def find_subject_by_code(code: str) -> SubjectLink | None:
     """Return the kind and URL of the subject or notice with this code, or None. A project wins over its proposal."""
     kinds = letter_hooks.describe_subjects.kinds()  # the index on codes starts with the kind
     query = select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.kind.in_(kinds), SubjectRow.code == code)
     row = db.session.execute(query.order_by(SubjectRow.kind)).first()
     if row is not None:
         described = letter_hooks.describe_subjects(row.kind, [row.id]).get(row.id)
-        return Thing(row.kind, described.url) if described else None
+        return SubjectLink(row.kind, described.url) if described else None
     if db.session.scalar(select(Notice.id).where(Notice.code == code)) is not None:
-        return Thing("notice", f"/notices/{code}")
+        return SubjectLink("notice", f"/notices/{code}")
     return None

@@ -34,7 +34,7 @@ TOO_MANY_LINES = Refusal(
     N_("请分几次登记，每次一张签名表。"),
     422,
 )
-_OF_SUBJECT = re.compile(
+_SUBJECT_CODE = re.compile(
     r"[A-Z]{2}[A-Z0-9]*(?:-[A-Z0-9]+){1,3}?-2[01]\d\d(?:B\d+)?((?:-[A-Z0-9.]+)*)", re.IGNORECASE
 )
 """The code of a proposal, project, round or notice, as it stands on paper: ``FT-LH-2026-001``."""
@@ -52,7 +52,7 @@ class Scanned(NamedTuple):
     value: str
 
 
-def scanned(typed: str) -> Scanned:
+def classify_input(typed: str) -> Scanned:
     """Classify text typed or scanned at the service counter as a URL path, voting code, activation code, record
     code or search words.
 
@@ -64,11 +64,11 @@ def scanned(typed: str) -> Scanned:
             address = urlsplit(cleaned)
         except ValueError:  # a badly scanned QR code
             return Scanned("words", cleaned)
-        fragment_input = scanned(address.fragment.rpartition("=")[2])
+        fragment_input = classify_input(address.fragment.rpartition("=")[2])
         if fragment_input.kind in ("letter", "slip"):
             return fragment_input
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
-    code, subject = base32.normalize_code(cleaned), _OF_SUBJECT.fullmatch(normalize_width(cleaned))
+    code, subject = base32.normalize_code(cleaned), _SUBJECT_CODE.fullmatch(normalize_width(cleaned))
     has_suffix = subject and subject[1]  # a suffix after the year rules out a slip, even if the checksum fits
     if not (has_suffix or code[:-1].isdigit()):  # an identity number may end in X
         if base32.is_valid_code(code, LETTER_CODE):

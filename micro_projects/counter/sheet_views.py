@@ -9,8 +9,8 @@ from typing import Any
 from flask import redirect, render_template, request, url_for
 
 from micro_projects.community.people.roll import search
-from micro_projects.community.people.roll.search import Found, Hit
-from micro_projects.community.people.roll.views import kept_by_me
+from micro_projects.community.people.roll.search import Hit, SearchResult
+from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.community.places.models import Place
 from micro_projects.counter import queries, rules
 from micro_projects.counter.blueprint import bp
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_form_write
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class SignatureLine:
     """A name on the sheet with its matches.
 
     `why` is ``none``, ``short``, ``twice``, ``already`` or ``author``; empty if it counts.
@@ -45,7 +45,7 @@ class Line:
 @allow("counter.serve")
 def sheets(place: str) -> Any:
     """List the proposals for which a signature sheet can be entered."""
-    community = _worked_in(place)
+    community = _get_worker_community(place)
     open_proposals = queries.seeking_seconds(community.id)
     return render_template("counter/sheets.html", place=community, proposals=open_proposals)
 
@@ -54,28 +54,28 @@ def sheets(place: str) -> Any:
 @allow("counter.serve")
 def sheet(place: str, code: str) -> Any:
     """Show the form where a worker types in the residents who seconded a proposal on a paper signature sheet."""
-    return _page(*_of(place, code), "")
+    return _render_sheet_page(*_get_community_and_proposal(place, code), "")
 
 
-def _worked_in(place: str) -> Place:
+def _get_worker_community(place: str) -> Place:
     """Return the community with this code. Raises `Refused` unless the user is a worker there."""
-    community = kept_by_me(place)
+    community = get_managed_community(place)
     require(is_worker(get_actor(), community.path), NOT_ALLOWED)
     return community
 
 
-def _of(place: str, code: str) -> tuple[Place, Proposal]:
+def _get_community_and_proposal(place: str, code: str) -> tuple[Place, Proposal]:
     """Return the worker's community and its proposal with this code, or raise `Refused`."""
-    community, proposal = _worked_in(place), proposals.by_code(code)
+    community, proposal = _get_worker_community(place), proposals.by_code(code)
     require(proposal.place_id == community.id, NO_PROPOSAL)
     return community, proposal
 
 
-def _page(
+def _render_sheet_page(
     community: Place,
     proposal: Proposal,
     names_text: str,
-    lines: Sequence[Line] = (),
+    lines: Sequence[SignatureLine] = (),
     refused: Refused | None = None,
 ) -> Any:
     """Render the page for entering a proposal's paper seconds, with the roll matches in `lines`; return (HTML,
@@ -102,15 +102,15 @@ def sheet_post(place: str, code: str) -> Any:
     """Handle a paper signature sheet seconding a proposal: look up the typed names on the roll or, on confirmation,
     record a second for each ticked resident in one transaction and redirect.
     """
-    community, proposal = _of(place, code)
+    community, proposal = _get_community_and_proposal(place, code)
     names_text, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
-    lines: Sequence[Line] = ()
+    lines: Sequence[SignatureLine] = ()
     try:
         names = rules.names(names_text)
         require(len(names) <= rules.MOST_LINES, rules.TOO_MANY_LINES, most=rules.MOST_LINES)
-        lines = _read(proposal, search.several(community.id, names)) if names else ()
+        lines = _match_signatures(proposal, search.search_many(community.id, names)) if names else ()
         if "enter" not in request.form:
-            return _page(community, proposal, names_text, lines)
+            return _render_sheet_page(community, proposal, names_text, lines)
         require(rules.names(request.form.get("looked_up", names_text)) == names, rules.NAMES_CHANGED)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
@@ -119,11 +119,11 @@ def sheet_post(place: str, code: str) -> Any:
             require_unchanged(proposal.version)
             sheet_actions.second_sheet(get_actor(), proposal, entries, at)
     except Refused as refused:
-        return _page(community, proposal, names_text, lines, refused)
+        return _render_sheet_page(community, proposal, names_text, lines, refused)
     return redirect(url_for("counter.sheet", place=place, code=code, entered=len(entries)), 303)
 
 
-def _read(proposal: Proposal, results: Sequence[Found]) -> list[Line]:
+def _match_signatures(proposal: Proposal, results: Sequence[SearchResult]) -> list[SignatureLine]:
     """Return a line per name on a proposal's signature sheet, with the matching residents who may second it and any
     reason the name does not count.
     """
@@ -139,16 +139,20 @@ def _read(proposal: Proposal, results: Sequence[Found]) -> list[Line]:
             for candidate in result.hits
             if candidate.entry.id not in seconded_ids and candidate.entry.person_id != proposal.author_id
         ]
-        reason = _why_not(proposal, result, sole_hit, seconded_ids, listed_ids) or (
+        reason = _find_rejection_reason(proposal, result, sole_hit, seconded_ids, listed_ids) or (
             "" if eligible else "already"
         )
-        lines.append(Line(result.typed, eligible, reason, alone=sole_hit is not None))
+        lines.append(SignatureLine(result.typed, eligible, reason, alone=sole_hit is not None))
         listed_ids |= {sole_hit.entry.id} if sole_hit else set()
     return lines
 
 
-def _why_not(
-    proposal: Proposal, result: Found, sole_hit: Hit | None, seconded_ids: set[int], listed_ids: set[int]
+def _find_rejection_reason(
+    proposal: Proposal,
+    result: SearchResult,
+    sole_hit: Hit | None,
+    seconded_ids: set[int],
+    listed_ids: set[int],
 ) -> str:
     """Return why a name on a proposal's signature sheet cannot second it, or an empty string.
 

@@ -9,7 +9,7 @@ from flask import current_app, redirect, render_template, request, url_for
 from werkzeug.exceptions import HTTPException
 
 from micro_projects.community.people.roll import households, search
-from micro_projects.community.people.roll.views import kept_by_me
+from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.counter import queries, rules, ways
@@ -29,7 +29,7 @@ from micro_projects.web.form_handling import handle_form
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.security import same_site
 
-_SERVE = frozenset({"worker", "admin"})
+_COUNTER_ROLES = frozenset({"worker", "admin"})
 
 
 @bp.get("/counter")
@@ -44,7 +44,7 @@ def start() -> Any:
 
 def communities(who: Actor) -> list[Any]:
     """Return the communities whose service counter the actor may staff, as a worker or administrator."""
-    paths = [holding.path for holding in who.holdings if holding.role in _SERVE]
+    paths = [holding.path for holding in who.holdings if holding.role in _COUNTER_ROLES]
     return [place for place in places.communities() if any(place.path.startswith(path) for path in paths)]
 
 
@@ -52,12 +52,12 @@ def communities(who: Actor) -> list[Any]:
 @allow("counter.serve")
 def counter(place: str) -> Any:
     """Show a community's service counter page, where staff search for a resident or scan a code."""
-    return _asking(place)
+    return _render_search_page(place)
 
 
-def _asking(place: str, search_text: str = "", **context: Any) -> str:
+def _render_search_page(place: str, search_text: str = "", **context: Any) -> str:
     """Render the counter's search page with any results or errors."""
-    community = kept_by_me(place)
+    community = get_managed_community(place)
     as_worker = is_worker(get_actor(), community.path)
     return render_template(
         "counter/counter.html", place=community, typed=search_text, works=as_worker, **context
@@ -72,37 +72,37 @@ def brought(place: str) -> Any:
 
     A POST, so the input stays out of URLs and logs.
     """
-    community = kept_by_me(place)
-    scanned = rules.scanned(request.form.get("q", "")[:400])
+    community = get_managed_community(place)
+    scanned = rules.classify_input(request.form.get("q", "")[:400])
     if scanned.kind == "letter":
-        return _letter(place, scanned.value)
+        return _open_ballot_by_code(place, scanned.value)
     if scanned.kind == "path":
-        return redirect(_inside(scanned.value, community), 303)
+        return redirect(_resolve_scanned_path(scanned.value, community), 303)
     if scanned.kind == "slip" and (code := queries.entry_of_slip(scanned.value, community.id)):
-        return _to(place, code)
-    if scanned.kind == "subject" and (subject := queries.thing(scanned.value)):
-        return redirect(_inside(subject.url, community), 303)
+        return _redirect_to_resident(place, code)
+    if scanned.kind == "subject" and (subject := queries.find_subject_by_code(scanned.value)):
+        return redirect(_resolve_scanned_path(subject.url, community), 303)
     result = search.search(community.id, scanned.value)
     if result.only:
-        return _to(place, result.only.entry.code)
-    return _asking(place, scanned.value, found=result)
+        return _redirect_to_resident(place, result.only.entry.code)
+    return _render_search_page(place, scanned.value, found=result)
 
 
-def _to(place: str, code: str) -> Any:
+def _redirect_to_resident(place: str, code: str) -> Any:
     """Redirect to the counter page of the resident with this roll code."""
     return redirect(url_for("counter.person", place=place, code=code), 303)
 
 
-def _letter(place: str, voting_code: str) -> Any:
+def _open_ballot_by_code(place: str, voting_code: str) -> Any:
     """Open the ballot for a voting letter's code, or show the counter page with the error."""
     try:
         letter = code_typing.letter(voting_code, request.remote_addr or "")
     except Refused as refused:
-        return _asking(place, extra=format_refusal_lines(refused)), refused.refusal.status
+        return _render_search_page(place, extra=format_refusal_lines(refused)), refused.refusal.status
     return to_ballot(letter)
 
 
-def _inside(path: str, community: Place) -> str:
+def _resolve_scanned_path(path: str, community: Place) -> str:
     """Map a path scanned at the service counter to a safe local URL.
 
     A notice's QR code leads to the notice, a proposal seeking seconds to its signature sheet, and an unknown path
@@ -128,19 +128,19 @@ def _inside(path: str, community: Place) -> str:
 @allow("counter.serve")
 def person(place: str, code: str) -> Any:
     """Show the actions available for one resident at the counter."""
-    return _person(place, code)
+    return _render_resident_page(place, code)
 
 
-def _person(place: str, code: str, refused: Refused | None = None) -> Any:
+def _render_resident_page(place: str, code: str, refused: Refused | None = None) -> Any:
     """Render a resident's counter page; return it with its HTTP status."""
-    community = kept_by_me(place)
-    resident = search.listed(community.id, code)
+    community = get_managed_community(place)
+    resident = search.get_by_code(community.id, code)
     page = render_template(
         "counter/person.html",
         place=community,
         who=resident,
         other_grids=households.other_grids(resident.entry) if "done" in request.args else [],
-        open=ways.open_to(community, resident, now(), more="more" in request.args),
+        open=ways.list_option_groups(community, resident, now(), more="more" in request.args),
         most=queries.MOST,
         extra=format_refusal_lines(refused),
         seconded=request.args.get("seconded", ""),
@@ -152,8 +152,8 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
 @allow("proposal.second")
 def second(place: str, code: str) -> Any:
     """Second a proposal on a resident's behalf and return to their counter page."""
-    community = kept_by_me(place)
-    resident = search.listed(community.id, code)
+    community = get_managed_community(place)
+    resident = search.get_by_code(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
 
     def record_second(at: datetime) -> None:
@@ -164,6 +164,6 @@ def second(place: str, code: str) -> Any:
     return handle_form(
         None,
         record_second,
-        lambda refused: _person(place, code, refused),
+        lambda refused: _render_resident_page(place, code, refused),
         url_for("counter.person", place=place, code=code, seconded=proposal.code),
     )

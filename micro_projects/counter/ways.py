@@ -28,7 +28,7 @@ from micro_projects.web.optimistic_lock import SHOWN, hash_version
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class ServiceOption:
     """One available action: a button that posts `fields`, or a link if there are none."""
 
     label: str
@@ -45,7 +45,7 @@ class Group:
     """A titled group of actions; `none` is shown when it is empty."""
 
     title: str
-    ways: Sequence[Way]
+    ways: Sequence[ServiceOption]
     none: str = ""
     cut: bool = False
     """There are more than the page lists."""
@@ -53,21 +53,21 @@ class Group:
     """The URL of the longer list; empty if search must be used."""
 
 
-def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
+def list_option_groups(place: Place, who: Hit, now: datetime, *, more: bool = False) -> list[Group]:
     """Return the groups of actions that service counter staff can take for a resident: voting, proposals,
     objections, service requests and account help. An administrator gets only account and roll actions.
     """
     if not is_worker(get_actor(), place.path):
-        return _account(place, who, now)
+        return _build_account_groups(place, who, now)
     groups = [
-        _voting(place, who, now),
-        *_reported(place, who),
-        *_proposing(place, who, now),
-        _needing(place, who),
+        _build_voting_group(place, who, now),
+        *_build_service_request_group(place, who),
+        *_build_proposal_groups(place, who, now),
+        _build_need_group(place, who),
     ]
     if place.uses("mediation"):
         url = url_for("neighbourhood.request_mediation", place=place.code, resident=who.entry.code)
-        groups.append(Group(_("人民调解"), [Way(_("申请调解"), url)]))
+        groups.append(Group(_("人民调解"), [ServiceOption(_("申请调解"), url)]))
     limit = queries.ASKED_FOR if more else queries.LISTED
     more_url = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
     running_notices = queries.notices(people.list_ancestor_paths(place.path), now, limit + 1)
@@ -75,7 +75,7 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
         Group(
             _("提异议"),
             [
-                Way(
+                ServiceOption(
                     showing.title(notice),
                     url_for("notices.enter_form", code=notice.code, resident=who.entry.code),
                     until=notice.ends_at,
@@ -92,12 +92,12 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
         Group(
             _("反映问题"),
             [
-                Way(
+                ServiceOption(
                     _("身边的事：灯坏了、垃圾没人收"),
                     url_for("neighbourhood.trouble", place=place.code, resident=who.entry.code),
                 ),
                 *(
-                    Way(
+                    ServiceOption(
                         project.title,
                         url_for("neighbourhood.report", about=project.code, resident=who.entry.code),
                     )
@@ -108,13 +108,13 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
             further=more_url,
         )
     )
-    return [*groups, *_account(place, who, now)]
+    return [*groups, *_build_account_groups(place, who, now)]
 
 
-def _reported(place: Place, resident: Hit) -> Iterator[Group]:
+def _build_service_request_group(place: Place, resident: Hit) -> Iterator[Group]:
     """Yield the group of the resident's open service requests, if there are any."""
     options = [
-        Way(
+        ServiceOption(
             service_request.about_title,
             url_for("neighbourhood.matter", code=service_request.code, resident=resident.entry.code),
             f"{service_request.code} · {_(STATES[service_request.state])}",
@@ -125,13 +125,13 @@ def _reported(place: Place, resident: Hit) -> Iterator[Group]:
         yield Group(_("反映过的事：看进展，说解决了没有"), options)
 
 
-def _needing(place: Place, resident: Hit) -> Group:
+def _build_need_group(place: Place, resident: Hit) -> Group:
     """Return the service counter's action group for registering a resident's need for neighbourhood help."""
     url = url_for("neighbourhood.register_need", place=place.code, resident=resident.entry.code)
-    return Group(_("邻里互助"), [Way(_("登记需要什么，请单位来办"), url)])
+    return Group(_("邻里互助"), [ServiceOption(_("登记需要什么，请单位来办"), url)])
 
 
-def _proposing(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
+def _build_proposal_groups(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
     """Yield the action groups for the resident's proposals, new proposals and seconding."""
     year = queries.open_year(place.id, now)
     if year is None:
@@ -140,12 +140,12 @@ def _proposing(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
     cycle, window = year
     proposals = queries.proposals(resident.entry)
     drafts = [
-        Way(_("继续填写：%(title)s", title=proposal.title), f"/proposals/{proposal.code}/edit")
+        ServiceOption(_("继续填写：%(title)s", title=proposal.title), f"/proposals/{proposal.code}/edit")
         for proposal in proposals
         if proposal.state == "draft"
     ]
     own_proposals = [
-        Way(
+        ServiceOption(
             proposal.title,
             f"/proposals/{proposal.code}",
             f"{proposal.code} · {_(PROPOSAL_STATES[proposal.state])}",
@@ -157,12 +157,12 @@ def _proposing(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
         yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own_proposals)
     in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
     new_url = url_for("proposals.new", place=place.code, year=cycle.slug, resident=resident.entry.code)
-    proposing = [Way(_("提交一个提案"), new_url, until=window.ends_at if in_time else None)]
+    proposing = [ServiceOption(_("提交一个提案"), new_url, until=window.ends_at if in_time else None)]
     yield Group(_("提案"), [*proposing, *drafts])
     yield Group(
         _("附议"),
         [
-            Way(
+            ServiceOption(
                 _("附议：%(title)s", title=proposal.title),
                 url_for("counter.second", place=place.code, code=resident.entry.code),
                 fields={"proposal": proposal.code, SHOWN: hash_version(proposal.version)},
@@ -175,9 +175,9 @@ def _proposing(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
     )
 
 
-def _voting(place: Place, resident: Hit, now: datetime) -> Group:
+def _build_voting_group(place: Place, resident: Hit, now: datetime) -> Group:
     """Return the group of voting actions for the resident in the community's open rounds."""
-    options: list[Way] = []
+    options: list[ServiceOption] = []
     empty_text = _("现在没有投票。")
     for round_, booths in queries.open_rounds(place.id, now).items():
         voter = next(iter(codes.voters(round_.id, code=resident.entry.code)), None)
@@ -186,12 +186,12 @@ def _voting(place: Place, resident: Hit, now: datetime) -> Group:
         elif voter.channel == "paper":
             empty_text = _("已经交过纸质选票。")
         else:
-            options += _casting(round_, resident, booths)
+            options += _build_voting_options(round_, resident, booths)
             empty_text = _("正在投票，但现在不能在窗口投；请居民登录以后自己投，没有账号的先开通。")
     return Group(_("投票"), options, empty_text)
 
 
-def _casting(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[Way]:
+def _build_voting_options(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[ServiceOption]:
     """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
     way.
     """
@@ -199,22 +199,24 @@ def _casting(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[Wa
     code = round_.code
     if "paper" in allowed:
         url = url_for("voting.paper_find", code=code)
-        yield Way(_("登记交票"), url, title, {"who": entry}, round_.closes_at)
+        yield ServiceOption(_("登记交票"), url, title, {"who": entry}, round_.closes_at)
     for number in booths:
         url = url_for("voting.check_in", code=code, number=number)
-        yield Way(_("签到并发放现场码"), url, title, {"entry": entry}, round_.closes_at)
+        yield ServiceOption(_("签到并发放现场码"), url, title, {"entry": entry}, round_.closes_at)
     if "letter_code" in allowed:
         url = url_for("voting.print_one", code=code)
-        yield Way(_("打印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)
+        yield ServiceOption(
+            _("打印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True
+        )
 
 
-def _account(place: Place, resident: Hit, now: datetime) -> list[Group]:
+def _build_account_groups(place: Place, resident: Hit, now: datetime) -> list[Group]:
     """Return the service counter's action groups for a resident's account activation, password reset and roll
     entry.
 
     Accounts of role holders may need an administrator.
     """
-    correction = Way(
+    correction = ServiceOption(
         _("更正信息、移出名册"),
         url_for("people.roll_entry", place=place.code, code=resident.entry.code, mend=1),
     )
@@ -225,8 +227,8 @@ def _account(place: Place, resident: Hit, now: datetime) -> list[Group]:
         return [Group(_("账号和名册"), [correction]), Group(_("开通账号、重设密码"), [], explanation)]
     slip = url_for("people.print_slip", place=place.code, token=resident.token)
     label = _("忘记密码：打印一张新的激活单") if resident.login else _("开通账号：打印激活单")
-    options = [Way(label, slip, fields={"seen": "1"}, file=True)]
+    options = [ServiceOption(label, slip, fields={"seen": "1"}, file=True)]
     if slips.reached_by([resident.entry.person_id]):
         url = url_for("people.send_code", place=place.code, token=resident.token)
-        options.append(Way(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
+        options.append(ServiceOption(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
     return [Group(_("账号和名册"), [*options, correction])]

@@ -12,7 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import pack_rules, queries, rules
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import LABELS, Pack
+from micro_projects.cycles.pack import LABELS, Ruleset
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -25,8 +25,8 @@ Dates = dict[str, tuple[datetime, datetime | None]]
 """Phase name -> (earliest start, end). Only the proposing phase has an end."""
 
 
-def require_sound(
-    place: Place, year: int, pack: Pack, dates: Dates, now: datetime, *, batch: int = 1
+def require_valid_plan(
+    place: Place, year: int, pack: Ruleset, dates: Dates, now: datetime, *, batch: int = 1
 ) -> None:
     """Validate a cycle plan. Raises `Refused` if the batch already exists, the phases are out of order, the
     proposing window has passed or the rules are invalid.
@@ -54,14 +54,14 @@ def require_sound(
 
 
 def plan(
-    by: Actor, place: Place, year: int, pack: Pack, dates: Dates, now: datetime, *, batch: int = 1
+    by: Actor, place: Place, year: int, pack: Ruleset, dates: Dates, now: datetime, *, batch: int = 1
 ) -> Cycle:
     """Create and return a planned cycle with its rules and phase dates, ready for the council's motion (C1).
 
     A cycle of that year which the council rejected is reused and submitted again.
     """
     permit(by, "cycle.plan", place.id, place.path)
-    require_sound(place, year, pack, dates, now, batch=batch)
+    require_valid_plan(place, year, pack, dates, now, batch=batch)
     return save_plan(by, place, year, batch, pack.frozen().decode(), dates, now)
 
 
@@ -82,7 +82,7 @@ def save_plan(
         journal.apply_transition(dropped, MACHINE, "replan", by=by, at=now, year=year)
         dropped.pack_json = pack_json
         db.session.execute(delete(Phase).where(Phase.cycle_id == dropped.id))
-        _date(dropped, dates)
+        _insert_phases(dropped, dates)
         return dropped
     subject = journal.new_subject("cycle", f"{place.code}-{make_slug(year, batch)}", place.id, place.path)
     cycle = Cycle(
@@ -98,12 +98,12 @@ def save_plan(
     db.session.add(cycle)
     db.session.flush()
     subject.cycle_id = cycle.id  # the cycle row must exist first
-    _date(cycle, dates)
+    _insert_phases(cycle, dates)
     journal.write_audit_entry(by, "cycle.plan", cycle.ref, now, year=year)
     return cycle
 
 
-def _date(cycle: Cycle, dates: Dates) -> None:
+def _insert_phases(cycle: Cycle, dates: Dates) -> None:
     """Insert a `Phase` row for each of the cycle's dates."""
     db.session.add_all(
         Phase(cycle_id=cycle.id, name=name, starts_at=starts, ends_at=ends)
@@ -112,7 +112,7 @@ def _date(cycle: Cycle, dates: Dates) -> None:
     db.session.flush()
 
 
-def decided(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
+def apply_council_decision(cycle_id: int, carried: bool, by: Actor, now: datetime) -> None:
     """Approve or drop a planned cycle according to the result of the council's motion (C1)."""
     cycle = queries.by_id(cycle_id)
     journal.apply_transition(cycle, MACHINE, "carry" if carried else "drop", by=by, at=now)

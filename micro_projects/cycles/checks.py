@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from sqlalchemy import exists, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.cycles.models import Cycle
 from micro_projects.cycles.queries import select_year_ids
 from micro_projects.db.query_cache import get_alias
@@ -17,7 +17,7 @@ from micro_projects.kernel.check_result import Finding
 def check_repeated_rules() -> Iterator[Finding]:
     """Yield a finding for each batch opened without a vote whose rules are not those of an earlier batch."""
     earlier = get_alias(Cycle, "earlier batch")
-    repeated = exists().where(JournalEntry.subject_id == Cycle.id, JournalEntry.act == "cycle.repeat")
+    repeated = exists().where(AuditEntry.subject_id == Cycle.id, AuditEntry.act == "cycle.repeat")
     has_same_rules = exists().where(
         earlier.id.in_(select_year_ids(Cycle.id)),
         earlier.batch < Cycle.batch,

@@ -9,24 +9,24 @@ from markupsafe import Markup
 
 from micro_projects.cycles import pack_table
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.web.i18n.locale import get_wording_key
 
 
-def folded(cycle: Cycle, before: Cycle | None) -> Markup:
+def render_ruleset(cycle: Cycle, before: Cycle | None) -> Markup:
     """Render the cycle's rules as collapsible groups, showing changes from the cycle `before`."""
     previous = (before.pack_json, before.year) if before else None
-    return _folded(get_wording_key(), cycle.pack_json, previous)
+    return _render_cached(get_wording_key(), cycle.pack_json, previous)
 
 
 @lru_cache(maxsize=64)
-def _folded(wording: str, ruleset_json: str, previous: tuple[str, int] | None) -> Markup:
+def _render_cached(wording: str, ruleset_json: str, previous: tuple[str, int] | None) -> Markup:
     """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per `wording`.
 
     `previous` is the previous cycle's (rules JSON, year), for marking changes.
     """
-    before = Pack.thawed(previous[0].encode()) if previous else None
-    parts = pack_table.parts(Pack.thawed(ruleset_json.encode()), before=before)
+    before = Ruleset.thawed(previous[0].encode()) if previous else None
+    parts = pack_table.parts(Ruleset.thawed(ruleset_json.encode()), before=before)
     year = {"year": previous[1]} if previous else None
     html: Markup = get_template_attribute("cycles/_pack.html", "pack_folds")(parts, year, "h4")
     return html

@@ -21,48 +21,48 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import InputRequired, NumberRange, StopValidation
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from micro_projects.cycles.pack import Pack
-from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, Entry
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES, RuleSpec
 from micro_projects.cycles.pack_groups import ENTRIES
 from micro_projects.cycles.pack_rules import Fault
-from micro_projects.cycles.pack_table import fault_words
+from micro_projects.cycles.pack_table import format_fault
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.forms import Form, MoneyField
 
-_NEEDED = InputRequired(_l("请填写这一项。"))
-_DAY = _l("请填写像 2026-03-02 这样的日期。")
-_WHOLE = _l("请填写整数。")
-_SHARE = _l("请填写 0 到 100 之间的数，最多两位小数；也可以写成 2/3。")
+_REQUIRED = InputRequired(_l("请填写这一项。"))
+_DATE_ERROR = _l("请填写像 2026-03-02 这样的日期。")
+_INTEGER_ERROR = _l("请填写整数。")
+_PERCENT_ERROR = _l("请填写 0 到 100 之间的数，最多两位小数；也可以写成 2/3。")
 
 
-class _Day(DateField):  # type: ignore[misc]  # the library has no types
+class _DateField(DateField):  # type: ignore[misc]  # the library has no types
     def process_formdata(self, valuelist: list[str]) -> None:
         """Parse the date, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
         except ValueError as error:
-            raise ValueError(str(_DAY)) from error
+            raise ValueError(str(_DATE_ERROR)) from error
 
 
-class _Whole(IntegerField):  # type: ignore[misc]  # the library has no types
+class _IntegerField(IntegerField):  # type: ignore[misc]  # the library has no types
     def process_formdata(self, valuelist: list[str]) -> None:
         """Parse the integer, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
         except ValueError as error:
-            raise ValueError(str(_WHOLE)) from error
+            raise ValueError(str(_INTEGER_ERROR)) from error
 
 
-class _Percent(DecimalField):  # type: ignore[misc]  # the library has no types
+class _PercentField(DecimalField):  # type: ignore[misc]  # the library has no types
     """A percentage field whose data is in basis points."""
 
     def process_formdata(self, valuelist: list[str]) -> None:
         """Parse ``5``, ``5%`` or ``2/3`` into basis points. Raises `ValueError` on invalid input."""
         if valuelist:
             self.data = None
-            self.data = _basis_points(valuelist[0])
+            self.data = _parse_basis_points(valuelist[0])
 
     def _value(self) -> str:
         """Return the submitted text, or else the stored basis points as a percentage."""
@@ -71,7 +71,7 @@ class _Percent(DecimalField):  # type: ignore[misc]  # the library has no types
         return "" if self.data is None else f"{(Decimal(self.data) / 100).normalize():f}"
 
 
-def _basis_points(raw: str) -> int | None:
+def _parse_basis_points(raw: str) -> int | None:
     """Convert a typed percentage or fraction to basis points; None if blank.
 
     Raises `ValueError` if invalid, outside 0–100% or finer than 0.01%.
@@ -87,11 +87,11 @@ def _basis_points(raw: str) -> int | None:
         if not 0 <= share <= 10_000 or share != int(share):
             raise ValueError(text)
     except (InvalidOperation, ArithmeticError, ValueError) as error:
-        raise ValueError(str(_SHARE)) from error
+        raise ValueError(str(_PERCENT_ERROR)) from error
     return int(share)
 
 
-class _Sent:
+class _RequiredIfSubmitted:
     """A validator that rejects a blank field but keeps the initial value of a field that was not submitted."""
 
     field_flags = {"required": True}
@@ -103,21 +103,21 @@ class _Sent:
         if not field.raw_data:
             field.data = field.object_data
             raise StopValidation
-        _NEEDED(form, field)
+        _REQUIRED(form, field)
 
 
 class Input(NamedTuple):
     """One form field: the rule it sets and, for a multi-part rule, which part."""
 
     name: str
-    entry: Entry
+    entry: RuleSpec
     part: str = ""
 
 
 _PREFIX = {"caps": "cap_", "notice_days": "days_"}
 
 
-def inputs(entry: Entry) -> list[Input]:
+def inputs(entry: RuleSpec) -> list[Input]:
     """Return the planning form's inputs for one cycle rule: one per sub-value (such as each category's cost cap),
     or a single one.
     """
@@ -126,7 +126,7 @@ def inputs(entry: Entry) -> list[Input]:
     return [Input(_PREFIX[entry.name] + part.lower(), entry, part) for part in entry.parts]
 
 
-def _field(rule_input: Input) -> Any:
+def _build_rule_field(rule_input: Input) -> Any:
     """Build the WTForms field that suits a cycle rule's type: checkbox, choice, money, percentage or integer."""
     entry = rule_input.entry
     label = _l(entry.label)
@@ -139,20 +139,20 @@ def _field(rule_input: Input) -> Any:
         return SelectField(label, choices=choices)
     if entry.unit == SEVERAL:
         widgets = {"widget": ListWidget(prefix_label=False), "option_widget": CheckboxInput()}
-        return SelectMultipleField(label, [_NEEDED], choices=choices, **widgets)
-    field_class = {MONEY: MoneyField, SHARE: _Percent}.get(entry.unit, _Whole)
-    return field_class(label, [_Sent()])
+        return SelectMultipleField(label, [_REQUIRED], choices=choices, **widgets)
+    field_class = {MONEY: MoneyField, SHARE: _PercentField}.get(entry.unit, _IntegerField)
+    return field_class(label, [_RequiredIfSubmitted()])
 
 
 class PlanCycle(Form):
     """The cycle planning form: year, earliest phase dates and one field per rule (added below)."""
 
-    year = _Whole(_l("年份"), [_NEEDED, NumberRange(2020, 2100, _l("请填写像 2026 这样的年份。"))])
-    proposing_from = _Day(_l("提案征集开始"), [_NEEDED])
-    proposing_to = _Day(_l("提案征集最后一天"), [_NEEDED])
-    deliberating_from = _Day(_l("商议最早开始"), [_NEEDED])
-    voting_from = _Day(_l("投票最早开始"), [_NEEDED])
-    executing_from = _Day(_l("实施最早开始"), [_NEEDED])
+    year = _IntegerField(_l("年份"), [_REQUIRED, NumberRange(2020, 2100, _l("请填写像 2026 这样的年份。"))])
+    proposing_from = _DateField(_l("提案征集开始"), [_REQUIRED])
+    proposing_to = _DateField(_l("提案征集最后一天"), [_REQUIRED])
+    deliberating_from = _DateField(_l("商议最早开始"), [_REQUIRED])
+    voting_from = _DateField(_l("投票最早开始"), [_REQUIRED])
+    executing_from = _DateField(_l("实施最早开始"), [_REQUIRED])
     preview = SubmitField(_l("预览将要公布的内容"))
     confirm = SubmitField(_l("确认，提交议事会表决"))
     back = SubmitField(_l("返回修改"))
@@ -167,14 +167,14 @@ class PlanCycle(Form):
                     rule_inputs[0].name,
                 )
             ]
-            field.errors = [*field.errors, fault_words(fault)]
+            field.errors = [*field.errors, format_fault(fault)]
         return bool(faults)
 
-    def pack(self) -> Pack:
-        """Build the cycle rules (`Pack`) from the submitted planning form."""
-        return Pack(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
+    def pack(self) -> Ruleset:
+        """Build the cycle rules (`Ruleset`) from the submitted planning form."""
+        return Ruleset(**{name: self._rule(entry) for name, entry in ENTRIES.items()})
 
-    def _rule(self, entry: Entry) -> Any:
+    def _rule(self, entry: RuleSpec) -> Any:
         """Return the value submitted for one cycle rule; a dict if the rule has several values, such as a cost cap
         per category.
         """
@@ -204,14 +204,14 @@ class PlanCycle(Form):
 
 
 for _entry in ENTRIES.values():
-    for _one in inputs(_entry):
-        setattr(PlanCycle, _one.name, _field(_one))
+    for _rule_input in inputs(_entry):
+        setattr(PlanCycle, _rule_input.name, _build_rule_field(_rule_input))
 
 
 class NextBatch(Form):
     """The form that opens a year's next batch under unchanged rules."""
 
-    cut_off = _Day(_l("提案征集最后一天"), [_NEEDED])
+    cut_off = _DateField(_l("提案征集最后一天"), [_REQUIRED])
 
 
 class OpenCycle(Form):
@@ -224,15 +224,19 @@ LEAD = timedelta(days=14)
 """The default minimum time between planning a cycle and the start of proposing."""
 
 
-def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]:
+def build_initial_data(year: int, today: date, pack: Ruleset | None = None) -> dict[str, Any]:
     """Return the planning form's initial data: typical phase dates and the rules of `pack` (default rules if None)."""
     first = max(today + LEAD, date(year, 1, 1))
     days = [first + timedelta(days=offset) for offset in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
-    return {"year": year, **dict(zip(names, days, strict=True)), **dict(as_typed(pack or Pack()))}
+    return {
+        "year": year,
+        **dict(zip(names, days, strict=True)),
+        **dict(ruleset_to_form_data(pack or Ruleset())),
+    }
 
 
-def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:
+def ruleset_to_form_data(pack: Ruleset) -> Iterator[tuple[str, Any]]:
     """Yield (field name, value) pairs that prefill the planning form with the cycle rules `pack`."""
     for entry in ENTRIES.values():
         value = getattr(pack, entry.name)

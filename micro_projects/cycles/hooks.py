@@ -19,9 +19,9 @@ from micro_projects.cycles.labels import name_batch
 from micro_projects.cycles.models import Cycle
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
 from micro_projects.web.formatting import ZONE
@@ -30,11 +30,11 @@ from micro_projects.web.i18n.messages import AgendaDue, build_message
 OPENING_MOTION = N_("同意按公布的实施细则和日程，启动%(year)d年度民生微实事。")
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each cycle, by id."""
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
-        cycle.id: Described(
+        cycle.id: SubjectLink(
             cycle.label,
             url_for("front.cycle", **cycle.url_args),
         )
@@ -60,7 +60,7 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
 
 def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the council's decision on opening a cycle. If carried, the officer may open it."""
-    actions.decided(subject_id, choice == "carry", by, now)
+    actions.apply_council_decision(subject_id, choice == "carry", by, now)
 
 
 def interested(subject_id: int) -> set[int]:
@@ -73,22 +73,22 @@ PLAN_WAITS = N_("%(year)d年度等居民议事会表决")
 BEGIN_ONE = N_("%(place)s还没有启动本年度工作，居民还不能提案：筹备新年度")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return cycle tasks: approved cycles for officers to open; for moderators, planned cycles and communities that
     need one.
     """
     items = []
     for cycle in queries.in_state("moved") if "officer" in actor.roles else ():
         if may(actor, "cycle.open", cycle.place_id, cycle.path):
-            items.append(DeskItem(OPEN_IT, "cycles.opening", cycle.url_args, facts={"year": cycle.year}))
+            items.append(TaskItem(OPEN_IT, "cycles.opening", cycle.url_args, facts={"year": cycle.year}))
     for cycle in queries.in_state("planned") if "moderator" in actor.roles else ():
         if may(actor, "cycle.carry", cycle.place_id, cycle.path):
             items.append(
-                DeskItem(PLAN_WAITS, "front.cycle", cycle.url_args, facts={"year": cycle.year}, waits=True)
+                TaskItem(PLAN_WAITS, "front.cycle", cycle.url_args, facts={"year": cycle.year}, waits=True)
             )
     chairs = [holding.place_id for holding in actor.holdings if holding.role == "moderator"]
-    for place in queries.without_one(chairs, now.astimezone(ZONE).year) if chairs else ():
-        items.append(DeskItem(BEGIN_ONE, "cycles.plan", {"place": place.code}, facts={"place": place.name}))
+    for place in queries.list_communities_without_cycle(chairs, now.astimezone(ZONE).year) if chairs else ():
+        items.append(TaskItem(BEGIN_ONE, "cycles.plan", {"place": place.code}, facts={"place": place.name}))
     return items
 
 
@@ -97,6 +97,6 @@ BINDINGS = (
     cycle_hooks.list_due_motions.bind("cycle.open", agenda_due),
     cycle_hooks.apply_motion_decision.bind("cycle.open", motion_decided),
     journal_hooks.find_interested_people.bind("cycle", interested),
-    web_hooks.list_desk_items.bind("cycles", desk),
+    web_hooks.list_desk_items.bind("cycles", list_tasks),
     web_hooks.list_desk_items.bind("cycles.offices", empty_offices),
 )

@@ -17,12 +17,12 @@ from micro_projects.kernel.jobs import Due, Job
 
 def finished(now: datetime) -> Iterator[Due]:
     """Yield a due job for each open cycle whose proposing window is over and that has nothing unfinished."""
-    for cycle_id, ends in queries.past_proposing(now, _waits()):
+    for cycle_id, ends in queries.past_proposing(now, _build_unfinished_conditions()):
         if not any(cycle_hooks.check_cycle_unfinished.emit(cycle_id)):
             yield Due(str(cycle_id), ends)
 
 
-def _waits() -> list[ColumnElement[bool]]:
+def _build_unfinished_conditions() -> list[ColumnElement[bool]]:
     """Return the SQL conditions, any one of which means that a cycle is unfinished.
 
     Projects and money come first because they match most often. The others are correlated to `Phase`, so they run
@@ -53,7 +53,7 @@ JOBS = (
         "cycle.end",
         finished,
         end,
-        among=lambda: any_of(queries.select_past_proposing(NOW, _waits())),
+        among=lambda: any_of(queries.select_past_proposing(NOW, _build_unfinished_conditions())),
         piece=wind_up,
     ),
     telling.JOB,

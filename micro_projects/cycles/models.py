@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.cycles.labels import format_cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.extensions import Base
@@ -55,9 +55,9 @@ class Cycle(IsSubject, HasState, Base):
         return format_cycle(self.slug)
 
     @property
-    def pack(self) -> Pack:
+    def pack(self) -> Ruleset:
         """The cycle's rules, parsed from `pack_json`."""
-        return Pack.thawed(self.pack_json.encode())
+        return Ruleset.thawed(self.pack_json.encode())
 
 
 class Phase(Base):

@@ -34,7 +34,7 @@ _IMPLIED: dict[str, Any] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Pack:
+class Ruleset:
     """The rules of one cycle; the defaults are the `shenzhen` set.
 
     Amounts are in fen, percentages in basis points.
@@ -145,7 +145,7 @@ class Pack:
         """Return whether a project of this cost qualifies for the simplified procedure."""
         return self.procedure == "simplified" and 0 < cost.fen <= self.simplified_limit
 
-    def for_procedure(self, simplified: bool) -> Pack:
+    def for_procedure(self, simplified: bool) -> Ruleset:
         """Return the rules with the notice periods and the vote of the simplified or the standard procedure."""
         if not simplified:
             return self
@@ -184,19 +184,19 @@ class Pack:
 
     @classmethod
     @lru_cache(maxsize=1024)
-    def thawed(cls, frozen: bytes) -> Pack:
+    def thawed(cls, frozen: bytes) -> Ruleset:
         """Parse rules from canonical JSON (cached). Raises `TypeError` for an unknown rule."""
         value: Any = canonical.load(frozen)
         return cls.said(value)
 
     @classmethod
-    def said(cls, value: Mapping[str, Any]) -> Pack:
+    def said(cls, value: Mapping[str, Any]) -> Ruleset:
         """Build rules from a stored mapping.
 
         Rules introduced later get their defaults, except that late-delivery penalties are zero and every
         kind of project follows the same standard procedure.
         """
-        days = {**Pack().notice_days, **value["notice_days"]}
+        days = {**Ruleset().notice_days, **value["notice_days"]}
         return cls(**{"penalty": 0, "penalty_most": 0, **_IMPLIED, **value, "notice_days": days})
 
 
@@ -206,4 +206,4 @@ SOURCE = frozenset({"caps", "quorum", "majority"})
 LABELS: dict[str, str] = {name: entry.label for name, entry in ENTRIES.items()}
 """The display label of each rule, in `pack_groups` order."""
 
-assert set(LABELS) | {"name"} == {rule_field.name for rule_field in fields(Pack)}
+assert set(LABELS) | {"name"} == {rule_field.name for rule_field in fields(Ruleset)}

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from micro_projects.kernel.refusal import N_
 
 MONEY, SHARE, YES, ONE, SEVERAL = "money", "share", "yes", "one", "several"
-"""Special units: fen, basis points, boolean, and single or multiple choice from `Entry.words`."""
+"""Special units: fen, basis points, boolean, and single or multiple choice from `RuleSpec.words`."""
 
 WORKING_DAYS = N_("%(n)s 个工作日")
 DAYS = N_("%(n)s 天")
@@ -21,7 +21,7 @@ TOO_SHORT = N_("太短办不完，太长等于没有期限。")
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class RuleSpec:
     """The definition of one cycle rule: label, unit and allowed values."""
 
     name: str
@@ -54,4 +54,4 @@ class Group:
     code: str
     title: str
     says: str
-    entries: tuple[Entry, ...]
+    entries: tuple[RuleSpec, ...]

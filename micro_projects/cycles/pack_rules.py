@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from micro_projects.cycles.pack import Pack
-from micro_projects.cycles.pack_entry import ONE, SEVERAL, YES, Entry
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.pack_entry import ONE, SEVERAL, YES, RuleSpec
 from micro_projects.cycles.pack_groups import ENTRIES, voting
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
@@ -49,16 +49,16 @@ _NO_TIME = N_("议事会来不及开会：“%(other)s”要的时间比这更�
 _NEVER = N_("比每一类的“%(other)s”都高，就没有项目需要比价了。")
 
 
-def faults(pack: Pack) -> list[Fault]:
+def faults(pack: Ruleset) -> list[Fault]:
     """Return all validation errors in the rules; empty if they are valid."""
-    bound_faults = [fault for entry in ENTRIES.values() for fault in _outside(pack, entry)]
+    bound_faults = [fault for entry in ENTRIES.values() for fault in _check_bounds(pack, entry)]
     invalid_rules = {fault.rule for fault in bound_faults}
     return bound_faults + [
-        fault for fault in _against(pack, invalid_rules) if fault.rule not in invalid_rules
+        fault for fault in _check_consistency(pack, invalid_rules) if fault.rule not in invalid_rules
     ]
 
 
-def _outside(ruleset: Pack, entry: Entry) -> Iterator[Fault]:
+def _check_bounds(ruleset: Ruleset, entry: RuleSpec) -> Iterator[Fault]:
     """Yield errors for a rule whose value is out of range or not an allowed choice."""
     value = getattr(ruleset, entry.name)
     if entry.unit == ONE and value not in entry.words:
@@ -73,14 +73,14 @@ def _outside(ruleset: Pack, entry: Entry) -> Iterator[Fault]:
                 yield Fault(entry.name, OUTSIDE, part=part)
 
 
-def _against(ruleset: Pack, invalid_rules: set[str]) -> Iterator[Fault]:
+def _check_consistency(ruleset: Ruleset, invalid_rules: set[str]) -> Iterator[Fault]:
     """Yield errors for cycle rules that contradict each other.
 
     `invalid_rules` names the rules already found invalid; the budget checks are skipped if they depend on one.
     """
-    yield from _ways_to_vote(ruleset)
+    yield from _check_voting_channels(ruleset)
     if not invalid_rules & {"pool", "variation_reserve", "urgent_reserve"}:
-        yield from _money(ruleset)
+        yield from _check_budget(ruleset)
     for rule, other in (("penalty", "penalty_most"), ("evaluation_least", "evaluation_asked")):
         if getattr(ruleset, rule) > getattr(ruleset, other):
             yield Fault(rule, _ABOVE, {"other": ENTRIES[other].label})
@@ -95,7 +95,7 @@ def _against(ruleset: Pack, invalid_rules: set[str]) -> Iterator[Fault]:
         yield Fault("quotations_from", _NEVER, {"other": ENTRIES["caps"].label})
 
 
-def _money(ruleset: Pack) -> Iterator[Fault]:
+def _check_budget(ruleset: Ruleset) -> Iterator[Fault]:
     """Yield errors if the reserves, cost caps or allowed overshoot do not fit the budget."""
     if ruleset.variation_reserve + ruleset.urgent_reserve > 5_000:
         yield Fault("variation_reserve", _RESERVES)
@@ -109,7 +109,7 @@ def _money(ruleset: Pack) -> Iterator[Fault]:
         yield Fault("overshoot", _OVERSHOOT)
 
 
-def _ways_to_vote(ruleset: Pack) -> Iterator[Fault]:
+def _check_voting_channels(ruleset: Ruleset) -> Iterator[Fault]:
     """Yield errors if neither web nor paper voting is enabled, or a paper-only vote enables receipts or key
     trustees.
     """
@@ -120,17 +120,19 @@ def _ways_to_vote(ruleset: Pack) -> Iterator[Fault]:
         yield Fault("receipts" if ruleset.receipts else "key_keepers", _NO_KEY)
 
 
-def in_points(pack: Pack) -> bool:
+def in_points(pack: Ruleset) -> bool:
     """Return whether projects are scored in points (ranked or points ballots) rather than votes."""
     return pack.ballot_form in ("ranked", "points")
 
 
-def fits(pack: Pack, name: str) -> bool:
+def rule_applies(pack: Ruleset, name: str) -> bool:
     """Return whether rule `name` applies, given the pack's ballot type, counting rule and channels."""
-    return all(any(_is(pack, condition) for condition in group.split()) for group in ENTRIES[name].when)
+    return all(
+        any(_meets_condition(pack, condition) for condition in group.split()) for group in ENTRIES[name].when
+    )
 
 
-def _is(ruleset: Pack, condition: str) -> bool:
+def _meets_condition(ruleset: Ruleset, condition: str) -> bool:
     """Return whether the cycle rules `ruleset` satisfy the condition `condition`, written ``rule=value``."""
     rule, _, value = condition.partition("=")
     return value in getattr(ruleset, rule).split()

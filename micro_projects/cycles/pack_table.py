@@ -9,15 +9,15 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import LABELS, SOURCE, Pack
+from micro_projects.cycles.pack import LABELS, SOURCE, Ruleset
 from micro_projects.cycles.pack_entry import MONEY, ONE, SEVERAL, SHARE, YES
 from micro_projects.cycles.pack_groups import ENTRIES, GROUPS
-from micro_projects.cycles.pack_rules import OUTSIDE, Fault, fits, in_points
-from micro_projects.cycles.presets import build_pack
+from micro_projects.cycles.pack_rules import OUTSIDE, Fault, in_points, rule_applies
+from micro_projects.cycles.presets import build_ruleset
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
-_DEFAULTS = (Pack(), build_pack())
+_DEFAULTS = (Ruleset(), build_ruleset())
 """Both count as the system's defaults: those of older cycles, and those offered to a new community."""
 _YES, _NO = N_("是"), N_("否")
 _POINTS = N_("%(n)s 分")
@@ -30,7 +30,7 @@ OWN, GUIDANCE, DEFAULT = ORIGINS = (N_("本社区自定"), N_("公开的政府�
 
 
 @dataclass(frozen=True, slots=True)
-class PackLine:
+class RuleRow:
     """One rule formatted for display. `default` is set only where the value differs from it."""
 
     label: str
@@ -44,12 +44,12 @@ class PackLine:
 
 
 @dataclass(frozen=True, slots=True)
-class PackPart:
+class RuleSection:
     """One collapsible group of formatted rules."""
 
     title: str
     says: str
-    lines: list[PackLine]
+    lines: list[RuleRow]
 
     @property
     def changed(self) -> int:
@@ -57,14 +57,18 @@ class PackPart:
         return sum(bool(line.before) for line in self.lines)
 
 
-def lines(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackLine]:
+def lines(pack: Ruleset, only: Collection[str] = (), before: Ruleset | None = None) -> list[RuleRow]:
     """Return display rows for the cycle rules that apply, limited to the names in `only` if given, noting changes
     from the rules `before`.
     """
-    return [_line(pack, name, before) for name in LABELS if (not only or name in only) and fits(pack, name)]
+    return [
+        _build_rule_row(pack, name, before)
+        for name in LABELS
+        if (not only or name in only) and rule_applies(pack, name)
+    ]
 
 
-def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) -> list[PackPart]:
+def parts(pack: Ruleset, only: Collection[str] = (), before: Ruleset | None = None) -> list[RuleSection]:
     """Return the applicable cycle rules formatted for display in groups, limited to the names in `only` if given
     and noting changes from `before`. Empty groups are omitted.
     """
@@ -72,27 +76,27 @@ def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) ->
     for group in GROUPS:
         names = [entry.name for entry in group.entries if not only or entry.name in only]
         if rows := lines(pack, names, before) if names else []:
-            sections.append(PackPart(_(group.title), _(group.says), rows))
+            sections.append(RuleSection(_(group.title), _(group.says), rows))
     return sections
 
 
-def changed(pack: Pack, before: Pack | None = None) -> list[PackLine]:
+def changed(pack: Ruleset, before: Ruleset | None = None) -> list[RuleRow]:
     """Format the applicable rules that differ from `before`, or from the defaults if it is None."""
     others = (before,) if before else _DEFAULTS
     differs = [
         name for name in LABELS if all(getattr(pack, name) != getattr(other, name) for other in others)
     ]
-    return [_line(pack, name, before) for name in differs if fits(pack, name)]
+    return [_build_rule_row(pack, name, before) for name in differs if rule_applies(pack, name)]
 
 
-def _line(ruleset: Pack, name: str, before: Pack | None = None) -> PackLine:
+def _build_rule_row(ruleset: Ruleset, name: str, before: Ruleset | None = None) -> RuleRow:
     """Format one rule with its source, and with its default and previous values where they differ."""
-    value, standard = getattr(ruleset, name), getattr(Pack(), name)
-    row = PackLine(_(LABELS[name]), said(ruleset, name), usual_source(name), says=_(ENTRIES[name].says))
+    value, standard = getattr(ruleset, name), getattr(Ruleset(), name)
+    row = RuleRow(_(LABELS[name]), format_rule(ruleset, name), usual_source(name), says=_(ENTRIES[name].says))
     if all(value != getattr(default, name) for default in _DEFAULTS):
-        row = replace(row, source=_(OWN), default=shown(name, standard))
-    if before is not None and (not fits(before, name) or getattr(before, name) != value):
-        previous_value = said(before, name) if fits(before, name) else _("没有这一条")
+        row = replace(row, source=_(OWN), default=format_value(name, standard))
+    if before is not None and (not rule_applies(before, name) or getattr(before, name) != value):
+        previous_value = format_rule(before, name) if rule_applies(before, name) else _("没有这一条")
         row = replace(row, before=previous_value) if previous_value != row.value else row
     return row
 
@@ -105,27 +109,31 @@ def usual_source(name: str) -> str:
 _SCORES = {"min_score_floor", "min_score_share"}
 
 
-def said(pack: Pack, name: str) -> str:
+def format_rule(pack: Ruleset, name: str) -> str:
     """Format the pack's value for rule `name`, expressing minimum scores in points where the ballot type needs it."""
     value = getattr(pack, name)
-    return _in_points(name, value) if name in _SCORES and in_points(pack) else shown(name, value)
+    return (
+        _format_in_points(name, value) if name in _SCORES and in_points(pack) else format_value(name, value)
+    )
 
 
-def _in_points(name: str, value: int) -> str:
+def _format_in_points(name: str, value: int) -> str:
     """Format a minimum-score rule in points, for ranked or points ballots."""
     if name == "min_score_floor":
         return str(_(_POINTS, n=value))
     return str(_(_PER_BALLOT, n=f"{(Decimal(value) / 10_000).normalize():f}"))
 
 
-def notice_ground(pack: Pack, kind: str, *, simplified: bool = False) -> str:
+def notice_ground(pack: Ruleset, kind: str, *, simplified: bool = False) -> str:
     """Return a sentence citing the rule, and any guidance, that sets the period for notices of `kind`."""
-    days, standard = pack.notice_days.get(kind), Pack().notice_days.get(kind)
+    days, standard = pack.notice_days.get(kind), Ruleset().notice_days.get(kind)
     if days is None:
         return str(_("本年度实施细则没有给这一类规定公示期，公布即可，不等期满"))
     if simplified and pack.simplified_notice_days < days:
-        return str(_("本年度实施细则“简易程序公示期”：%(line)s", line=said(pack, "simplified_notice_days")))
-    line = _of_part("notice_days", kind, days)
+        return str(
+            _("本年度实施细则“简易程序公示期”：%(line)s", line=format_rule(pack, "simplified_notice_days"))
+        )
+    line = _format_rule_part("notice_days", kind, days)
     if days != standard:
         return str(_("本年度实施细则“公示工作日”：%(line)s（本社区自定）", line=line))
     if "notice_days" in SOURCE:
@@ -147,11 +155,11 @@ _EXACT = {
 """Percentages that are displayed as the fraction they stand for."""
 
 
-def shown(name: str, value: Any) -> str:
+def format_value(name: str, value: Any) -> str:
     """Format a value of rule `name` as translated text with its unit."""
     entry = ENTRIES[name]
     if entry.parts:
-        return str(_("；")).join(_of_part(name, part, value[part]) for part in sorted(value))
+        return str(_("；")).join(_format_rule_part(name, part, value[part]) for part in sorted(value))
     if entry.unit == SEVERAL:
         return str(_("、")).join(_(entry.words.get(choice, choice)) for choice in value.split())
     if entry.unit == ONE:
@@ -178,7 +186,7 @@ def amount(unit: str, value: int) -> str:
     return _UNITS[unit](value) if unit in _UNITS else str(_(unit, n=value))
 
 
-def _of_part(name: str, part: str, value: int) -> str:
+def _format_rule_part(name: str, part: str, value: int) -> str:
     """Format one value of a cycle rule that has several, such as the cost cap of one category: ``工程
     ¥400,000.00``.
     """
@@ -187,7 +195,7 @@ def _of_part(name: str, part: str, value: int) -> str:
     return str(_("%(what)s %(amount)s", what=label, amount=amount(entry.unit, value)))
 
 
-def fault_words(fault: Fault) -> str:
+def format_fault(fault: Fault) -> str:
     """Return the translated message for a rule validation error."""
     facts = {key: _(value) if isinstance(value, str) else str(value) for key, value in fault.facts.items()}
     if fault.why == OUTSIDE:

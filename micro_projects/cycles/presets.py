@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 
@@ -15,26 +15,28 @@ class Preset:
 
     label: str
     description: str
-    pack: Pack
+    pack: Ruleset
 
 
 PRESETS = {
     "simplified": Preset(
         N_("简易程序"),
         N_("2万元以内的项目公示3个工作日，由议事会表决；更大的项目由居民投票。"),
-        Pack(procedure="simplified", by_kind=True),
+        Ruleset(procedure="simplified", by_kind=True),
     ),
-    "standard": Preset(N_("一般程序"), N_("不论金额大小，都公示5个工作日，由居民投票。"), Pack(by_kind=True)),
+    "standard": Preset(
+        N_("一般程序"), N_("不论金额大小，都公示5个工作日，由居民投票。"), Ruleset(by_kind=True)
+    ),
     "standalone": Preset(
         N_("议事会独立使用"),
         N_("2万元以内的项目走简易程序；提案有2人附议即可，全部由议事会表决。"),
-        Pack(procedure="simplified", by_kind=True, resolve_by="council", seconders=2),
+        Ruleset(procedure="simplified", by_kind=True, resolve_by="council", seconders=2),
     ),
 }
 DEFAULT_PRESET = "simplified"
 
 
-def build_pack(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> Pack:
+def build_ruleset(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> Ruleset:
     """Return a preset's rules. Given a `budget`, lower the caps and thresholds that would exceed it."""
     ruleset = PRESETS[preset].pack
     if budget is None:

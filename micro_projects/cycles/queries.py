@@ -27,7 +27,7 @@ from micro_projects.community.people.rules import WARNED
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.hookspecs import check_year_closed
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import NEEDED, NO_CYCLE
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once, get_alias
@@ -44,11 +44,11 @@ def cycle(community: str, year: Slug) -> Cycle:
 
 def find(community: str, year: Slug) -> Cycle | None:
     """Return the cycle for a community code and year, or None."""
-    return db.session.scalars(*_coded(f"{community}-{year}")).first()
+    return db.session.scalars(*_select_by_code(f"{community}-{year}")).first()
 
 
 @built_once
-def _coded(code: str) -> Select[Cycle]:
+def _select_by_code(code: str) -> Select[Cycle]:
     """Build the query for the cycle with this code."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return query.where(SubjectRow.kind == "cycle", SubjectRow.code == code).limit(1)
@@ -61,18 +61,18 @@ def by_id(cycle_id: int) -> Cycle:
 
 def of_place(place_id: int) -> Sequence[Cycle]:
     """Return a community's cycles, newest first."""
-    return db.session.scalars(*_of_place(place_id)).all()
+    return db.session.scalars(*_select_newest_first(place_id)).all()
 
 
 @built_once
-def _of_place(place_id: int) -> Select[Cycle]:
+def _select_newest_first(place_id: int) -> Select[Cycle]:
     """Build the query for a community's cycles, newest first."""
-    return _of(place_id).order_by(Cycle.ordinal.desc())
+    return _select_cycles(place_id).order_by(Cycle.ordinal.desc())
 
 
 def list_batches(place_id: int, year: int) -> Sequence[Cycle]:
     """Return the batches of a community's year in order, whatever their state."""
-    return db.session.scalars(_of(place_id).where(Cycle.year == year).order_by(Cycle.batch)).all()
+    return db.session.scalars(_select_cycles(place_id).where(Cycle.year == year).order_by(Cycle.batch)).all()
 
 
 def is_year_over(cycle: Cycle, now: datetime) -> bool:
@@ -105,16 +105,16 @@ def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
 
 def newest(place_id: int) -> Cycle | None:
     """Return a community's newest cycle, or None."""
-    return db.session.scalar(_of(place_id).order_by(Cycle.ordinal.desc()).limit(1))
+    return db.session.scalar(_select_cycles(place_id).order_by(Cycle.ordinal.desc()).limit(1))
 
 
 def current(place_id: int) -> Cycle | None:
     """Return a community's open cycle, or else its newest; None if it has none."""
-    query = _of(place_id).order_by((Cycle.state == "open").desc(), Cycle.ordinal.desc())
+    query = _select_cycles(place_id).order_by((Cycle.state == "open").desc(), Cycle.ordinal.desc())
     return db.session.scalar(query.limit(1))
 
 
-def paying(place_id: int, year: int) -> Cycle | None:
+def find_paying_cycle(place_id: int, year: int) -> Cycle | None:
     """Return the cycle whose reserve pays for spending in `year`, or None.
 
     Prefers open cycles, then cycles not later than `year`, then the newest.
@@ -123,51 +123,54 @@ def paying(place_id: int, year: int) -> Cycle | None:
 
 
 def select_paying(place_id: int, year: int) -> Select[Cycle]:
-    """Build the query for the cycle whose reserve pays in `year` (see `paying`)."""
+    """Build the query for the cycle whose reserve pays in `year` (see `find_paying_cycle`)."""
     ordering = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.ordinal.desc())
-    return _of(place_id).order_by(*ordering).limit(1)
+    return _select_cycles(place_id).order_by(*ordering).limit(1)
 
 
-def asking(place_id: int, now: datetime) -> Cycle | None:
+def find_for_new_proposal(place_id: int, now: datetime) -> Cycle | None:
     """Return the cycle a new proposal belongs to: the open one accepting proposals, or else the current one, or
     None. A cycle that was never opened comes last.
     """
-    query = _of(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
+    query = _select_cycles(place_id).join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
     query = query.order_by(
-        Cycle.pack_hash.is_(None), (Cycle.state == "open").desc(), asks(now).desc(), Cycle.ordinal.desc()
+        Cycle.pack_hash.is_(None),
+        (Cycle.state == "open").desc(),
+        is_phase_running(now).desc(),
+        Cycle.ordinal.desc(),
     )
     return db.session.scalar(query.limit(1))
 
 
-def asks(now: datetime) -> ColumnElement[bool]:
+def is_phase_running(now: datetime) -> ColumnElement[bool]:
     """Return the SQL condition that a cycle phase with an end date (only proposing has one) is in progress at
     `now`.
     """
     return (Phase.starts_at <= now) & (Phase.ends_at > now)
 
 
-def binding(place_id: int) -> Cycle | None:
+def find_in_force(place_id: int) -> Cycle | None:
     """Return the cycle whose rules are in force: the open one, or else the last one opened, or None.
 
     Planned and dropped cycles do not count: the council votes on them under the existing rules.
     """
-    return db.session.scalars(*_binding(place_id)).first()
+    return db.session.scalars(*_select_in_force(place_id)).first()
 
 
 def before(place_id: int | ScalarSelect[int], year: Slug) -> Cycle | None:
     """Return the community's latest opened cycle before this year or batch, or None."""
     if isinstance(place_id, int):
-        return db.session.scalars(*_before(place_id, slug_to_ordinal(year))).first()
-    return db.session.scalar(_last_before(place_id, slug_to_ordinal(year)))
+        return db.session.scalars(*_select_last_before_cached(place_id, slug_to_ordinal(year))).first()
+    return db.session.scalar(_select_last_before(place_id, slug_to_ordinal(year)))
 
 
-def _last_before(place_id: int | ScalarSelect[int], ordinal: int) -> Select[Cycle]:
+def _select_last_before(place_id: int | ScalarSelect[int], ordinal: int) -> Select[Cycle]:
     """Build the query for the community's latest opened cycle before `ordinal`."""
-    query = _of(place_id).where(Cycle.pack_hash.is_not(None), Cycle.ordinal < ordinal)
+    query = _select_cycles(place_id).where(Cycle.pack_hash.is_not(None), Cycle.ordinal < ordinal)
     return query.order_by(Cycle.ordinal.desc()).limit(1)
 
 
-_before = built_once(_last_before)
+_select_last_before_cached = built_once(_select_last_before)
 
 
 def before_code(code: str) -> Cycle | None:
@@ -180,54 +183,54 @@ def before_code(code: str) -> Cycle | None:
     return before(community.scalar_subquery(), year) if year else None
 
 
-def _of(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
+def _select_cycles(place_id: int | ScalarSelect[int]) -> Select[Cycle]:
     """Build the base query for a community's cycles."""
     query = select(Cycle).join(SubjectRow, SubjectRow.id == Cycle.id)
     return query.where(SubjectRow.place_id == place_id, SubjectRow.kind == Cycle.KIND)
 
 
 @built_once
-def _binding(place_id: int) -> Select[Cycle]:
+def _select_in_force(place_id: int) -> Select[Cycle]:
     """Build the query for the community's open cycle, or else the last one opened."""
-    query = _of(place_id).where(Cycle.pack_hash.is_not(None))
+    query = _select_cycles(place_id).where(Cycle.pack_hash.is_not(None))
     return query.order_by((Cycle.state == "open").desc(), Cycle.ordinal.desc()).limit(1)
 
 
-def pack_of(place_id: int) -> Pack:
+def ruleset_of(place_id: int) -> Ruleset:
     """Return the rules in force in a community, or the default rules before its first cycle opens."""
-    cycle = binding(place_id)
-    return cycle.pack if cycle else Pack()
+    cycle = find_in_force(place_id)
+    return cycle.pack if cycle else Ruleset()
 
 
-def pack_for(subject: IsSubject) -> Pack:
+def ruleset_for(subject: IsSubject) -> Ruleset:
     """Return the rules of the subject's own cycle if it has been opened, otherwise the community's current rules."""
     own_cycle = by_id(subject.cycle_id) if subject.cycle_id is not None else None
     return (
         own_cycle.pack
         if own_cycle is not None and own_cycle.pack_hash is not None
-        else pack_of(subject.place_id)
+        else ruleset_of(subject.place_id)
     )
 
 
 def of_subjects(ids: Sequence[int]) -> dict[int, Cycle]:
     """Return each subject's cycle by subject id, omitting subjects without an opened cycle."""
-    return {row[0]: row[1] for row in db.session.execute(*_of_subjects(ids))} if ids else {}
+    return {row[0]: row[1] for row in db.session.execute(*_select_for_subjects(ids))} if ids else {}
 
 
 @built_once
-def _of_subjects(ids: Sequence[int]) -> Executable:
+def _select_for_subjects(ids: Sequence[int]) -> Executable:
     """Build the query for (subject id, opened cycle) pairs."""
     query = select(SubjectRow.id, Cycle).select_from(SubjectRow).join(Cycle, Cycle.id == SubjectRow.cycle_id)
     return query.where(SubjectRow.id.in_(ids), Cycle.pack_hash.is_not(None))
 
 
-def without_one(place_ids: Sequence[int], year: int = 9999) -> Sequence[Place]:
+def list_communities_without_cycle(place_ids: Sequence[int], year: int = 9999) -> Sequence[Place]:
     """Return those of the communities that have no planned, approved or open cycle, nor an ended one of `year`."""
-    return db.session.scalars(*_without_one(place_ids, year)).all()
+    return db.session.scalars(*_select_communities_without_cycle(place_ids, year)).all()
 
 
 @built_once
-def _without_one(place_ids: Sequence[int], year: int) -> Executable:
+def _select_communities_without_cycle(place_ids: Sequence[int], year: int) -> Executable:
     """Build the query for those communities that have no planned, approved or open cycle."""
     has_cycle = exists().where(
         SubjectRow.id == Cycle.id,
@@ -240,11 +243,11 @@ def _without_one(place_ids: Sequence[int], year: int) -> Executable:
 
 def in_state(state: str) -> Sequence[Cycle]:
     """Return all cycles in the given state."""
-    return db.session.scalars(*_in_state(state)).all()
+    return db.session.scalars(*_select_in_state(state)).all()
 
 
 @built_once
-def _in_state(state: str) -> Executable:
+def _select_in_state(state: str) -> Executable:
     """Build the query for all cycles in the given state."""
     return select(Cycle).where(Cycle.state == state).order_by(Cycle.id)
 
@@ -272,16 +275,16 @@ def select_past_proposing(now: Moment, waits: Sequence[ColumnElement[bool]]) -> 
 
 def phases(cycle_id: int) -> dict[str, Phase]:
     """Return a cycle's phases by name."""
-    return {row.name: row for row in db.session.scalars(*_phases(cycle_id))}
+    return {row.name: row for row in db.session.scalars(*_select_phases(cycle_id))}
 
 
 @built_once
-def _phases(cycle_id: int) -> Select[Phase]:
+def _select_phases(cycle_id: int) -> Select[Phase]:
     """Build the query for a cycle's phases in date order."""
     return select(Phase).where(Phase.cycle_id == cycle_id).order_by(Phase.starts_at)
 
 
-class Staffed(NamedTuple):
+class StaffTerm(NamedTuple):
     """An area with one current or upcoming term of office in it; `role` is None if it has no such term."""
 
     path: str
@@ -298,19 +301,22 @@ class Staffed(NamedTuple):
     speaker: str | None
 
 
-def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
+def list_staff_terms(paths: Sequence[str], today: date) -> list[StaffTerm]:
     """Return the current and upcoming terms of required roles in, above and below these areas, in one query.
 
     Includes administrators, and contractor representatives with a term that ends soon.
     """
     upper = sorted({ancestor for path in paths for ancestor in list_ancestor_paths(path)})
-    return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today, today + WARNED))]
+    return [
+        StaffTerm(*row)
+        for row in db.session.execute(*_select_staff_terms(paths, upper, today, today + WARNED))
+    ]
 
 
 @built_once
-def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
+def _select_staff_terms(below: Sequence[str], upper: Sequence[str], today: date, soon: date) -> Executable:
     """Build the query listing areas with their staff terms of office active between `today` and `soon`, as
-    `Staffed` rows. It covers the areas at or under the paths `below` and those listed in `upper`.
+    `StaffTerm` rows. It covers the areas at or under the paths `below` and those listed in `upper`.
     """
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     term, other = RoleHolding, get_alias(RoleHolding, "ending")

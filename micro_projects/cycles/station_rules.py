@@ -44,7 +44,7 @@ WORDS = {
     "executing": N_("入选的项目正在审定和实施，每一步都公开，居民监督员全程监督。"),
     "ended": N_("本年度的提案和项目都办完了，账也结清了。"),
 }
-"""Status messages, keyed by `Standing.why`."""
+"""Status messages, keyed by `CycleProgress.why`."""
 BY_COUNCIL = {
     "agreed": N_("拟交付表决的提案、价格和表决情况正在公示，有不同意见可以提异议。"),
     "preparing": N_("商议结果的公示已经结束，接下来由居民议事会逐项表决。"),
@@ -56,7 +56,7 @@ NOTHING_BUILT = N_("本年度已经结束，没有立项，账也结清了。")
 
 
 @dataclass(frozen=True, slots=True)
-class Posted:
+class NoticeSummary:
     """A summary of a notice that holds up a stage: its period, released subjects and open objections."""
 
     kind: str
@@ -106,7 +106,7 @@ class Vote:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class CycleProgress:
     """A cycle's position: its stage (`at`), a key of `WORDS` (`why`) and the current step's deadline, if any."""
 
     at: int
@@ -124,30 +124,34 @@ class Standing:
 Window = tuple[datetime, datetime | None]
 
 
-def standing(
-    state: str, phases: Mapping[str, Window], notices: Sequence[Posted], vote: Vote | None, now: datetime
-) -> Standing:
+def compute_progress(
+    state: str,
+    phases: Mapping[str, Window],
+    notices: Sequence[NoticeSummary],
+    vote: Vote | None,
+    now: datetime,
+) -> CycleProgress:
     """Return a budget cycle's current stage (such as proposing or voting), status and deadline.
 
     `notices` are the public notices of its rules, proposals, deliberation and result, oldest first, including
     supplements.
     """
     if state in ("planned", "moved", "dropped"):
-        return Standing(BEFORE, state)
+        return CycleProgress(BEFORE, state)
     if state == "ended":
-        return Standing(AFTER, "ended", left_out=_left_out(notices))
+        return CycleProgress(AFTER, "ended", left_out=_list_skipped_stages(notices))
     gating = gates(notices, vote, now)
     if vote is not None and not vote.decided:
-        return _voting(vote, now)
+        return _compute_voting_progress(vote, now)
     if vote is None and any(notice.on_ballot for notice in notices):
-        return Standing(RESOLVE, "again")
+        return CycleProgress(RESOLVE, "again")
     for kind, stage, status in (("D3", D3, "decided"), ("D2", D2, "agreed"), ("D1", D1, "shown")):
         if kind in gating:
-            return _behind(gating[kind], stage, status, now)
-    return _proposing(phases["proposing"], gating.get("C1"), now)
+            return _compute_notice_progress(gating[kind], stage, status, now)
+    return _compute_proposing_progress(phases["proposing"], gating.get("C1"), now)
 
 
-def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
+def _list_skipped_stages(notices: Sequence[NoticeSummary]) -> tuple[int, ...]:
     """Return the stages an ended cycle never completed, judging by its notices and projects."""
     posted = {notice.kind for notice in notices}
     ended_by = {D1: "D1", DELIBERATE: "D2", D2: "D2", RESOLVE: "D3", D3: "D3"}
@@ -155,14 +159,16 @@ def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
     return missed if any(notice.projects for notice in notices) else (*missed, EXECUTE)
 
 
-def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:
+def gates(notices: Sequence[NoticeSummary], vote: Vote | None, now: datetime) -> dict[str, NoticeSummary]:
     """Return, by notice kind, the public notice that decides whether a cycle may advance: the first released, else
     the first running, else the newest.
     """
     by_kind = {}
     for kind in {notice.kind for notice in notices}:
         candidates = [
-            notice for notice in notices if notice.kind == kind and (kind != "D3" or _of_round(notice, vote))
+            notice
+            for notice in notices
+            if notice.kind == kind and (kind != "D3" or _is_result_of_round(notice, vote))
         ]
         # An overturned notice is posted again; a D2 only after the council has deliberated again.
         candidates = [notice for notice in candidates if not notice.set_aside] or (
@@ -175,7 +181,7 @@ def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[s
     return by_kind
 
 
-def _of_round(result: Posted, vote: Vote | None) -> bool:
+def _is_result_of_round(result: NoticeSummary, vote: Vote | None) -> bool:
     """Return whether a public notice of voting results belongs to the current, decided round `vote`.
 
     If all rounds are void (`vote` is None), return whether it was released and no proposal is back on the ballot.
@@ -185,53 +191,55 @@ def _of_round(result: Posted, vote: Vote | None) -> bool:
     return vote.decided and (vote.since is None or result.posted_at >= vote.since)
 
 
-def _voting(vote: Vote, now: datetime) -> Standing:
+def _compute_voting_progress(vote: Vote, now: datetime) -> CycleProgress:
     """Return a cycle's stage, status and deadline while its voting round is undecided."""
     if vote.by_council:
-        return Standing(RESOLVE, "resolving")
+        return CycleProgress(RESOLVE, "resolving")
     if vote.counted:
-        return Standing(RESOLVE, "counted")
+        return CycleProgress(RESOLVE, "counted")
     if now < vote.opens_at:
-        return Standing(RESOLVE, "frozen", vote.opens_at)
+        return CycleProgress(RESOLVE, "frozen", vote.opens_at)
     if not vote.begun:
-        return Standing(RESOLVE, "unkept" if vote.keepers else "frozen")
+        return CycleProgress(RESOLVE, "unkept" if vote.keepers else "frozen")
     if now < vote.closes_at:
-        return Standing(RESOLVE, "voting", vote.closes_at)
-    return Standing(RESOLVE, "vote_owed" if vote.days_owed else "counting")
+        return CycleProgress(RESOLVE, "voting", vote.closes_at)
+    return CycleProgress(RESOLVE, "vote_owed" if vote.days_owed else "counting")
 
 
 _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXECUTE, "executing")}
 
 
-def _behind(notice: Posted, stage: int, status: str, now: datetime) -> Standing:
+def _compute_notice_progress(notice: NoticeSummary, stage: int, status: str, now: datetime) -> CycleProgress:
     """Return a cycle's progress at a public notice: the next stage if the notice is released, otherwise the stage
     `stage` and why it waits. `status` is the status key while the notice period runs.
     """
     if notice.passed:
-        return Standing(*_NEXT[stage])
+        return CycleProgress(*_NEXT[stage])
     if notice.held(now):
-        return Standing(stage, "held")
+        return CycleProgress(stage, "held")
     if notice.ends_at is not None and notice.ends_at <= now:
         if notice.days_owed:
-            return Standing(stage, "notice_owed")
-        return Standing(stage, "box_checked" if notice.box_checked else "letter_box")
-    return Standing(stage, status, notice.ends_at)
+            return CycleProgress(stage, "notice_owed")
+        return CycleProgress(stage, "box_checked" if notice.box_checked else "letter_box")
+    return CycleProgress(stage, status, notice.ends_at)
 
 
-def _proposing(window: Window, ruleset_notice: Posted | None, now: datetime) -> Standing:
+def _compute_proposing_progress(
+    window: Window, ruleset_notice: NoticeSummary | None, now: datetime
+) -> CycleProgress:
     """Return a cycle's stage, status and deadline before its proposals go on public notice.
 
     `window` is the proposing period and `ruleset_notice` the public notice of the cycle rules.
     """
     starts, ends = window
     if ruleset_notice is not None and not ruleset_notice.passed:
-        return _behind(ruleset_notice, BEFORE, "pack", now)
+        return _compute_notice_progress(ruleset_notice, BEFORE, "pack", now)
     if now < starts:
-        return Standing(BEFORE, "soon", starts)
+        return CycleProgress(BEFORE, "soon", starts)
     if ends is None or now < ends:
         held = ruleset_notice is not None and ruleset_notice.open_objections  # a paper objection found late
-        return Standing(PROPOSE, "held") if held else Standing(PROPOSE, "proposing", ends)
-    return Standing(PROPOSE, "screening")
+        return CycleProgress(PROPOSE, "held") if held else CycleProgress(PROPOSE, "proposing", ends)
+    return CycleProgress(PROPOSE, "screening")
 
 
 def days_left(until: datetime | None, now: datetime, zone: ZoneInfo) -> int | None:

@@ -30,7 +30,7 @@ SENTENCES = {
 SOON = timedelta(days=3)
 
 
-def _untold(now: Moment) -> Select[Phase]:
+def _select_unannounced_phases(now: Moment) -> Select[Phase]:
     """Build the query for running proposing phases whose start or closing reminder has not been announced."""
 
     def was_announced(occasion: str) -> Exists:
@@ -51,9 +51,9 @@ def _untold(now: Moment) -> Select[Phase]:
     )
 
 
-def proposing(now: datetime) -> Iterator[Due]:
+def list_due_announcements(now: datetime) -> Iterator[Due]:
     """Yield a due job for each pending announcement that proposing has started or ends soon."""
-    phases = db.session.scalars(_untold(now)).all()
+    phases = db.session.scalars(_select_unannounced_phases(now)).all()
     due = {f"{phase.cycle_id}-proposing-began": phase.starts_at for phase in phases}
     due |= {
         f"{phase.cycle_id}-proposing-ends": phase.ends_at - SOON
@@ -64,7 +64,7 @@ def proposing(now: datetime) -> Iterator[Due]:
     yield from (Due(key, at) for key, at in due.items() if key not in announced_keys)
 
 
-def tell(due: Due, now: datetime) -> None:
+def announce_proposing(due: Due, now: datetime) -> None:
     """Announce to everyone on the roll that proposing has started or ends soon."""
     cycle_id, _, occasion = due.key.partition("-")
     cycle = queries.by_id(int(cycle_id))
@@ -84,4 +84,9 @@ def tell(due: Due, now: datetime) -> None:
     cycle_hooks.proposing_announced.emit(cycle, until, now)
 
 
-JOB = Job("cycle.tell", proposing, tell, among=lambda: any_of(_untold(NOW)))
+JOB = Job(
+    "cycle.tell",
+    list_due_announcements,
+    announce_proposing,
+    among=lambda: any_of(_select_unannounced_phases(NOW)),
+)

@@ -12,9 +12,9 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import actions, pack_rules, pack_table, planning, queries
 from micro_projects.cycles.blueprint import bp
-from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, starting
+from micro_projects.cycles.forms import LEAD, OpenCycle, PlanCycle, build_initial_data
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.presets import build_pack
+from micro_projects.cycles.presets import build_ruleset
 from micro_projects.kernel.batch import Slug, make_slug
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -31,32 +31,32 @@ from micro_projects.web.transactions import begin_write
 @allow("cycle.plan")
 def plan(place: str) -> Any:
     """Show the planning form for the next year without a cycle, prefilled with the previous or default rules."""
-    community = _own(place)
-    return _form(_begun(community), community)
+    community = _get_permitted_community(place)
+    return _render_plan_page(_build_plan_form(community), community)
 
 
-def _own(place: str) -> Place:
+def _get_permitted_community(place: str) -> Place:
     """Return the community with this code. Raises `Refused` if the current user may not plan its cycles."""
     community = places.community(place)
     require(may(get_actor(), "cycle.plan", community.id, community.path), NOT_ALLOWED)
     return community
 
 
-def _begun(community: Place) -> PlanCycle:
+def _build_plan_form(community: Place) -> PlanCycle:
     """Build the cycle planning form for the next year without a cycle, prefilled from the rejected or previous
     cycle and overlaid with any submitted data.
     """
     today = now().astimezone(ZONE).date()
     if budget_year := _get_batch_year():
         previous = actions.get_latest_batch(community, budget_year, now())
-        return PlanCycle(data=starting(budget_year, today, previous.pack))
+        return PlanCycle(data=build_initial_data(budget_year, today, previous.pack))
     taken_years = {cycle.year for cycle in queries.of_place(community.id) if cycle.state != "dropped"}
     year = next(candidate for candidate in count((today + LEAD).year) if candidate not in taken_years)
     last_cycle = queries.find(community.code, year) or queries.before(community.id, year)
     preset_ruleset = (
-        build_pack(community.preset, community.first_budget) if community.preset else build_pack()
+        build_ruleset(community.preset, community.first_budget) if community.preset else build_ruleset()
     )
-    return PlanCycle(data=starting(year, today, last_cycle.pack if last_cycle else preset_ruleset))
+    return PlanCycle(data=build_initial_data(year, today, last_cycle.pack if last_cycle else preset_ruleset))
 
 
 def _get_batch_year() -> int | None:
@@ -74,7 +74,7 @@ def _find_previous(form: PlanCycle, community: Place) -> Cycle | None:
     return queries.before(community.id, make_slug(form.year.data, _get_batch(form, community)))
 
 
-def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
+def _render_plan_page(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
     """Render the planning page; `extra` holds form-level error messages."""
     before = _find_previous(form, community) if form.year.data in YEARS else None
     return render_template(
@@ -83,7 +83,7 @@ def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
         batch_of=_get_batch_year(),
         place=community,
         before=before,
-        folds=planning.folds(form, before),
+        folds=planning.build_field_groups(form, before),
         extra=extra,
     )
 
@@ -92,26 +92,26 @@ def _form(form: PlanCycle, community: Place, extra: Sequence[str] = ()) -> str:
 @allow("cycle.plan")
 def plan_post(place: str) -> Any:
     """Validate the plan and show a preview; once confirmed, create the cycle and redirect to it."""
-    community = _own(place)
-    form = _begun(community)
+    community = _get_permitted_community(place)
+    form = _build_plan_form(community)
     if not form.validate() or form.take(pack_rules.faults(form.pack())):
-        return _form(form, community), 422
+        return _render_plan_page(form, community), 422
     if form.back.data:
-        return _form(form, community)
+        return _render_plan_page(form, community)
     planned = (community, form.year.data, form.pack(), form.dates())
     batch = _get_batch(form, community)
     try:
         if not form.confirm.data:
-            actions.require_sound(*planned, now(), batch=batch)
-            return _preview(form, community)
+            actions.require_valid_plan(*planned, now(), batch=batch)
+            return _render_preview(form, community)
         with begin_write() as at:
             cycle = actions.plan(get_actor(), *planned, at, batch=batch)
     except Refused as refused:
-        return _form(form, community, format_refusal_lines(refused)), refused.refusal.status
+        return _render_plan_page(form, community, format_refusal_lines(refused)), refused.refusal.status
     return redirect(url_for("front.cycle", **cycle.url_args), 303)
 
 
-def _preview(form: PlanCycle, community: Place) -> str:
+def _render_preview(form: PlanCycle, community: Place) -> str:
     """Render the preview of the planned cycle, highlighting changed rules."""
     ruleset, before = form.pack(), _find_previous(form, community)
     return render_template(

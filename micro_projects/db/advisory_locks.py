@@ -17,7 +17,7 @@ ACTS, CLOCK, SIGNER = 0x3A3A5, 0x3A3A6, 0x3A3A7
 
 
 @contextmanager
-def turn(engine: Engine, whose: int) -> Iterator[None]:
+def hold_lock(engine: Engine, whose: int) -> Iterator[None]:
     """Wait for the advisory lock `whose` and hold it for the block. Does nothing on SQLite, which has one server."""
     if engine.dialect.name == "sqlite":
         yield
@@ -28,16 +28,16 @@ def turn(engine: Engine, whose: int) -> Iterator[None]:
 
 
 @contextmanager
-def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
+def try_lock(engine: Engine, whose: int) -> Iterator[bool]:
     """Try to take the advisory lock `whose` without waiting, and yield whether it was acquired (always true on
     SQLite).
     """
-    with long_turn_if_free(engine, whose) as keep_alive:
+    with try_long_lock(engine, whose) as keep_alive:
         yield keep_alive is not None
 
 
 @contextmanager
-def long_turn_if_free(engine: Engine, whose: int) -> Iterator[Callable[[], object] | None]:
+def try_long_lock(engine: Engine, whose: int) -> Iterator[Callable[[], object] | None]:
     """Try to take the advisory lock `whose` without waiting; yield a keep-alive function, or None if it is taken.
 
     Call the function regularly: PostgreSQL ends a transaction that is idle for ten minutes.

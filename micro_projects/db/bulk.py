@@ -74,7 +74,7 @@ def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> No
         raise DBAPIError.instance(copy_sql, None, error, failure, connection_invalidated=lost) from error
 
 
-def grown(*models: Any) -> None:
+def refresh_statistics(*models: Any) -> None:
     """Refresh PostgreSQL's planner statistics after a bulk load of these models. Call outside a write transaction."""
     if db.engine.dialect.name == "postgresql":
         db.session.rollback()
@@ -92,15 +92,15 @@ def insert_few(
     PostgreSQL receives them as one JSON value, so the statement is the same for any number of rows.
     """
     if connection.dialect.name == "sqlite":
-        connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)
+        connection.execute(_build_sqlite_insert(table, tuple(rows[0]), key), rows)
     else:
         distinct_rows = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
-        rows_json = json.dumps(list(distinct_rows), default=_as_postgresql_reads)
-        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": rows_json})
+        rows_json = json.dumps(list(distinct_rows), default=_encode_for_postgresql)
+        connection.execute(_build_postgresql_insert(table, tuple(rows[0]), key), {"rows": rows_json})
 
 
 @cache
-def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+def _build_sqlite_insert(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
     """Build SQLite's INSERT for `insert_few`, as an upsert if `key` is given."""
     statement = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
     updates = {name: statement.excluded[name] for name in columns if name not in key}
@@ -108,7 +108,7 @@ def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -
 
 
 @cache
-def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
+def _build_postgresql_insert(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
     """Build PostgreSQL's INSERT from a JSON array for `insert_few`, as an upsert if `key` is given."""
     names = ", ".join(columns)
     rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
@@ -118,6 +118,6 @@ def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...
     return text(insert_sql + conflict_clause if key else insert_sql)
 
 
-def _as_postgresql_reads(value: bytes | datetime) -> str:
+def _encode_for_postgresql(value: bytes | datetime) -> str:
     """Encode bytes or a datetime as PostgreSQL input text, for JSON."""
     return rf"\x{value.hex()}" if isinstance(value, bytes) else value.isoformat()

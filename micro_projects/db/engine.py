@@ -22,28 +22,28 @@ def configure_engine(engine: Engine) -> Engine:
     """Attach our connection settings and BEGIN statements to `engine`, once. Other engines are left alone."""
     if not engine.get_execution_options().get("configured"):
         engine.dispose()  # connections pooled so far lack the settings
-        event.listen(engine, "do_connect", _connect)
-        event.listen(engine, "connect", _connected)
-        event.listen(engine, "begin", _begun)
+        event.listen(engine, "do_connect", _open_connection)
+        event.listen(engine, "connect", _configure_connection)
+        event.listen(engine, "begin", _emit_begin)
         engine.update_execution_options(configured=True)
     return engine
 
 
-def _connect(dialect: Dialect, record: Any, args: list[Any], kwargs: dict[str, Any]) -> Any:
+def _open_connection(dialect: Dialect, record: Any, args: list[Any], kwargs: dict[str, Any]) -> Any:
     """Handle SQLAlchemy's `do_connect`: prepare the SQLite file, or open a PostgreSQL connection."""
     if dialect.name == "sqlite":
         sqlite.before_connecting(args[0])
         return None  # let SQLAlchemy connect as usual
-    return _postgresql().Connection.to(kwargs)
+    return _import_postgresql().Connection.to(kwargs)
 
 
-def _connected(connection: Any, record: Any) -> None:
+def _configure_connection(connection: Any, record: Any) -> None:
     """Apply the pragmas to a new SQLite connection."""
     if isinstance(connection, sqlite3.Connection):
         sqlite.prepare(connection)
 
 
-def _begun(connection: Connection) -> None:
+def _emit_begin(connection: Connection) -> None:
     """Emit the BEGIN statement that suits the connection's execution options."""
     options = connection.get_execution_options()
     write, is_sqlite = bool(options.get("write")), connection.dialect.name == "sqlite"
@@ -54,10 +54,10 @@ def _begun(connection: Connection) -> None:
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:
         direct, one_moment = connection.connection.direct, options.get("one_moment", has_request_context())
-        connection.exec_driver_sql(_postgresql().begin(write, direct=direct, one_moment=one_moment))
+        connection.exec_driver_sql(_import_postgresql().begin(write, direct=direct, one_moment=one_moment))
 
 
-def _postgresql() -> Any:
+def _import_postgresql() -> Any:
     """Import the PostgreSQL module lazily: its driver takes half a second to load."""
     from micro_projects.db import postgresql
 

@@ -9,7 +9,7 @@ from sqlalchemy import event
 from sqlalchemy.orm import QueryableAttribute
 
 
-def index_of_given(name: str, *columns: str) -> sa.Index:
+def index_not_null(name: str, *columns: str) -> sa.Index:
     """Return a partial index of the rows in which the first of `columns` is not NULL."""
     return index_where(name, f"{columns[0]} IS NOT NULL", *columns)
 

@@ -15,7 +15,7 @@ M = TypeVar("M")
 P = ParamSpec("P")
 
 
-def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
+def _wrap_in_lock(find: Callable[P, M]) -> Callable[P, M]:
     """Wrap SQLAlchemy's column lookup in a lock, because shared aliases build their column index lazily.
 
     A concurrent lookup would find nothing, fall back to the base table's column and cache the wrong query for the
@@ -33,6 +33,6 @@ def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
     return call_locked
 
 
-WriteableColumnCollection.corresponding_column = _one_at_a_time(  # type: ignore[method-assign]
+WriteableColumnCollection.corresponding_column = _wrap_in_lock(  # type: ignore[method-assign]
     WriteableColumnCollection.corresponding_column
 )

@@ -36,7 +36,7 @@ NETWORK = {
     "target_session_attrs": "primary",  # with several hosts, connect to the writable one
 }
 """Client keep-alives that detect a lost server within half a minute. Options in DATABASE_URL take precedence."""
-_AND_BACK = """
+_SERVER_KEEPALIVE_SQL = """
 SET tcp_keepalives_idle = 15;
 SET tcp_keepalives_interval = 5;
 SET tcp_keepalives_count = 3;
@@ -44,7 +44,7 @@ SET tcp_user_timeout = 30000
 """
 """Server-side keep-alives that detect a lost client; harmless on a pooled connection."""
 
-_ALWAYS = """
+_COMMON_SETTINGS_SQL = """
 SET LOCAL search_path = public, pg_temp;
 SET LOCAL timezone = 'UTC';
 SET LOCAL datestyle = 'ISO, YMD';
@@ -58,7 +58,7 @@ SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synch
 """`synchronous_commit`: an acknowledged write is on disk; replication is left to the server's configuration.
 `jit`: on a district's data, compiling takes five seconds for a query that runs in half of one.
 """
-_QUICK_TO_PACK = """
+_COMPRESSION_SQL = """
 SELECT set_config(name, 'lz4', false) FROM pg_settings
 WHERE name = 'default_toast_compression' AND 'lz4' = ANY(enumvals)
 """
@@ -74,23 +74,23 @@ def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str
     level = "REPEATABLE READ" if one_moment and not write else "READ COMMITTED"
     begin_sql = f"BEGIN ISOLATION LEVEL {level} READ WRITE;"
     if direct:
-        return begin_sql + _patience(IDLE_SECONDS) * write
-    return begin_sql + _told(IDLE_SECONDS if write else READING_SECONDS)
+        return begin_sql + _build_timeout_sql(IDLE_SECONDS) * write
+    return begin_sql + _build_settings_sql(IDLE_SECONDS if write else READING_SECONDS)
 
 
-def _told(idle_seconds: int) -> str:
+def _build_settings_sql(idle_seconds: int) -> str:
     """Return PostgreSQL's ``SET LOCAL`` statements for all per-transaction settings, with this idle timeout in
     seconds.
     """
-    return _ALWAYS + _patience(idle_seconds)
+    return _COMMON_SETTINGS_SQL + _build_timeout_sql(idle_seconds)
 
 
-def _patience(idle_seconds: int) -> str:
+def _build_timeout_sql(idle_seconds: int) -> str:
     """Return the SQL that sets the lock timeout and this idle timeout in seconds."""
     return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle_seconds}s'"
 
 
-class Turn(NamedTuple):
+class TransactionId(NamedTuple):
     """Identifies a write transaction after reconnecting: its id, the server's start time and when it began."""
 
     number: str
@@ -111,10 +111,10 @@ def acquire_write_lock(connection: sa.Connection, shared: bool) -> None:
     ).one()
     driver = connection.connection.driver_connection
     assert isinstance(driver, Connection)
-    driver.turn = Turn(*row[1:4])
+    driver.turn = TransactionId(*row[1:4])
 
 
-class Unanswered(psycopg.OperationalError):
+class CommitOutcomeUnknown(psycopg.OperationalError):
     """The connection was lost during COMMIT and the outcome could not be determined."""
 
     unanswered = True
@@ -123,7 +123,7 @@ class Unanswered(psycopg.OperationalError):
 class Connection(psycopg.Connection[Any]):
     """A psycopg connection that determines the outcome of an unacknowledged COMMIT."""
 
-    turn: Turn | None = None
+    turn: TransactionId | None = None
     again: Callable[[], psycopg.Connection[Any]]
     """Opens a new connection to the same database."""
     direct = False
@@ -142,14 +142,16 @@ class Connection(psycopg.Connection[Any]):
         # report an unknown option like any other connection failure
         except psycopg.ProgrammingError as error:
             raise psycopg.OperationalError(str(error)) from error
-        connection.direct = connection.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
-            connection.info.backend_pid,
-        )
+        connection.direct = connection.execute(
+            f"SELECT pg_backend_pid();{_SERVER_KEEPALIVE_SQL}"
+        ).fetchone() == (connection.info.backend_pid,)
         if connection.direct:
             connection.execute(
-                _told(READING_SECONDS).replace("SET LOCAL", "SET").replace("'on', true", "'on', false")
+                _build_settings_sql(READING_SECONDS)
+                .replace("SET LOCAL", "SET")
+                .replace("'on', true", "'on', false")
             )
-            connection.execute(_QUICK_TO_PACK)
+            connection.execute(_COMPRESSION_SQL)
             connection.prepare_threshold = PREPARE_AFTER
         connection.again = partial(psycopg.connect, **options)
         return connection
@@ -169,27 +171,29 @@ class Connection(psycopg.Connection[Any]):
         super().rollback()
 
 
-def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bool:
+def is_written(turn: TransactionId, connect: Callable[[], psycopg.Connection[Any]]) -> bool:
     """Reconnect and return whether the transaction `turn` committed.
 
-    Raises `Unanswered` if that cannot be determined in time.
+    Raises `CommitOutcomeUnknown` if that cannot be determined in time.
     """
     until = time.monotonic() + ASKING_SECONDS
     while time.monotonic() < until:
         try:
             with connect() as connection:
-                committed = _ask(connection, turn)
-        except Unanswered:
+                committed = _query_commit_status(connection, turn)
+        except CommitOutcomeUnknown:
             raise
         except psycopg.OperationalError:
             committed = None  # the server or network is still down
         if committed is not None:
             return committed
         time.sleep(0.2)
-    raise Unanswered("the connection was lost at COMMIT, and the server does not say what became of it")
+    raise CommitOutcomeUnknown(
+        "the connection was lost at COMMIT, and the server does not say what became of it"
+    )
 
 
-_ASK = """
+_TRANSACTION_STATUS_SQL = """
 SELECT pg_xact_status(%(number)s::xid8),
        pg_postmaster_start_time() = %(server)s::timestamptz
        AND coalesce(pg_stat_get_bgwriter_stat_reset_time() < %(began)s::timestamptz, true)
@@ -197,27 +201,31 @@ SELECT pg_xact_status(%(number)s::xid8),
 """The second column is whether the server ran throughout; after a crash or failover, transaction ids may be reused.
 """
 
-_END = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_xid = (%(number)s::xid8)::xid"
+_TERMINATE_SQL = (
+    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_xid = (%(number)s::xid8)::xid"
+)
 
 
-def _ask(asked: psycopg.Connection[Any], turn: Turn) -> bool | None:
-    """Return whether the transaction committed, or None if it is still in progress. May raise `Unanswered`."""
+def _query_commit_status(asked: psycopg.Connection[Any], turn: TransactionId) -> bool | None:
+    """Return whether the transaction committed, or None if it is still in progress. May raise `CommitOutcomeUnknown`."""
     parameters = turn._asdict()
     try:
-        state, same_server = asked.execute(_ASK, parameters).fetchone() or (None, False)
+        state, same_server = asked.execute(_TRANSACTION_STATUS_SQL, parameters).fetchone() or (None, False)
     except psycopg.errors.InvalidParameterValue:
         return False  # the id is in the future, so this server never saw the transaction
     if state == "in progress" and same_server:
-        asked.execute(_END, parameters)  # end the backend to force a commit or an abort, then check again
+        asked.execute(
+            _TERMINATE_SQL, parameters
+        )  # end the backend to force a commit or an abort, then check again
         return None
     if state is None or (state == "committed" and not same_server):
-        raise Unanswered("the server was started anew at COMMIT, and cannot say what became of it")
+        raise CommitOutcomeUnknown("the server was started anew at COMMIT, and cannot say what became of it")
     return bool(state == "committed")
 
 
 # Server problems that session settings cannot fix
 
-_LOOK = """
+_SERVER_INFO_SQL = """
 SELECT current_setting('server_encoding') AS encoding,
        current_setting('server_version_num')::int AS version,
        current_setting('session_replication_role') AS replication,
@@ -237,7 +245,7 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
 
     With `making`, also check the right to change the schema.
     """
-    server = connection.exec_driver_sql(_LOOK).one()
+    server = connection.exec_driver_sql(_SERVER_INFO_SQL).one()
     if server.version < 130000:
         yield f"PostgreSQL {server.version // 10000} is too old; 13 or newer is needed"
     if server.encoding != "UTF8":
@@ -267,4 +275,4 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
 
 def loses_data(connection: sa.Connection) -> bool:
     """Return whether fsync or full_page_writes is off, so that a power cut could corrupt the database."""
-    return not connection.exec_driver_sql(_LOOK).one().safe
+    return not connection.exec_driver_sql(_SERVER_INFO_SQL).one().safe

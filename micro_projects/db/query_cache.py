@@ -25,7 +25,7 @@ from micro_projects.kernel.actor import Actor, Holding, OnRoll
 M = TypeVar("M")
 P = ParamSpec("P")
 S = TypeVar("S", bound=Executable)
-_Kind = tuple[tuple[str, ...], int]
+_ActorShape = tuple[tuple[str, ...], int]
 
 KINDS_OF_PEOPLE = 16
 """Maximum cached variants of one statement."""
@@ -51,17 +51,17 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
     )
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
-    def build_variant(kind: _Kind | None, paths: int | None, *keyword_values: Any) -> S:
+    def build_variant(kind: _ActorShape | None, paths: int | None, *keyword_values: Any) -> S:
         """Build the cached statement for one variant (actor's roles, number of paths, keyword values), with bind
         parameters for the other arguments.
         """
         arguments: dict[str, Any] = {name: bindparam(name) for name in names}
         arguments.update(zip(keyword_names, keyword_values, strict=True))
         if kind:
-            arguments["actor"] = _anybody(*kind)
+            arguments["actor"] = _build_placeholder_actor(*kind)
         if paths is not None:
             arguments["below"] = [bindparam(f"below_{index}") for index in range(paths)]
-        return _keyed(cast(Callable[..., S], build)(**arguments))
+        return _precompute_cache_key(cast(Callable[..., S], build)(**arguments))
 
     @wraps(build)
     def bind_arguments(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
@@ -72,7 +72,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
         kind = paths = None
         if (actor := values.pop("actor", None)) is not None:
             kind = tuple(holding.role for holding in actor.holdings), len(actor.rolls)
-            values |= _of(actor)
+            values |= _build_actor_parameters(actor)
         if (below := values.pop("below", None)) is not None:
             paths = len(below)
             values |= {f"below_{index}": path for index, path in enumerate(below)}
@@ -81,7 +81,7 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
     return bind_arguments
 
 
-def _keyed(statement: S) -> S:
+def _precompute_cache_key(statement: S) -> S:
     """Compute the statement's cache key before other threads can see it, and return the statement.
 
     If it were computed while another thread adds a `where`, both statements could share one key and run each
@@ -91,7 +91,7 @@ def _keyed(statement: S) -> S:
     return statement
 
 
-def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
+def _build_placeholder_actor(roles: tuple[str, ...], rolls: int) -> Actor:
     """Return an `Actor` with these roles whose ids and paths are bind parameters."""
 
     def bind_field(name: str) -> Any:
@@ -114,7 +114,7 @@ def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
     )
 
 
-def _of(actor: Actor) -> dict[str, Any]:
+def _build_actor_parameters(actor: Actor) -> dict[str, Any]:
     """Return an actor's ids and area paths as values for the ``actor_*`` bind parameters of a cached query."""
     values: dict[str, Any] = {"actor_id": actor.person_id}
     for index, holding in enumerate(actor.holdings):

@@ -78,7 +78,7 @@ def checkpoint(engine: Engine) -> None:
                 connection.cursor().execute("PRAGMA wal_checkpoint(PASSIVE)").fetchall()
 
 
-def dangling(connection: Any) -> Iterator[str]:
+def list_foreign_key_violations(connection: Any) -> Iterator[str]:
     """Yield a message for each pair of tables with foreign key violations, which external writers can leave."""
     query = 'SELECT "table", parent, count(*) FROM pragma_foreign_key_check GROUP BY 1, 2 ORDER BY 1, 2'
     for table, parent, rows in connection.exec_driver_sql(query):
@@ -95,13 +95,13 @@ def queue(database: str | None) -> Iterator[None]:
         yield
         return
     require(not is_closed(database), MOVING)
-    with _turn(database):
+    with _hold_file_lock(database):
         require(not is_closed(database), MOVING)  # the previous lock holder may have moved the database
         yield
 
 
 @contextmanager
-def _turn(database: str | None) -> Iterator[None]:
+def _hold_file_lock(database: str | None) -> Iterator[None]:
     """Hold the exclusive file lock that serialises writers."""
     path = Path(f"{database}.queue")
     open_to_group(path)
@@ -141,7 +141,7 @@ def is_closed(database: str | None) -> bool:
 
 
 @contextmanager
-def leaving(database: str) -> Iterator[None]:
+def lock_for_move(database: str) -> Iterator[None]:
     """Block other writers while the SQLite database is moved to PostgreSQL, and permanently if the block succeeds."""
     require(not is_closed(database), MOVING)
     mark = moved_mark(database)
@@ -149,7 +149,7 @@ def leaving(database: str) -> Iterator[None]:
     with mark.open("ab") as locked:
         fcntl.flock(locked, fcntl.LOCK_EX)
         try:
-            with _turn(database):
+            with _hold_file_lock(database):
                 yield
                 atomic_file.write_atomically(mark, b"moved\n", 0o644)
                 open_to_group(mark)

@@ -36,11 +36,11 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
     assert isinstance(engine, Engine)
     configure_engine(engine)  # the caller may have brought an engine of its own
     started = perf_counter()
-    with _queue(engine):
+    with _hold_sqlite_lock(engine):
         try:
-            connection = _begin(session, engine, shared)
+            connection = _begin_write(session, engine, shared)
             if connection.dialect.name == "postgresql":
-                _postgresql().acquire_write_lock(connection, shared)
+                _import_postgresql().acquire_write_lock(connection, shared)
             lock_acquired.send(seconds=perf_counter() - started)
             yield
             session.commit()
@@ -51,7 +51,7 @@ def write_transaction(session: Session, *, shared: bool = False) -> Iterator[Non
         sqlite.checkpoint(engine)
 
 
-def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
+def _begin_write(session: Session, engine: Engine, shared: bool) -> Connection:
     """Begin a write transaction, reconnecting if SQLite opened the connection while the disk was read-only."""
     options = {"write": True, "shared": shared}
     try:
@@ -65,7 +65,7 @@ def _begin(session: Session, engine: Engine, shared: bool) -> Connection:
 
 
 @contextmanager
-def _queue(engine: Engine) -> Iterator[None]:
+def _hold_sqlite_lock(engine: Engine) -> Iterator[None]:
     """Hold SQLite's write lock for the block; does nothing on PostgreSQL."""
     if engine.dialect.name != "sqlite":
         yield
@@ -74,7 +74,7 @@ def _queue(engine: Engine) -> Iterator[None]:
         yield
 
 
-def read_one_moment() -> None:
+def begin_snapshot() -> None:
     """Start a new read transaction that sees one consistent snapshot until the next rollback."""
     db.session.rollback()
     db.session.connection(execution_options={"one_moment": True})
@@ -88,31 +88,31 @@ def read_alone(question: sa.Executable, values: Mapping[str, Any]) -> Sequence[A
         return connection.execute(question, values).all()
 
 
-def _postgresql() -> Any:
+def _import_postgresql() -> Any:
     """Import the PostgreSQL module lazily: its driver takes half a second to load."""
     from micro_projects.db import postgresql
 
     return postgresql
 
 
-_LATER = "once the act is written"
+_CALLBACKS_KEY = "once the act is written"
 
 
-def once_written(do: Callable[[], None]) -> None:
+def after_commit(do: Callable[[], None]) -> None:
     """Call `do` after the current transaction commits, and never if it rolls back; used, for example, to delete key
     files.
     """
-    db.session().info.setdefault(_LATER, []).append(do)
+    db.session().info.setdefault(_CALLBACKS_KEY, []).append(do)
 
 
 @event.listens_for(db.session, "after_commit")
-def _written(session: Session) -> None:
-    """Run the `once_written` callbacks after a commit."""
-    for callback in session.info.pop(_LATER, ()):
+def _run_commit_callbacks(session: Session) -> None:
+    """Run the `after_commit` callbacks after a commit."""
+    for callback in session.info.pop(_CALLBACKS_KEY, ()):
         callback()
 
 
 @event.listens_for(db.session, "after_soft_rollback")
-def _rolled_back(session: Session, previous: Any) -> None:
-    """Discard the `once_written` callbacks after a rollback."""
-    session.info.pop(_LATER, None)
+def _discard_commit_callbacks(session: Session, previous: Any) -> None:
+    """Discard the `after_commit` callbacks after a rollback."""
+    session.info.pop(_CALLBACKS_KEY, None)

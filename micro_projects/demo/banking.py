@@ -77,7 +77,7 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
     """
     finance, today = stage.by("finance"), stage.clock.at.astimezone(ZONE).date()
     with stage.app.app_context():
-        file, without_code = _statement(today, fee)
+        file, without_code = _build_statement_csv(today, fee)
     preview = finance.submit(
         f"{HERE}/statements/new", "/new", files={"file": ("statement.csv", file, "text/csv")}
     )
@@ -87,7 +87,7 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
         finance.submit(f"{page.path}/{number}", what=movement.key, reason="与拨款通知书核对一致。")
 
 
-def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
+def _build_statement_csv(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement]]]:
     """Build the demo's CSV bank statement from the ledger.
 
     Return the file and (line number, ledger movement) for each line without a payment code.
@@ -105,12 +105,16 @@ def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement
             without_code.append((number, movement))
         debit, credit = (-movement.amount, ZERO) if movement.amount < ZERO else (ZERO, movement.amount)
         on = today if movement.code else movement.on
-        rows.append(_row(on, debit, credit, balance, "转账", movement.code, f"{today:%Y%m%d}{number:03d}"))
+        rows.append(
+            _format_csv_row(on, debit, credit, balance, "转账", movement.code, f"{today:%Y%m%d}{number:03d}")
+        )
     if fee:
-        rows.append(_row(today, fee, ZERO, balance - fee, "账户管理费", "", f"{today:%Y%m%d}900"))
+        rows.append(_format_csv_row(today, fee, ZERO, balance - fee, "账户管理费", "", f"{today:%Y%m%d}900"))
     return "\n".join([f"账号：{OWN}", HEADINGS, *rows]).encode("gb18030"), without_code
 
 
-def _row(on: date, debit: Money, credit: Money, balance: Money, text: str, code: str, serial: str) -> str:
+def _format_csv_row(
+    on: date, debit: Money, credit: Money, balance: Money, text: str, code: str, serial: str
+) -> str:
     """Format one CSV line of the demo's bank statement."""
     return f"{on},{debit.plain()},{credit.plain()},{balance.plain()},,{text},{code},{serial}"

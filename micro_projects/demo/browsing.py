@@ -8,7 +8,7 @@ import httpx
 from flask import Flask
 
 
-class _Apart(httpx.WSGITransport):
+class _IsolatedTransport(httpx.WSGITransport):
     """A WSGI transport that isolates each request from the caller's context variables, such as ``g``."""
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
@@ -19,4 +19,6 @@ class _Apart(httpx.WSGITransport):
 def browser(app: Flask) -> httpx.Client:
     """Return a new in-process HTTP client that requests Chinese pages, which the scripts rely on."""
     base_url = app.extensions["settings"].base_url
-    return httpx.Client(transport=_Apart(app=app), base_url=base_url, headers={"Accept-Language": "zh"})
+    return httpx.Client(
+        transport=_IsolatedTransport(app=app), base_url=base_url, headers={"Accept-Language": "zh"}
+    )

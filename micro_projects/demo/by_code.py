@@ -21,11 +21,11 @@ def vote(stage: Stage, code: str, choices: list[str]) -> None:
     """Demo step: simulate one vote by voting letter and one on a booth's tablet."""
     with stage.app.app_context():
         voters = without_account(queries.round_or_404(code).id, LETTERS + 1, after=len(READ_FIRST))
-    _by_letter(stage, code, voters[:LETTERS], choices)
-    _at_booth(stage, code, voters[LETTERS], choices)
+    _vote_by_letter(stage, code, voters[:LETTERS], choices)
+    _vote_at_booth(stage, code, voters[LETTERS], choices)
 
 
-def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
+def _vote_by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
     """Demo step: print voting letters for `voters` and cast a vote with the first code."""
     worker, letters_url = stage.by("worker1"), f"/rounds/{code}/letters"
     voting_codes = []
@@ -34,11 +34,11 @@ def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: 
         voting_codes += letter.codes(worker.send(page, "/one", entry=entry).file)
     stage.step("P11", f"给没有账号的居民印投票信 {len(voting_codes)} 封", letters_url)
     visitor = stage.by("")
-    _cast(visitor, visitor.submit("/vote", code=voting_codes[0]), choices)
+    _cast_ballot(visitor, visitor.submit("/vote", code=voting_codes[0]), choices)
     stage.step("P11", "一位居民凭投票信投票", "/vote")
 
 
-def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str]) -> None:
+def _vote_at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str]) -> None:
     """Demo step: open a booth, check the voter in and cast their vote with the one-time code."""
     worker, local = stage.by("worker1"), stage.clock.at.astimezone(ZONE)
     shift = worker.submit(
@@ -47,22 +47,22 @@ def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str
         starts=f"{local:%Y-%m-%dT%H:%M}",
         ends=f"{local + timedelta(hours=6):%Y-%m-%dT%H:%M}",
     )
-    tablet = _read(TABLET, shift)
+    tablet = _find_in_page(TABLET, shift)
     household, entry = voter
     check_in_page = worker.send(worker.send(shift, "/find", household=household), "/check-in", entry=entry)
     visitor = stage.by("")
-    _cast(visitor, visitor.submit(tablet, code=_read(ONE_TIME, check_in_page)), choices)
+    _cast_ballot(visitor, visitor.submit(tablet, code=_find_in_page(ONE_TIME, check_in_page)), choices)
     stage.step("P11", "投票点签到一人，在平板上投票", shift)
 
 
-def _read(pattern: re.Pattern[str], page: Page) -> str:
+def _find_in_page(pattern: re.Pattern[str], page: Page) -> str:
     """Return the first match of `pattern` in the page's text."""
     match = pattern.search(page.text)
     assert match, page.text
     return match[0]
 
 
-def _cast(visitor: Visitor, ballot: Page, choices: list[str]) -> None:
+def _cast_ballot(visitor: Visitor, ballot: Page, choices: list[str]) -> None:
     """Demo step: select `choices` on the ballot page, confirm and check that the vote was recorded."""
     page = visitor.send(visitor.send(ballot, "/ballot", choices=choices), "/cast")
     assert page.heading == "您的选票已记录", page.text

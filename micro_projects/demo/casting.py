@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-_ABOVE = frozenset(
+_SHARED_LOGINS = frozenset(
     "officer officer2 district finance contractor1 contractor2 contractor3 contractor4 auditor admin".split()
 )
 """Script roles played by the same account in all communities."""
@@ -33,7 +33,7 @@ class Cast:
         """Return the login of the demo account that plays the generic role name `part` (such as ``worker1``) in
         this community.
         """
-        return part if not part or part in _ABOVE else f"{self.mark}{part}"
+        return part if not part or part in _SHARED_LOGINS else f"{self.mark}{part}"
 
     def identity(self, number: int) -> str:
         """Return the fictional identity number of the person at zero-based position `number` on this demo

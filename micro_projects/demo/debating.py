@@ -16,14 +16,14 @@ SECRETLY = ("yes",) * 10 + ("no",) * 3
 
 def debate(stage: Stage, code: str) -> None:
     """Demo step: take the open agenda item through a motion, an amendment and a secret vote."""
-    _move(stage, code, "council02", MOVED, "main")
-    _press(stage, code, "council03", "/second")
-    _move(stage, code, "council04", AMENDED, "amendment")
-    _press(stage, code, "council05", "/second")
+    _submit_motion(stage, code, "council02", MOVED, "main")
+    _submit_motion_action(stage, code, "council03", "/second")
+    _submit_motion(stage, code, "council04", AMENDED, "amendment")
+    _submit_motion_action(stage, code, "council05", "/second")
     chair, moderator = f"/sessions/{code}/chair", stage.by("moderator")
     page = moderator.submit(chair, "/call", form="open")
     record(stage, code, page, (13, 1, 1))
-    _press(stage, code, "council06", "/ask-secret")
+    _submit_motion_action(stage, code, "council06", "/ask-secret")
     moderator.submit(chair, "/call", form="secret")
     for n, choice in enumerate(SECRETLY, 2):
         stage.by(f"council{n:02d}").submit(f"/sessions/{code}/seat", "/vote", choice=choice)
@@ -32,12 +32,12 @@ def debate(stage: Stage, code: str) -> None:
     stage.step("P8", "修正案先表决，动议无记名表决", page)
 
 
-def _move(stage: Stage, code: str, login: str, text: str, kind: str) -> None:
+def _submit_motion(stage: Stage, code: str, login: str, text: str, kind: str) -> None:
     """Demo step: submit a motion or amendment as the council member `login`."""
     stage.by(login).submit(f"/sessions/{code}/seat", "/motions", text=text, kind=kind)
 
 
-def _press(stage: Stage, code: str, login: str, url_suffix: str) -> None:
+def _submit_motion_action(stage: Stage, code: str, login: str, url_suffix: str) -> None:
     """Demo step: submit, as a council member, the first motion form whose URL ends with `url_suffix`."""
     member = stage.by(login)
     page = member.get(f"/sessions/{code}/seat")

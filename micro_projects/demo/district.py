@@ -40,14 +40,14 @@ def play_last_year(stage: Stage, present: datetime) -> None:
         found(at, password)
         for cast in (GUIYUAN, MEILIN, ZHUYUAN):
             found_another(cast, at, password)
-    start, year = stage.clock.at, _began(LIANHUA, present).year - 1
+    start, year = stage.clock.at, _get_cycle_start(LIANHUA, present).year - 1
     stories: list[tuple[Cast, datetime, side_by_side.Story]] = [
         (LIANHUA, start, lambda part: Year(part, year).play())
     ]
     if (
         (start + tea_party.LEAD_TIME).astimezone(ZONE).year
         == start.astimezone(ZONE).year
-        < _began(MEILIN, present).year
+        < _get_cycle_start(MEILIN, present).year
     ):
         stories.append((MEILIN, start, tea_party.play))
     side_by_side.play(stage, stories)
@@ -55,11 +55,16 @@ def play_last_year(stage: Stage, present: datetime) -> None:
 
 def play_this_year(stage: Stage, present: datetime) -> None:
     """Simulate the current cycles of the demo communities in parallel, leaving each at a different stage."""
-    stories = ((LIANHUA, _proposing), (MEILIN, _sitting), (GUIYUAN, _voting), (ZHUYUAN, _give_notice))
-    side_by_side.play(stage, [(cast, _began(cast, present), story) for cast, story in stories])
+    stories = (
+        (LIANHUA, _simulate_until_proposals),
+        (MEILIN, _simulate_until_session),
+        (GUIYUAN, _simulate_until_vote),
+        (ZHUYUAN, _simulate_until_notice),
+    )
+    side_by_side.play(stage, [(cast, _get_cycle_start(cast, present), story) for cast, story in stories])
 
 
-def _began(cast: Cast, present: datetime) -> datetime:
+def _get_cycle_start(cast: Cast, present: datetime) -> datetime:
     """Return when a community's current cycle starts in the demo."""
     return morning(present - BEGAN[cast])
 
@@ -72,14 +77,14 @@ def morning(at: datetime) -> datetime:
     return local
 
 
-def _proposing(stage: Stage) -> None:
+def _simulate_until_proposals(stage: Stage) -> None:
     """Demo step: simulate a community up to the proposal stage, with its lists and an open service request."""
     listing.publish(stage)
     Year(stage, stage.clock.at.astimezone(ZONE).year).play_proposing()
     neighbours.wonder(stage)
 
 
-def _give_notice(stage: Stage) -> None:
+def _simulate_until_notice(stage: Stage) -> None:
     """Demo step: simulate a community up to a notice of proposals that is open to objection."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
@@ -87,7 +92,7 @@ def _give_notice(stage: Stage) -> None:
     stations.to_proposals_notice(year)
 
 
-def _sitting(stage: Stage) -> None:
+def _simulate_until_session(stage: Stage) -> None:
     """Demo step: simulate a community up to a council session in progress."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()
@@ -97,7 +102,7 @@ def _sitting(stage: Stage) -> None:
     stations.to_council(year)
 
 
-def _voting(stage: Stage) -> None:
+def _simulate_until_vote(stage: Stage) -> None:
     """Demo step: simulate a community up to an open vote with some ballots cast, while a second batch collects."""
     year = Year(stage, stage.clock.at.astimezone(ZONE).year)
     year.open_cycle()

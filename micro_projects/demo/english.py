@@ -17,7 +17,7 @@ from markupsafe import escape
 from micro_projects.web.i18n.locale import language
 
 FILE = Path(__file__).with_name("english.toml")
-_SIGNED = ("notices", "open_data", "evidence")
+_SIGNED_BLUEPRINTS = ("notices", "open_data", "evidence")
 """Blueprints whose pages stay as they are."""
 _UNTOUCHED = r"""<(textarea|script|pre)\b.*?</\1>|\s(?:value|href|action)="[^"]*\""""
 _HAN = "[\u3400-\u9fff]"
@@ -47,6 +47,6 @@ def translate_html(html: str) -> str:
 def translate_response(response: Response) -> Response:
     """Translate the demo's texts in an English page."""
     is_page = response.mimetype == "text/html" and not response.is_streamed
-    if is_page and language() == "en" and request.blueprint not in _SIGNED:
+    if is_page and language() == "en" and request.blueprint not in _SIGNED_BLUEPRINTS:
         response.set_data(translate_html(response.get_data(as_text=True)))
     return response

@@ -10,7 +10,7 @@ from sqlalchemy import select
 from micro_projects.community.people.models import Account
 from micro_projects.demo.executing import Work, state
 from micro_projects.demo.stage import Stage
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import queries
@@ -29,7 +29,7 @@ def evaluate(
     stage.until(lambda: state(stage, works[-1].code) == "evaluating", 60, "residents are asked")
     for n, work in enumerate(works):
         base = f"/projects/{work.code}"
-        for k, login in enumerate(_drawn(stage, work.code)[:ANSWERS]):
+        for k, login in enumerate(_list_respondent_logins(stage, work.code)[:ANSWERS]):
             satisfied = k > n % 3
             stage.by(login).submit(
                 f"{base}/evaluate",
@@ -37,8 +37,8 @@ def evaluate(
                 satisfaction="5" if satisfied else "3",
             )
         if n == 0:
-            _by_telephone(stage, base, caller)
-            _on_paper(stage, work.code)
+            _evaluate_by_telephone(stage, base, caller)
+            _evaluate_on_paper(stage, work.code)
         stage.step("X10", "抽签请来的居民评价", f"{base}/evaluation")
     closed_states = ("closed", "closed_with_reservations")
     stage.until(lambda: all(state(stage, w.code) in closed_states for w in works), 40, "projects are closed")
@@ -51,38 +51,40 @@ def evaluate(
 
 def draw(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: enter the public numbers for the random draws of the projects' evaluators."""
-    stage.until(lambda: len(_lots(stage, works)) >= len(works), 60, "the lots are prepared")
-    while draws := _lots(stage, works):
+    stage.until(lambda: len(_list_pending_draws(stage, works)) >= len(works), 60, "the lots are prepared")
+    while draws := _list_pending_draws(stage, works):
         stage.go(max(stage.clock.at, draws[0].number_due_at + timedelta(hours=12)))
         draw_url = f"/lots/{draws[0].code}"
         for login in ("worker1", "affairs"):
             stage.by(login).submit(draw_url, "/number", number="582")
-        drawn_count = len(draws) - len(_lots(stage, works))
+        drawn_count = len(draws) - len(_list_pending_draws(stage, works))
         stage.step("X10", f"一个公开号码抽出{drawn_count}个项目的评价居民", draw_url)
 
 
-def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
+def _list_pending_draws(stage: Stage, works: Sequence[Work]) -> Sequence[RandomDraw]:
     """Return the projects' evaluation draws that still await their number."""
     with stage.app.app_context():
         project_ids = [projects.project(work.code).id for work in works]
-        query = select(Lot).where(
-            Lot.purpose == "evaluation", Lot.second_entered_by.is_(None), Lot.subject_id.in_(project_ids)
+        query = select(RandomDraw).where(
+            RandomDraw.purpose == "evaluation",
+            RandomDraw.second_entered_by.is_(None),
+            RandomDraw.subject_id.in_(project_ids),
         )
-        return db.session.scalars(query.order_by(Lot.id)).all()
+        return db.session.scalars(query.order_by(RandomDraw.id)).all()
 
 
-def _drawn(stage: Stage, code: str) -> list[str]:
+def _list_respondent_logins(stage: Stage, code: str) -> list[str]:
     """Return the script logins of the residents drawn to evaluate a project, in draw order."""
     with stage.app.app_context():
         evaluation = queries.newest(projects.project(code).id)
         assert evaluation is not None
-        people = [line.person_id for line in queries.lines(evaluation.id)]
+        people = [line.person_id for line in queries.list_invitees(evaluation.id)]
         logins = {account.person_id: account.login for account in db.session.scalars(select(Account))}
         parts = [logins.get(person, "").removeprefix(stage.cast.mark) for person in people]
         return [part for part in parts if part.startswith("resident")]
 
 
-def _by_telephone(stage: Stage, base: str, caller: str) -> None:
+def _evaluate_by_telephone(stage: Stage, base: str, caller: str) -> None:
     """Demo step: record two evaluations collected by telephone."""
     page = stage.by(caller).submit(f"{base}/evaluation/asked", "/call")
     for _ in range(2):
@@ -90,12 +92,12 @@ def _by_telephone(stage: Stage, base: str, caller: str) -> None:
     stage.step("X10", "社区工作者打电话问没有回答的人", page)
 
 
-def _on_paper(stage: Stage, code: str) -> None:
+def _evaluate_on_paper(stage: Stage, code: str) -> None:
     """Demo step: enter one paper evaluation questionnaire."""
     with stage.app.app_context():
         evaluation = queries.newest(projects.project(code).id)
         assert evaluation is not None
-        slip = queries.silent(evaluation.id)[-1].asked.slip
+        slip = queries.list_pending_invitees(evaluation.id)[-1].asked.slip
     page = stage.by("worker2").submit(
         f"/projects/{code}/evaluation/enter", "/enter", who=slip, solved="yes", satisfaction="4"
     )

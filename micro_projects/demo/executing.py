@@ -144,7 +144,9 @@ def invite(stage: Stage, works: Sequence[Work]) -> None:
 
 def collect_bids(stage: Stage, works: Sequence[Work]) -> datetime:
     """Demo step: invite and submit bids, and return when they may be opened."""
-    opens = max(stage.clock.at + timedelta(days=5), *(_earliest(stage, work.code) for work in works))
+    opens = max(
+        stage.clock.at + timedelta(days=5), *(_get_earliest_bid_opening(stage, work.code) for work in works)
+    )
     for work, quoted in zip(works, cycle(QUOTED), strict=False):
         stage.by("officer").submit(
             f"/projects/{work.code}/procure",
@@ -163,10 +165,12 @@ def collect_bids(stage: Stage, works: Sequence[Work]) -> datetime:
     return opens
 
 
-def _earliest(stage: Stage, code: str) -> datetime:
+def _get_earliest_bid_opening(stage: Stage, code: str) -> datetime:
     """Return 10:00 on the earliest day that a project's bids may be opened."""
     with stage.app.app_context():
-        return procurement_actions.earliest(projects.project(code), stage.clock.at) + timedelta(hours=10)
+        return procurement_actions.get_earliest_opening(projects.project(code), stage.clock.at) + timedelta(
+            hours=10
+        )
 
 
 def award(stage: Stage, work: Work) -> None:
@@ -349,7 +353,7 @@ def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> No
         request_acceptance(stage, work)
         inspect_items(stage, work, fault=work is rectified)
         confirm_acceptance(stage, work)
-    _say_how_it_is(stage, rectified or works[0])
+    _post_resident_feedback(stage, rectified or works[0])
     pay(stage, [(work, "milestone:2", work.parts[1]) for work in works])
     proposing.see_through(stage, *(f"{work.code}-E3" for work in works))
 
@@ -399,7 +403,7 @@ def rectify_item(stage: Stage, work: Work, item_url: str) -> None:
     )
 
 
-def _say_how_it_is(stage: Stage, work: Work) -> None:
+def _post_resident_feedback(stage: Stage, work: Work) -> None:
     """Demo step: post two residents' feedback on a finished project and a worker's answer."""
     path = f"/projects/{work.code}/acceptance"
     stage.by("resident12").submit(path, "/impressions", text="老人扶着走稳多了。")

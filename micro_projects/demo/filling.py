@@ -11,7 +11,7 @@ from flask import Flask
 from sqlalchemy import Engine, func, inspect, select, update
 
 from micro_projects.app import TICK_MARK
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.actions import hash_password
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.vault import Vault
@@ -19,7 +19,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.demo import moving, positions, snapshot
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.extensions import db
-from micro_projects.kernel.clock import Clock, KeptClock, ManualClock
+from micro_projects.kernel.clock import Clock, ManualClock, StoredOffsetClock
 from micro_projects.ops.startup import SERVED
 from micro_projects.settings import Settings, WrongSetting
 from micro_projects.web.transactions import begin_write
@@ -66,11 +66,11 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
         engine.dialect.name != "sqlite"
         or settings.storage_url.startswith("s3://")
         or settings.shared
-        or not isinstance(clock, KeptClock)
+        or not isinstance(clock, StoredOffsetClock)
         or inspect(engine).get_table_names()
     ):
         return False
-    marker = _begin(settings)
+    marker = _mark_fill_started(settings)
     forget(engine)
     database, files = Path(str(engine.url.database)), Path(settings.storage_url)
     clock.set(snapshot.unpack(settings.home, {snapshot.DATABASE: database, snapshot.FILES: files}))
@@ -88,23 +88,23 @@ def go_on(app: Flask) -> None:
     home: Path = app.extensions["settings"].home
     clock, tick_marker = app.extensions["clock"], home / TICK_MARK
     moving.forget(home)
-    if isinstance(clock, KeptClock) and clock.file.exists() and tick_marker.exists():
-        clock.set(_ticked_at(clock, tick_marker))
+    if isinstance(clock, StoredOffsetClock) and clock.file.exists() and tick_marker.exists():
+        clock.set(_read_last_tick_time(clock, tick_marker))
 
 
 def skip_to(app: Flask, at: datetime) -> None:
     """Advance the demo's own clock to `at`, unless it is already past that time or is fixed."""
     clock, tick_marker = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
-    if not isinstance(clock, KeptClock):
+    if not isinstance(clock, StoredOffsetClock):
         return
     was_served = tick_marker.exists()
-    if at > (_ticked_at(clock, tick_marker) if was_served else clock.now()):
+    if at > (_read_last_tick_time(clock, tick_marker) if was_served else clock.now()):
         moving.Served(clock.file, app).set(at)
         if was_served:
             tick_marker.touch()  # otherwise `go_on` would rewind it by the downtime
 
 
-def _ticked_at(clock: KeptClock, marker: Path) -> datetime:
+def _read_last_tick_time(clock: StoredOffsetClock, marker: Path) -> datetime:
     """Return the demo time of the scheduler's last tick, from the marker file's modification time."""
     return datetime.fromtimestamp(marker.stat().st_mtime, UTC) + clock.offset
 
@@ -119,13 +119,13 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
     settings, present = app.extensions["settings"], app.extensions["clock"]
     now = present.now()
-    marker = _begin(settings)
+    marker = _mark_fill_started(settings)
     clock = ManualClock(district.morning(now - district.BEFORE))
     app.extensions["clock"] = clock
     stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say)
     try:
         showcase.play_district(stage, now)
-        if isinstance(present, KeptClock):
+        if isinstance(present, StoredOffsetClock):
             present.set(clock.at)
         else:
             stage.go(now)
@@ -141,14 +141,14 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
 def _mark_old_notifications_read(now: datetime) -> None:
     """Leave each person only their latest few notifications unread; simulated users never open their inbox."""
-    position = func.row_number().over(partition_by=Letter.person_id, order_by=Letter.id.desc())
-    ranked = select(Letter.id, position.label("position")).subquery()
-    is_old = Letter.id.in_(select(ranked.c.id).where(ranked.c.position > MAX_UNREAD))
-    unread = update(Letter).where(Letter.read_at.is_(None))
-    db.session.execute(unread.where(is_old | (Letter.at < now - MAX_UNREAD_AGE)).values(read_at=now))
+    position = func.row_number().over(partition_by=Notification.person_id, order_by=Notification.id.desc())
+    ranked = select(Notification.id, position.label("position")).subquery()
+    is_old = Notification.id.in_(select(ranked.c.id).where(ranked.c.position > MAX_UNREAD))
+    unread = update(Notification).where(Notification.read_at.is_(None))
+    db.session.execute(unread.where(is_old | (Notification.at < now - MAX_UNREAD_AGE)).values(read_at=now))
 
 
-def _begin(settings: Settings) -> Path:
+def _mark_fill_started(settings: Settings) -> Path:
     """Before the demo is filled, create a marker file that says so and move old log signing keys aside; return the
     marker's path. Raises `WrongSetting` if the keys may belong to a real installation.
     """

@@ -36,13 +36,15 @@ RESIDENTS = 60
 COUNCIL = 21
 ROLL_WITHOUT_ACCOUNT = 219
 
-_OWN = ("青禾区", "福田坊街道", "莲花社区")
+_COMMUNITY_NAME_PATH = ("青禾区", "福田坊街道", "莲花社区")
 _PLACES = (
-    NewPlace(_OWN[:1], "QH", "Qinghe District"),
-    NewPlace(_OWN[:2], "FT", "Futianfang Sub-district"),
-    NewPlace(_OWN, COMMUNITY, LIANHUA.name_en, LIANHUA.address, LIANHUA.phone),
-    NewPlace((*_OWN[:2], "香梅社区"), OTHER, "Xiangmei Community", "香梅路 6 号", "0000-7654321"),
-    *(NewPlace((*_OWN, f"第{n}网格"), f"{COMMUNITY}-G{n}", f"Grid {n}") for n in range(1, 5)),
+    NewPlace(_COMMUNITY_NAME_PATH[:1], "QH", "Qinghe District"),
+    NewPlace(_COMMUNITY_NAME_PATH[:2], "FT", "Futianfang Sub-district"),
+    NewPlace(_COMMUNITY_NAME_PATH, COMMUNITY, LIANHUA.name_en, LIANHUA.address, LIANHUA.phone),
+    NewPlace(
+        (*_COMMUNITY_NAME_PATH[:2], "香梅社区"), OTHER, "Xiangmei Community", "香梅路 6 号", "0000-7654321"
+    ),
+    *(NewPlace((*_COMMUNITY_NAME_PATH, f"第{n}网格"), f"{COMMUNITY}-G{n}", f"Grid {n}") for n in range(1, 5)),
 )
 
 # (login, role, area code)
@@ -91,7 +93,7 @@ class Founded:
 
     def actor(self, login: str, now: datetime) -> Actor:
         """Return the `Actor` (the person with their roles at `now`) for a demo account's login."""
-        return _actor(login, now)
+        return _load_actor(login, now)
 
     def place(self) -> Place:
         """Return the main demo community."""
@@ -112,24 +114,24 @@ def found(now: datetime, password_hash: str) -> Founded:
     drawing = map_rules.read(MAP.read_bytes(), {grid.code for grid in grids})
     map_actions.put_map(CLOCK_ACTOR, community, drawing, now)
     first_day.begin_calendar(YEARS, now)
-    _offices(_OFFICES, 500, now, password_hash)
-    _roll(LIANHUA, community, grids, now, password_hash)
-    _roll_of_other(other, now, password_hash)
+    _create_staff(_OFFICES, 500, now, password_hash)
+    _create_roll(LIANHUA, community, grids, now, password_hash)
+    _create_other_community_roll(other, now, password_hash)
     first_day.begin_disclosing(district, now)
     return Founded(district.id, subdistrict.id, community.id, other.id)
 
 
 def found_another(of: Cast, now: datetime, password_hash: str) -> None:
     """Add another demo community with its staff, council and roll."""
-    name_path, grids = (*_OWN[:2], of.name), range(1, 5)
+    name_path, grids = (*_COMMUNITY_NAME_PATH[:2], of.name), range(1, 5)
     new_places = [
         NewPlace(name_path, of.code, of.name_en, of.address, of.phone),
         *(NewPlace((*name_path, f"第{n}网格"), f"{of.code}-G{n}", f"Grid {n}") for n in grids),
     ]
     created_places = first_day.add_places(CLOCK_ACTOR, new_places, place_queries.by_names(), now)
     offices = [(of.login(login), role, of.code) for login, role, place in _OFFICES if place == COMMUNITY]
-    _offices(offices, of.first_name + 350, now, password_hash)
-    _roll(
+    _create_staff(offices, of.first_name + 350, now, password_hash)
+    _create_roll(
         of,
         created_places[name_path],
         [created_places[grid.key] for grid in new_places[1:]],
@@ -138,7 +140,7 @@ def found_another(of: Cast, now: datetime, password_hash: str) -> None:
     )
 
 
-def _actor(login: str, now: datetime) -> Actor:
+def _load_actor(login: str, now: datetime) -> Actor:
     """Return the `Actor` (the person with their roles at `now`) for a demo account's login."""
     account = people_queries.account(login)
     assert account is not None, login
@@ -152,7 +154,7 @@ def again() -> Founded:
     return Founded(*(place_queries.place(code).id for code in ("QH", "FT", COMMUNITY, OTHER)))
 
 
-def _offices(
+def _create_staff(
     offices: Sequence[tuple[str, str, str]], first_name: int, now: datetime, password_hash: str
 ) -> None:
     """Demo setup: create a person, account and role holding for each (login, role, area code)."""
@@ -169,16 +171,18 @@ def _offices(
     db.session.flush()
 
 
-_BANDS = ("35_49", "50_64", "18_34", "65_up", "35_49", None)
+_AGE_BANDS = ("35_49", "50_64", "18_34", "65_up", "35_49", None)
 """Age bands assigned in rotation; one in six is unknown."""
 
 
-def _roll(cast: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str) -> None:
+def _create_roll(
+    cast: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str
+) -> None:
     """Demo setup: create a community's roll, with accounts for the scripted residents and council members."""
     logins = [f"resident{n:02d}" for n in range(1, RESIDENTS + 1)]
     logins += [f"council{n:02d}" for n in range(1, COUNCIL + 1)]
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
-    admin = _actor("admin", now)
+    admin = _load_actor("admin", now)
     for n, name in enumerate(names(len(logins) + ROLL_WITHOUT_ACCOUNT, cast.first_name)):
         login = logins[n] if n < len(logins) else ""
         council = login.startswith("council")
@@ -191,7 +195,7 @@ def _roll(cast: Cast, community: Place, grids: Sequence[Place], now: datetime, p
             person.id,
             f"{n // 2 + 1:04d}",
             now,
-            age_band=_BANDS[n // 3 % len(_BANDS)],
+            age_band=_AGE_BANDS[n // 3 % len(_AGE_BANDS)],
             sex=("female", "male")[n % 2],
         )
         if login:
@@ -200,11 +204,11 @@ def _roll(cast: Cast, community: Place, grids: Sequence[Place], now: datetime, p
                 Account(person_id=person.id, login=full_login, password_hash=password_hash, epoch=0)
             )
         if council:
-            _council_member(admin, community, grids, n - RESIDENTS, person.id, since, now)
+            _create_council_member(admin, community, grids, n - RESIDENTS, person.id, since, now)
     db.session.flush()
 
 
-def _council_member(
+def _create_council_member(
     admin: Actor,
     community: Place,
     grids: Sequence[Place],
@@ -227,7 +231,7 @@ def _council_member(
         interest_actions.declare(member, community, interest, text, now)
 
 
-def _roll_of_other(other: Place, now: datetime, password_hash: str) -> None:
+def _create_other_community_roll(other: Place, now: datetime, password_hash: str) -> None:
     """Demo setup: create the second community's roll of ten residents, two with accounts."""
     for n, name in enumerate(names(10, 700), 1):
         person = people_actions.add_person(CLOCK_ACTOR, name, now, national_id=f"DEMO9{n:07d}")

@@ -9,7 +9,7 @@ from flask import Blueprint, Flask, current_app, redirect, render_template, requ
 
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
-from micro_projects.community.people.sign_in.two_step_views import enter
+from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as places
 from micro_projects.demo import casting, english, journey, moving, phases, positions
 from micro_projects.extensions import db
@@ -47,12 +47,12 @@ NOT_HERE = Refusal("not_in_demo", N_("演示里没有这个社区。"), N_("请�
 def init(app: Flask) -> None:
     """Register the demo guide's routes and the banner shown on every page."""
     app.register_blueprint(bp)
-    app.context_processor(_bar)
+    app.context_processor(_build_banner_context)
     app.after_request(english.translate_response)
     app.config["FIRST_COMMUNITY"] = casting.LIANHUA.code  # the one with finished projects and a map
 
 
-def _bar() -> dict[str, Any]:
+def _build_banner_context() -> dict[str, Any]:
     """Return the template context for the demo banner."""
     home = current_app.extensions["settings"].home
     return {
@@ -180,7 +180,7 @@ def _sign_in(login: str, url: str) -> Any:
     if account.person_id == _get_person_id():
         return redirect(url, 303)  # a new session would invalidate the forms in other tabs
     remembered = resident.login if resident else ""
-    response = enter(account, url)
+    response = complete_sign_in(account, url)
     session[RESIDENT] = remembered
     return response
 

@@ -28,10 +28,10 @@ SERVICES = (
 def publish(stage: Stage) -> None:
     """Publish the demo's duty and service lists by pasting their rows."""
     subdistrict = COMMUNITY.partition("-")[0]
-    stage.by("officer").submit(f"/c/{subdistrict}/duties/bring", pasted=_rows(DUTIES))
-    stage.by("worker1").submit(f"/c/{COMMUNITY}/services/bring", pasted=_rows(SERVICES))
+    stage.by("officer").submit(f"/c/{subdistrict}/duties/bring", pasted=_to_tab_separated(DUTIES))
+    stage.by("worker1").submit(f"/c/{COMMUNITY}/services/bring", pasted=_to_tab_separated(SERVICES))
 
 
-def _rows(lines: tuple[str, ...]) -> str:
+def _to_tab_separated(lines: tuple[str, ...]) -> str:
     """Convert space-separated lines to tab-separated text, as pasted from a spreadsheet."""
     return "\n".join("\t".join(line.split(" ")) for line in lines)

@@ -31,7 +31,7 @@ def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
         return
     visitor = stage.by(login)
     page = visitor.get(f"/proposals/{code}/point")
-    x, y = _pixel(stage, POINTS[title])
+    x, y = _to_map_pixel(stage, POINTS[title])
     # what a browser sends for a click on an image input
     values = {**page.form("/point", frozenset({"width"})).values, "x": str(x), "y": str(y)}
     answer = visitor.client.post(page.path, data=values, headers={"Referer": page.url})
@@ -39,7 +39,7 @@ def put_on_map(stage: Stage, login: str, code: str, title: str) -> None:
         raise Stuck(f"{login} presses the map for {title}: {answer.status_code}")
 
 
-def _pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:
+def _to_map_pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:
     """Return a position's pixel coordinates in the phone-sized map image."""
     with stage.app.app_context():
         map_ = map_queries.in_force(places.place(stage.cast.code).id)

@@ -20,7 +20,7 @@ from micro_projects.demo.positions import STANDS
 from micro_projects.disclosure.periods.uptime_models import Heartbeat
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
-from micro_projects.kernel.clock import KeptClock
+from micro_projects.kernel.clock import StoredOffsetClock
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web.transactions import begin_write
 
@@ -68,7 +68,7 @@ def read_failure(home: Path) -> dict[str, str] | None:
 
 def can_move(app: Flask) -> bool:
     """Return whether the demo's clock can be advanced, which it cannot if the CLOCK setting fixes it."""
-    return isinstance(app.extensions["clock"], KeptClock)
+    return isinstance(app.extensions["clock"], StoredOffsetClock)
 
 
 def begin(app: Flask, place: str, person_id: int | None = None) -> bool:
@@ -83,7 +83,9 @@ def begin(app: Flask, place: str, person_id: int | None = None) -> bool:
         return False
     (home / STUCK).unlink(missing_ok=True)
     (home / FAILURE).unlink(missing_ok=True)
-    threading.Thread(target=_play, args=(app, place, person_id), name=f"demo {place}", daemon=True).start()
+    threading.Thread(
+        target=_simulate_next_stage, args=(app, place, person_id), name=f"demo {place}", daemon=True
+    ).start()
     return True
 
 
@@ -94,7 +96,7 @@ def forget(home: Path) -> None:
         progress.replace(home / STUCK)
 
 
-class Served(KeptClock):
+class Served(StoredOffsetClock):
     """The demo's clock while it is served. Advancing it does not register as an outage."""
 
     def __init__(self, file: Path, app: Flask) -> None:
@@ -111,7 +113,7 @@ class Served(KeptClock):
             db.session.execute(update(Heartbeat).values(seen_at=self.now()))
 
 
-def _play(app: Flask, place: str, person_id: int | None) -> None:
+def _simulate_next_stage(app: Flask, place: str, person_id: int | None) -> None:
     """Simulate a community's next stage, recording progress or failure in the home folder."""
     from micro_projects.demo import stations
     from micro_projects.demo.browsing import browser

@@ -37,7 +37,7 @@ _FIRST_DOCUMENT = 90
 def illustrate(title: str, moment: str = "after") -> bytes:
     """Return a JPEG of what a title is about, ``before`` the project, during its ``work`` or ``after`` it."""
     matches = (scene for keywords, scene in SCENES.items() if any(word in title for word in keywords.split()))
-    return _render(next(matches, scenes.draw_garden), moment)
+    return _render_scene(next(matches, scenes.draw_garden), moment)
 
 
 def picture(code: str, number: int) -> bytes:
@@ -50,7 +50,7 @@ def picture(code: str, number: int) -> bytes:
 
 
 @cache
-def _render(scene: Scene, moment: str) -> bytes:
+def _render_scene(scene: Scene, moment: str) -> bytes:
     """Draw a scene at one moment of its project."""
     canvas = Canvas()
     scene(canvas, moment == "after")

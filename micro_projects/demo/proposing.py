@@ -71,10 +71,10 @@ def see_through(stage: Stage, *codes: str, board: str = "社区公告栏（莲�
         photo = {"photo": ("board.jpg", picture(code, 0), "image/jpeg")}
         worker.submit(f"/notices/{code}/report", files=photo, board=board, photo_alt=f"贴在{board}的公示")
     for code in codes:
-        stage.go(_instants(stage, code)[0] + timedelta(hours=9))
+        stage.go(_get_notice_deadlines(stage, code)[0] + timedelta(hours=9))
         worker.submit(f"/notices/{code}", "/letter-box")
     for code in codes:
-        stage.go(_instants(stage, code)[1] + timedelta(minutes=1))
+        stage.go(_get_notice_deadlines(stage, code)[1] + timedelta(minutes=1))
     return worker.get(f"/notices/{codes[-1]}")
 
 
@@ -84,7 +84,7 @@ def is_posted(stage: Stage, code: str) -> bool:
         return notices.posted(code)
 
 
-def _instants(stage: Stage, code: str) -> tuple[datetime, datetime]:
+def _get_notice_deadlines(stage: Stage, code: str) -> tuple[datetime, datetime]:
     """Return when a public notice's period ends and when what it announces takes effect."""
     with stage.app.app_context():
         notice = notices.notice(code)

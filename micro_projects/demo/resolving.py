@@ -34,7 +34,7 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
     stage.go(stage.clock.at + timedelta(hours=10))
     rng = Random(2026)
     for login in VOTERS[:voters]:
-        cast(stage, code, login, _choose(rng, liked))
+        cast(stage, code, login, _pick_random_choices(rng, liked))
     cast(stage, code, VOTERS[0], list(liked)[:2])
     stage.step("P11", f"{voters} 人投票，一人改投", f"/rounds/{code}")
     on_paper.hand_in(stage, code)
@@ -47,7 +47,7 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
     stage.step("P11", "截止、开票、计票", f"/rounds/{code}/result")
 
 
-def _choose(rng: Random, ideas: dict[str, Idea]) -> list[str]:
+def _pick_random_choices(rng: Random, ideas: dict[str, Idea]) -> list[str]:
     """Pick two or three proposal codes at random, weighted by popularity."""
     ranked_codes = sorted(ideas, key=lambda code: rng.random() * (1 + ideas[code].liked), reverse=True)
     return ranked_codes[: rng.choice((2, 3, 3))]

@@ -19,7 +19,7 @@ from micro_projects.demo.canvas import (
     Canvas,
 )
 
-_BRIGHT = (RED, BLUE, YELLOW, GREEN)
+_BRIGHT_COLOURS = (RED, BLUE, YELLOW, GREEN)
 
 
 def draw_ramp(c: Canvas, done: bool) -> None:
@@ -83,7 +83,7 @@ def draw_class(c: Canvas, done: bool) -> None:
         c.line(WHITE, 0.7, 59, y, 80 - y / 3, y)
     c.person(88, 62, GREEN, size=1.3)
     c.line(YELLOW, 0.7, 80.5, 47, 74, 30)
-    for x, shirt in zip((32, 52, 72), _BRIGHT, strict=False):
+    for x, shirt in zip((32, 52, 72), _BRIGHT_COLOURS, strict=False):
         c.person(x, 70, shirt, size=0.95)
         c.line(WOOD, 2, x - 7, 73, x - 7, 61, x + 7, 61, x + 7, 73)
         c.shape(WHITE, x - 5, 55, x, 56, x + 5, 55, x + 4, 60, x - 4, 60)
@@ -177,7 +177,7 @@ def draw_library(c: Canvas, done: bool) -> None:
     for row in range(3):
         c.box("#7d5634", 34, 14 + 16 * row, 38, 14)
         for n in range(9 if done else 2):
-            c.box(_BRIGHT[(n + row) % 4], 35 + 4 * n, 16 + 16 * row + n % 3, 3.4, 12 - n % 3)
+            c.box(_BRIGHT_COLOURS[(n + row) % 4], 35 + 4 * n, 16 + 16 * row + n % 3, 3.4, 12 - n % 3)
     c.person(82, 71, GREEN, old=True, size=1.4)
     c.shape(WHITE, 74, 47, 82, 49, 90, 47, 90, 55, 82, 57, 74, 55)
     c.line(GREY, 0.4, 82, 49, 82, 57)

@@ -44,9 +44,9 @@ def play_district(stage: Stage, present: datetime) -> None:
         (LIANHUA, FIRST_BATCH_AGE, partial(_deliver_first_batch, present=present)),
         (LIANHUA, SECOND_BATCH_AGE, partial(_vote_on_second_batch, present=present)),
         (LIANHUA, THIRD_BATCH_AGE, partial(_collect_third_batch, present=present)),
-        (MEILIN, district.BEGAN[MEILIN], district._sitting),
-        (GUIYUAN, district.BEGAN[GUIYUAN], district._voting),
-        (ZHUYUAN, district.BEGAN[ZHUYUAN], district._give_notice),
+        (MEILIN, district.BEGAN[MEILIN], district._simulate_until_session),
+        (GUIYUAN, district.BEGAN[GUIYUAN], district._simulate_until_vote),
+        (ZHUYUAN, district.BEGAN[ZHUYUAN], district._simulate_until_notice),
     ]
     side_by_side.play(stage, [(cast, district.morning(present - age), story) for cast, age, story in stories])
 

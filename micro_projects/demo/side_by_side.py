@@ -12,10 +12,10 @@ from micro_projects.demo.stage import Stage
 Story = Callable[[Stage], object]
 
 
-class _Part(Stage):
+class _InterleavedStage(Stage):
     """The `Stage` of one script, which yields to the others whenever it advances time."""
 
-    def __init__(self, around: Stage, cast: Cast, company: _Company) -> None:
+    def __init__(self, around: Stage, cast: Cast, company: _ScriptCoordinator) -> None:
         """Create the context for the demo script of community `cast`, sharing the application and clock of
         `around`.
 
@@ -34,17 +34,17 @@ class _Part(Stage):
         super().go(at, at_most)
 
 
-class _Company:
+class _ScriptCoordinator:
     """Coordinates script threads so that only one runs at a time, as they share the clock and database."""
 
     def __init__(self) -> None:
         """Create a coordinator that lets only one demo script thread run at a time."""
-        self.parts: list[_Part] = []
+        self.parts: list[_InterleavedStage] = []
         self.failed: list[BaseException] = []
         self._turn = threading.Condition()
-        self._playing: _Part | None = None
+        self._playing: _InterleavedStage | None = None
 
-    def begin(self, part: _Part, story: Story) -> None:
+    def begin(self, part: _InterleavedStage, story: Story) -> None:
         """Run one community's demo script in this thread when it is scheduled, record any failure and hand control
         to the next script.
         """
@@ -64,7 +64,7 @@ class _Company:
         with self._turn:
             self._next()
 
-    def pass_on(self, part: _Part) -> None:
+    def pass_on(self, part: _InterleavedStage) -> None:
         """Hand control to the demo script thread that is due earliest, and block until the caller's script, `part`,
         is scheduled again.
         """
@@ -72,7 +72,7 @@ class _Company:
             self._next()
         self._await(part)
 
-    def _await(self, part: _Part) -> None:
+    def _await(self, part: _InterleavedStage) -> None:
         """Block until the demo script thread `part` is scheduled. Raises `RuntimeError` if another script failed."""
         with self._turn:
             self._turn.wait_for(lambda: self._playing is part)
@@ -89,14 +89,14 @@ def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
     """Run the demo scripts, given as (community, start time, script), interleaved on one simulated clock; re-raise
     the first failure.
     """
-    coordinator = _Company()
+    coordinator = _ScriptCoordinator()
     for cast, begins, _ in stories:
-        part = _Part(stage, cast, coordinator)
+        part = _InterleavedStage(stage, cast, coordinator)
         part.wakes = begins
         coordinator.parts.append(part)
     parts = list(coordinator.parts)
     threads = [
-        threading.Thread(target=coordinator.begin, args=(part, _from(begins, story)))
+        threading.Thread(target=coordinator.begin, args=(part, _start_script_at(begins, story)))
         for part, (_, begins, story) in zip(parts, stories, strict=True)
     ]
     for thread in threads:
@@ -108,7 +108,7 @@ def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
         raise coordinator.failed[0]
 
 
-def _from(begins: datetime, story: Story) -> Story:
+def _start_script_at(begins: datetime, story: Story) -> Story:
     """Wrap a demo script so that it first advances the simulated clock to `begins`."""
 
     def play_from(stage: Stage) -> None:

@@ -19,7 +19,7 @@ START = datetime.fromisoformat("2026-06-22T09:00+08:00")
 """A Monday followed by three months without public holidays."""
 CUT_OFF = date(2026, 7, 17)
 """The last day for proposals. It is a Friday, so the batch begins by losing a weekend."""
-_MINUTE = "%Y-%m-%dT%H:%M"
+_MINUTE_FORMAT = "%Y-%m-%dT%H:%M"
 
 
 class SmallBatch:
@@ -94,7 +94,7 @@ class SmallBatch:
         """Convene the council and return the session's URL."""
         moderator = self.stage.by("moderator")
         return moderator.submit(
-            f"/c/{self.place}/sessions/new", starts_at=starts_at.strftime(_MINUTE), venue=VENUE
+            f"/c/{self.place}/sessions/new", starts_at=starts_at.strftime(_MINUTE_FORMAT), venue=VENUE
         ).path
 
     def _record_meeting(self, session: str, starts_at: datetime) -> None:
@@ -107,8 +107,8 @@ class SmallBatch:
             page,
             "/paper",
             {"scan": ("record.jpg", picture(session, 0), "image/jpeg")},
-            started_at=starts_at.strftime(_MINUTE),
-            ended_at=ends_at.strftime(_MINUTE),
+            started_at=starts_at.strftime(_MINUTE_FORMAT),
+            ended_at=ends_at.strftime(_MINUTE_FORMAT),
             present=members[:18],
         )
         stage.by("council01").submit(f"{session}/paper/review", "/paper/confirm")

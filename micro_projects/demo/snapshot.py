@@ -1,6 +1,6 @@
 """Pack and unpack the demo snapshot, which is loaded instead of simulating the demo again.
 
-Its log is signed, so its dates cannot be moved: the clock resumes where the snapshot ends (`KeptClock`). Its keys
+Its log is signed, so its dates cannot be moved: the clock resumes where the snapshot ends (`StoredOffsetClock`). Its keys
 are in the archive and therefore public.
 """
 
@@ -16,7 +16,7 @@ from collections.abc import Iterator, Mapping
 from datetime import datetime
 from pathlib import Path
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.positions import STANDS
 
 FILE = Path(__file__).with_name("snapshot.tar.xz")
@@ -25,15 +25,24 @@ PASSWORD = "micro-projects-demo"
 DATABASE, KEYS, FILES = "micro-projects.sqlite3", "keys", "files"
 LEFT = "left.json"
 """The archive member that holds the snapshot's end time and script hash."""
-_AROUND = ("browsing", "english", "filling", "guide", "journey", "moving", "positions", "snapshot")
+_NON_SCRIPT_MODULES = (
+    "browsing",
+    "english",
+    "filling",
+    "guide",
+    "journey",
+    "moving",
+    "positions",
+    "snapshot",
+)
 """Modules left out of the script hash, since they only store and serve the demo."""
 
 
 def script() -> str:
     """Return a hash of the demo scripts and the default cycle rules."""
-    digest = hashlib.sha256(repr(Pack()).encode())
+    digest = hashlib.sha256(repr(Ruleset()).encode())
     for path in sorted(Path(__file__).parent.glob("*.py")):
-        if path.stem not in _AROUND:
+        if path.stem not in _NON_SCRIPT_MODULES:
             digest.update(path.read_bytes())
     return digest.hexdigest()
 
@@ -41,7 +50,9 @@ def script() -> str:
 def is_stale(file: Path = FILE) -> bool:
     """Return whether the snapshot was made with different scripts or default rules. A stale snapshot still opens."""
     with lzma.open(file) as compressed, tarfile.open(fileobj=compressed, mode="r|") as archive:
-        metadata = next(json.loads(_body(archive, member)) for member in archive if member.name == LEFT)
+        metadata = next(
+            json.loads(_read_member(archive, member)) for member in archive if member.name == LEFT
+        )
     return bool(metadata["script"] != script())
 
 
@@ -58,10 +69,10 @@ def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
         lzma.open(new_file, "w", preset=8) as compressed,
         tarfile.open(fileobj=compressed, mode="w") as archive,
     ):
-        archive.addfile(_named(LEFT, len(metadata)), io.BytesIO(metadata))
-        for name, path in ((DATABASE, compact), *_stored(home)):
+        archive.addfile(_build_tar_header(LEFT, len(metadata)), io.BytesIO(metadata))
+        for name, path in ((DATABASE, compact), *_list_stored_files(home)):
             with path.open("rb") as body:
-                archive.addfile(_named(name, path.stat().st_size), body)
+                archive.addfile(_build_tar_header(name, path.stat().st_size), body)
     new_file.replace(file)
     compact.unlink()
 
@@ -76,18 +87,18 @@ def unpack(home: Path, elsewhere: Mapping[str, Path] | None = None, file: Path =
         metadata = {}
         for member in archive:
             if member.name == LEFT:
-                metadata = json.loads(_body(archive, member))
+                metadata = json.loads(_read_member(archive, member))
                 continue
             first, _, rest = member.name.partition("/")
             path = targets.get(first, home / first) / rest
             path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
             path.unlink(missing_ok=True)
             path.touch(0o600)
-            path.write_bytes(_body(archive, member))
+            path.write_bytes(_read_member(archive, member))
     return datetime.fromisoformat(metadata["at"])
 
 
-def _stored(home: Path) -> Iterator[tuple[str, Path]]:
+def _list_stored_files(home: Path) -> Iterator[tuple[str, Path]]:
     """Yield (archive name, path) of the files packed into the demo snapshot besides the database: community phases,
     keys and uploads.
     """
@@ -99,14 +110,14 @@ def _stored(home: Path) -> Iterator[tuple[str, Path]]:
                 yield str(path.relative_to(home)), path
 
 
-def _named(name: str, size: int) -> tarfile.TarInfo:
+def _build_tar_header(name: str, size: int) -> tarfile.TarInfo:
     """Return a tar header without the packer's owner and dates."""
     entry = tarfile.TarInfo(name)
     entry.size, entry.mode = size, 0o600
     return entry
 
 
-def _body(archive: tarfile.TarFile, member: tarfile.TarInfo) -> bytes:
+def _read_member(archive: tarfile.TarFile, member: tarfile.TarInfo) -> bytes:
     """Read the contents of an archive member."""
     body = archive.extractfile(member)
     assert body is not None, "the kept demo holds files only"

@@ -12,7 +12,7 @@ from micro_projects.demo.casting import LIANHUA, Cast
 from micro_projects.demo.visitor import Page, Visitor
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
-from micro_projects.kernel.clock import KeptClock, ManualClock
+from micro_projects.kernel.clock import ManualClock, StoredOffsetClock
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE
 
@@ -28,7 +28,7 @@ class Stage:
     def __init__(
         self,
         app: Flask,
-        clock: ManualClock | KeptClock,
+        clock: ManualClock | StoredOffsetClock,
         connect: Callable[[], httpx.Client],
         password: str,
         say: Say,

@@ -35,7 +35,7 @@ def find_round_code(app: Flask, of: Cast, year: int) -> str:
         return next(counting, f"{of.code}-{year}-R{len(every) + 1}")
 
 
-def _live_session(place_id: int) -> str:
+def _find_live_session_code(place_id: int) -> str:
     """Return the code of the community's council session in progress, or an empty string."""
     newest = sessions.sessions(place_id, 0, 3)
     return next((session.code for session in newest if session.state == "open"), "")
@@ -45,7 +45,7 @@ def to_proposals_notice(year: Year) -> None:
     """Demo step: second, screen and publish the submitted proposals (P3–P5)."""
     stage = year.stage
     for code in year.in_state("submitted"):
-        _find_seconders(year, code)
+        _collect_seconds(year, code)
     for code in year.in_state("seconded"):
         proposing.screen(stage, code, reason=FIT)
     if proposing.is_posted(stage, f"{year.code}-D1") and not notice_stops.find_pending(stage.app, year.code):
@@ -62,7 +62,7 @@ def to_talks(year: Year) -> None:
     stage.until(lambda: bool(year.in_state("deliberating")), PATIENCE, "deliberation begins")
 
 
-def _find_seconders(year: Year, code: str) -> None:
+def _collect_seconds(year: Year, code: str) -> None:
     """Demo step: have residents second a proposal until it has enough seconds."""
     for n in range(11, 40):
         if not year.in_state("submitted") or code not in year.in_state("submitted"):
@@ -93,7 +93,7 @@ def finish_session(year: Year) -> None:
     """Demo step: have the council decide on the remaining proposals, and post the notice (P8, P9)."""
     stage = year.stage
     with stage.app.app_context():
-        live_session = _live_session(places.place(stage.cast.code).id)
+        live_session = _find_live_session_code(places.place(stage.cast.code).id)
     if live_session:
         meeting.go_on(stage, live_session, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):

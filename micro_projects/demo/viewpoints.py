@@ -43,12 +43,14 @@ def converse(stage: Stage, days: int = 12) -> str:
     worker = stage.by("worker1")
     counter = worker.get(f"{page.path}/counter")
     for n in range(3, 3 + AT_COUNTER):
-        counter = worker.send(counter, "/counter", resident=stage.cast.identity(n - 1), **_said(n))
+        counter = worker.send(
+            counter, "/counter", resident=stage.cast.identity(n - 1), **_build_survey_answers(n)
+        )
     stage.step("议", f"观点征集，{AT_COUNTER + 2} 位居民表态", page)
     return page.path
 
 
-def _said(resident_number: int) -> dict[str, str]:
+def _build_survey_answers(resident_number: int) -> dict[str, str]:
     """Return demo resident `resident_number`'s form answers to the opinion survey: those of their opinion group, with one varied."""
     answers = list(CAMPS[resident_number % len(CAMPS)])
     answers[resident_number % len(answers)] = "adp"[resident_number % 3]

@@ -49,9 +49,9 @@ class Page:
         self.html = html
 
     @cached_property
-    def _reader(self) -> _Reader:
+    def _reader(self) -> _PageParser:
         """The parsed HTML; lazy because most pages are never inspected."""
-        reader = _Reader(self.url)
+        reader = _PageParser(self.url)
         reader.feed(self.html)
         return reader
 
@@ -86,12 +86,12 @@ class Page:
         Raises `Stuck` if there is none.
         """
         for form in self.forms:
-            if urlsplit(form.action).path.endswith(action) and names <= form.offered and _is_own(form):
+            if urlsplit(form.action).path.endswith(action) and names <= form.offered and _is_page_form(form):
                 return form
         offers = [
             (urlsplit(candidate.action).path, sorted(candidate.offered))
             for candidate in self.forms
-            if _is_own(candidate)
+            if _is_page_form(candidate)
         ]
         raise Stuck(
             f"{self.path} ({self.heading}) has no form {action!r} with {sorted(names)}; it has {offers}"
@@ -105,7 +105,7 @@ class Page:
         raise Stuck(f"{self.path} ({self.heading}) has no link with {part!r}")
 
 
-def _is_own(form: Form) -> bool:
+def _is_page_form(form: Form) -> bool:
     """Return whether a form belongs to the page itself rather than the base template's preference switches."""
     return not urlsplit(form.action).path.endswith("/preferences")
 
@@ -188,7 +188,7 @@ class Visitor:
         return page
 
 
-class _Reader(HTMLParser):
+class _PageParser(HTMLParser):
     """HTML parser that collects forms with their default values, links, the heading and the main text."""
 
     def __init__(self, url: str) -> None:
@@ -309,11 +309,11 @@ class _Reader(HTMLParser):
             return
         before = self._form.values.get(name)
         if many and before is not None:
-            self._form.values[name] = [*_listed(before), value]
+            self._form.values[name] = [*_iter_values(before), value]
         else:
             self._form.values[name] = value
 
 
-def _listed(value: Value) -> Iterator[str]:
+def _iter_values(value: Value) -> Iterator[str]:
     """Yield the items of a list value, or the single value."""
     yield from value if isinstance(value, list) else [value]

@@ -11,20 +11,20 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db.query_cache import get_alias
 from micro_projects.disclosure.log.disclosing import part_hash
 from micro_projects.disclosure.log.models import (
     ContentPart,
+    DrawEntrant,
     Log,
     LogEntry,
     LogNode,
-    Lot,
-    LotPlace,
     Notice,
     NoticeSubject,
+    RandomDraw,
 )
-from micro_projects.disclosure.log.queries import told_in_full
+from micro_projects.disclosure.log.queries import select_full_notice_times
 from micro_projects.disclosure.log.rules import gate_at
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.disclosure.periods.models import NoticeExtension
@@ -47,7 +47,7 @@ AT_ONCE = 1_000
 # Invariant 2
 
 
-def gates() -> Iterator[Finding]:
+def check_notice_holds() -> Iterator[Finding]:
     """Yield a finding for each notice hold released too early or while an objection was open.
 
     If the period was extended after the release, the release is compared with the end that applied at the time.
@@ -85,7 +85,7 @@ def gates() -> Iterator[Finding]:
         yield Finding(GATES, f"notice {code} let subject {subject} go over the open objection {objection}")
 
 
-def behind(
+def check_actions_during_holds(
     acts: Mapping[str, str], *, votes: Mapping[str, str] | None = None, reviews: Sequence[str] = ()
 ) -> Iterator[Finding]:
     """Yield an integrity finding for each audited action taken while a public notice was still holding its subject
@@ -95,12 +95,12 @@ def behind(
     which a new notice is required. Actions taken from a state in `reviews` are exempt.
     """
     for kind in sorted(set(acts.values())):
-        was_released = _let_go(kind)
+        was_released = _was_released_by_notice(kind)
         if votes and kind in votes:
-            was_released &= ~_voted_since(kind, votes[kind])
-        query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
-        query = query.where(JournalEntry.act.in_([act for act, notice in acts.items() if notice == kind]))
-        query = query.where(*(~JournalEntry.facts.contains(f'"from":"{state}"') for state in reviews))
+            was_released &= ~_has_vote_since_notice(kind, votes[kind])
+        query = select(AuditEntry.act, AuditEntry.subject_kind, AuditEntry.subject_id)
+        query = query.where(AuditEntry.act.in_([act for act, notice in acts.items() if notice == kind]))
+        query = query.where(*(~AuditEntry.facts.contains(f'"from":"{state}"') for state in reviews))
         for act, subject_kind, subject_id in db.session.execute(query.where(~was_released)):
             yield Finding(
                 GATES,
@@ -108,32 +108,32 @@ def behind(
             )
 
 
-def _let_go(kind: str) -> ColumnElement[bool]:
-    """Return the SQL condition that, when an audited action (`JournalEntry`) was taken, the latest public notice of
+def _was_released_by_notice(kind: str) -> ColumnElement[bool]:
+    """Return the SQL condition that, when an audited action (`AuditEntry`) was taken, the latest public notice of
     `kind` had already released its hold on the subject.
     """
     released = (
         select(NoticeSubject.released_at)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
-        .where(NoticeSubject.subject_id == JournalEntry.subject_id, Notice.kind == kind)
-        .where(Notice.posted_at < JournalEntry.at)
+        .where(NoticeSubject.subject_id == AuditEntry.subject_id, Notice.kind == kind)
+        .where(Notice.posted_at < AuditEntry.at)
         .order_by(Notice.id.desc())
         .limit(1)
         .scalar_subquery()
     )
-    return released.is_not(None) & (released <= JournalEntry.at)
+    return released.is_not(None) & (released <= AuditEntry.at)
 
 
-def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
-    """Return the SQL condition that an audited action (`JournalEntry`) follows a vote (the action `act`) on its
+def _has_vote_since_notice(kind: str, act: str) -> ColumnElement[bool]:
+    """Return the SQL condition that an audited action (`AuditEntry`) follows a vote (the action `act`) on its
     subject with no public notice of `kind`, supplements aside, posted in between.
     """
-    vote = get_alias(JournalEntry, "vote")
-    full_notices = told_in_full(kind, vote.subject_id).where(
-        Notice.posted_at.between(vote.at, JournalEntry.at)
+    vote = get_alias(AuditEntry, "vote")
+    full_notices = select_full_notice_times(kind, vote.subject_id).where(
+        Notice.posted_at.between(vote.at, AuditEntry.at)
     )
-    before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
-    return exists().where(before, vote.act == act, ~full_notices.exists()).correlate(JournalEntry)
+    before = (vote.subject_id == AuditEntry.subject_id) & (vote.id < AuditEntry.id)
+    return exists().where(before, vote.act == act, ~full_notices.exists()).correlate(AuditEntry)
 
 
 # Invariants 10 and 12
@@ -148,22 +148,22 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
     for log in session.scalars(select(Log).order_by(Log.id)).all():
         leaves: list[bytes] = []
         gap = False
-        for entries in _entries(session, log):
+        for entries in _iter_entry_batches(session, log):
             gap = gap or [entry.index for entry in entries] != list(
                 range(len(leaves), len(leaves) + len(entries))
             )
-            parts = _parts(session, log, entries[0].index, entries[-1].index)
+            parts = _load_content_parts(session, log, entries[0].index, entries[-1].index)
             for entry in entries:
                 if merkle.leaf_hash(entry.entry) != entry.leaf:
                     yield Finding(LOG, f"log {log.code}: entry {entry.index} is not what its leaf says")
-                yield from _content(log, entry, parts[entry.index])
+                yield from _check_entry_content(log, entry, parts[entry.index])
             leaves += [entry.leaf for entry in entries]
         if gap or len(leaves) != log.size:
             yield Finding(LOG, f"log {log.code}: {len(leaves)} entries, but its size is {log.size}, or a gap")
-        yield from _tree(session, log, leaves)
+        yield from _check_merkle_tree(session, log, leaves)
 
 
-def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
+def _iter_entry_batches(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
     """Yield all entries of a log in index order, in batches of `AT_ONCE`."""
     query = select(LogEntry).where(LogEntry.log_id == log.id).order_by(LogEntry.index).limit(AT_ONCE)
     after = -1
@@ -172,7 +172,7 @@ def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
         after = entries[-1].index
 
 
-def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
+def _check_merkle_tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
     """Yield a finding if the stored Merkle nodes differ from those recomputed from `leaves`."""
     nodes = select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
     stored_nodes = session.execute(
@@ -180,12 +180,12 @@ def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
     )
     if any(
         stored is None or tuple(stored) != computed
-        for stored, computed in zip_longest(stored_nodes, _nodes(leaves))
+        for stored, computed in zip_longest(stored_nodes, _compute_merkle_nodes(leaves))
     ):
         yield Finding(LOG, f"log {log.code}: the stored tree does not lead to the entries' root")
 
 
-def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
+def _compute_merkle_nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
     """Yield (level, index, hash) for every complete Merkle node over `leaves`, lowest level first."""
     level = 0
     while leaves:
@@ -194,7 +194,7 @@ def _nodes(leaves: list[bytes]) -> Iterator[tuple[int, int, bytes]]:
         level += 1
 
 
-def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
+def _load_content_parts(session: Session, log: Log, first: int, last: int) -> Parts:
     """Load the content parts (text, facts, attachments) of a log's entries `first` to `last` inclusive, by index
     and name.
     """
@@ -205,7 +205,7 @@ def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
     return parts
 
 
-def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Iterator[Finding]:
+def _check_entry_content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Iterator[Finding]:
     """Yield a finding for each mismatch between an entry's hashed JSON and its manifest, columns and parts."""
     where = f"log {log.code}: entry {entry.index}"
     fields: Any = canonical.load(entry.entry)
@@ -232,11 +232,11 @@ def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Ite
         ):
             yield Finding(DISCLOSED, f"{where}: part {name} was changed")
     text = parts.get("text")
-    if text is not None and text.body is not None and text.body.decode() != _sentence(entry):
+    if text is not None and text.body is not None and text.body.decode() != _rebuild_entry_message(entry):
         yield Finding(DISCLOSED, f"{where}: its sentence is not the text disclosed")
 
 
-def _sentence(entry: LogEntry) -> str | None:
+def _rebuild_entry_message(entry: LogEntry) -> str | None:
     """Rebuild an entry's Chinese message from its stored arguments; return None if they are missing or invalid."""
     try:
         facts: Any = canonical.load(entry.sentence_facts.encode())
@@ -268,12 +268,12 @@ def notices_logged() -> Iterator[Finding]:
         yield Finding(LOG, f"notice {code} has no entry of its own in the log")
 
 
-def lots() -> Iterator[Finding]:
+def check_draws() -> Iterator[Finding]:
     """Repeat every completed random draw and yield a finding for each that gives a different result."""
-    population: dict[int, dict[str, LotPlace]] = defaultdict(dict)
-    for place in db.session.scalars(select(LotPlace)):
+    population: dict[int, dict[str, DrawEntrant]] = defaultdict(dict)
+    for place in db.session.scalars(select(DrawEntrant)):
         population[place.lot_id][place.code] = place
-    for row in db.session.scalars(select(Lot).where(Lot.drawn_at.is_not(None))):
+    for row in db.session.scalars(select(RandomDraw).where(RandomDraw.drawn_at.is_not(None))):
         places = population[row.id]
         result = lot.draw(places, row.log_root, row.number or "")
         ranks = {code: rank for rank, code in enumerate(result.order, 1)}
@@ -291,4 +291,13 @@ def outage() -> Iterator[Finding]:
         )
 
 
-CHECKS = (gates, log_findings, notices_logged, lots, outage, *LOG_CHECKS, *REDACTION_CHECKS, *SHEET_CHECKS)
+CHECKS = (
+    check_notice_holds,
+    log_findings,
+    notices_logged,
+    check_draws,
+    outage,
+    *LOG_CHECKS,
+    *REDACTION_CHECKS,
+    *SHEET_CHECKS,
+)

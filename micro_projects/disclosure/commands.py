@@ -18,7 +18,7 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer as signing
 from micro_projects.disclosure.signing import succession as log_succession
-from micro_projects.disclosure.signing.queries import Head
+from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tlog import note
@@ -31,7 +31,7 @@ def signer() -> None:
 
     Run this as the only account that can read the keys, and run the server with SIGNER=0.
     """
-    _owned()
+    _require_private_key_folder()
     stop = threading.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, lambda *_: stop.set())
@@ -50,9 +50,9 @@ def rotate(finish: bool) -> None:
 
     Both keys sign until you run `log rotate --finish`, which gives readers time to switch.
     """
-    folder = _owned()
-    with log_keys.alone(folder):
-        head = _head()
+    folder = _require_private_key_folder()
+    with log_keys.lock_folder(folder):
+        head = _require_log_head()
         if finish:
             with begin_write() as now:
                 retired_key = actions.end_key(CLOCK_ACTOR, log_queries.by_id(head.id), now)
@@ -80,7 +80,7 @@ def succeed(why: str | None) -> None:
     """
     if why is None:
         raise click.UsageError("say --lost-key or --restored")
-    folder, address = _owned(), current_app.extensions["settings"].base_url
+    folder, address = _require_private_key_folder(), current_app.extensions["settings"].base_url
     begin = log_succession.after_loss if why == "lost_key" else log_succession.after_restore
     successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
     click.echo(f"the log goes on as {successor.code}; its key is made when it is first signed")
@@ -107,7 +107,7 @@ def add_witness(line: str, title: str) -> None:
 @witness.command("list")
 def list_witnesses() -> None:
     """List the witnesses and the last checkpoint each cosigned."""
-    for status in log_queries.witnesses(_head().id):
+    for status in log_queries.witnesses(_require_log_head().id):
         last = status.cosignature
         when = f"{last.size} entries, {last.seen_at.isoformat()}" if last else "nothing yet"
         click.echo(f"{status.witness.name}\t{status.witness.title}\t{when}")
@@ -119,17 +119,17 @@ def ask_witness(address: str) -> None:
     """Request a cosignature of the latest checkpoint from the tlog-witness server at ADDRESS."""
     from micro_projects.disclosure.signing import asking as log_asking  # slow to import
 
-    head = _head()
-    new_count = log_asking.ask(head.code, address)
+    head = _require_log_head()
+    new_count = log_asking.request_cosignature(head.code, address)
     click.echo(f"{new_count} new cosignatures of {head.code}")
 
 
-def _head() -> Head:
+def _require_log_head() -> LogStatus:
     """Return the current log's status. Raises `Refused` if there is no log yet."""
     return require_found(log_queries.head(), refusals.NO_LOG_YET)
 
 
-def _owned() -> Path:
+def _require_private_key_folder() -> Path:
     """Return the key directory. Print an error and exit with status 2 if other accounts can read it."""
     folder: Path = current_app.extensions["settings"].keys
     if line := log_keys.exposed(folder):

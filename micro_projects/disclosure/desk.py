@@ -8,17 +8,17 @@ from datetime import datetime
 from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import desk_queries
-from micro_projects.disclosure.desk_queries import AtBoard
+from micro_projects.disclosure.desk_queries import BoardTask
 from micro_projects.disclosure.log.lots import TOGETHER
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.objections import queries as objections
-from micro_projects.disclosure.objections.queries import Mine
+from micro_projects.disclosure.objections.queries import ObjectionTask
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
 from micro_projects.disclosure.redactions import queries as redactions
 from micro_projects.disclosure.redactions import rules as redaction_rules
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 NOT_YET = N_("公开号码还没有产生")
@@ -34,19 +34,24 @@ OBJECTIONS = {
 ENTRANTS = frozenset({"moderator", "worker", "affairs", "officer"})
 
 
-def items(actor: Actor, now: datetime) -> list[DeskItem]:
+def items(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's pending notice, objection, draw and redaction tasks, including objections they filed."""
-    tasks = [_objection(involvement) for involvement in objections.on_desk(actor.id, actor)]
+    tasks = [_build_objection_task(involvement) for involvement in objections.list_tasks(actor.id, actor)]
     if "worker" in actor.roles:
-        tasks += [_board(board_task, now) for board_task in desk_queries.at_board(actor, now)]
+        tasks += [
+            _build_board_task(board_task, now) for board_task in desk_queries.list_board_tasks(actor, now)
+        ]
     if actor.roles & ENTRANTS:
-        tasks += [_lot(draw, now) for draw in _by_number(desk_queries.lots_without_number(actor))]
+        tasks += [
+            _build_draw_task(draw, now)
+            for draw in _dedupe_by_public_number(desk_queries.draws_without_number(actor))
+        ]
     if actor.roles & redaction_rules.OFFICES.keys():
-        tasks += [_redaction(row, actor) for row in redactions.on_desk(actor)]
+        tasks += [_build_redaction_task(row, actor) for row in redactions.list_pending_for(actor)]
     return tasks
 
 
-def _redaction(row: Redaction, actor: Actor) -> DeskItem:
+def _build_redaction_task(row: Redaction, actor: Actor) -> TaskItem:
     """Return the task list item for confirming a redaction or deciding its appeal."""
     args = {"code": row.code}
     if row.state != "requested":
@@ -56,39 +61,39 @@ def _redaction(row: Redaction, actor: Actor) -> DeskItem:
     else:
         title, due = N_("确认遮盖%(code)s"), None
         blocked = () if redactions.may_confirm(row, actor) else (OTHER_CONFIRMS,)
-    return DeskItem(title, "notices.redaction", args, due, args, blocked, waits=bool(blocked))
+    return TaskItem(title, "notices.redaction", args, due, args, blocked, waits=bool(blocked))
 
 
 OTHER_CONFIRMS = N_("由另一个部门确认")
 OTHER_DECIDES = N_("由没有参与的专员裁决")
 
 
-def _objection(involvement: Mine) -> DeskItem:
+def _build_objection_task(involvement: ObjectionTask) -> TaskItem:
     """Return the task list item for an objection, worded for the person's role: handler, panel member or objector."""
     objection = involvement.objection
     title = OBJECTIONS[involvement.part, objection.state]
     waits = involvement.part == "objector" and objection.state in ("received", "acknowledged")
     args = {"code": objection.code}
-    return DeskItem(title, "notices.objection", args, objection.due_at, args, waits=waits)
+    return TaskItem(title, "notices.objection", args, objection.due_at, args, waits=waits)
 
 
-def _board(board_task: AtBoard, now: datetime) -> DeskItem:
+def _build_board_task(board_task: BoardTask, now: datetime) -> TaskItem:
     """Return the task list item for a worker's notice board or letter box task."""
     notice = board_task.notice
     args = {"code": notice.code}
     if board_task.what == "look":
-        return DeskItem(N_("去看看公示%(code)s还贴着没有"), "notices.notice", args, None, args)
+        return TaskItem(N_("去看看公示%(code)s还贴着没有"), "notices.notice", args, None, args)
     if board_task.what == "new":
-        return DeskItem(
+        return TaskItem(
             N_("公示%(code)s截止时间顺延了：换贴新的，旧的揭下"), "notices.report_form", args, None, args
         )
     if board_task.what == "post":
         due = calendar_rules.add_working_days(notice.posted_at, 1, places.edition(notice.calendar_version))
-        return DeskItem(N_("张贴公示%(code)s并登记"), "notices.report_form", args, due, args)
-    return DeskItem(N_("核对公示%(code)s的意见箱"), "notices.notice", args, notice.gate_confirmed_at, args)
+        return TaskItem(N_("张贴公示%(code)s并登记"), "notices.report_form", args, due, args)
+    return TaskItem(N_("核对公示%(code)s的意见箱"), "notices.notice", args, notice.gate_confirmed_at, args)
 
 
-def _by_number(draws: Sequence[Lot]) -> Iterable[Lot]:
+def _dedupe_by_public_number(draws: Sequence[RandomDraw]) -> Iterable[RandomDraw]:
     """Return the draws with only one kept from each group that shares a public number."""
     unique_draws = {
         (draw.place_id, draw.number_source) if draw.purpose in TOGETHER else draw.id: draw for draw in draws
@@ -96,9 +101,9 @@ def _by_number(draws: Sequence[Lot]) -> Iterable[Lot]:
     return unique_draws.values()
 
 
-def _lot(draw: Lot, now: datetime) -> DeskItem:
+def _build_draw_task(draw: RandomDraw, now: datetime) -> TaskItem:
     """Return the task list item for entering a random draw's public number."""
-    return DeskItem(
+    return TaskItem(
         N_("录入公开抽签的号码：%(source)s"),
         "notices.lot",
         {"code": draw.code},

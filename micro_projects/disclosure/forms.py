@@ -32,7 +32,7 @@ from micro_projects.web.forms import (
 LONGEST = 5000
 
 
-class Object(Form):
+class ObjectionForm(Form):
     """The form for filing an objection to a notice."""
 
     about = SelectField(
@@ -61,7 +61,7 @@ class Object(Form):
     submit = SubmitField(_l("提出异议"))
 
 
-class Enter(Object):
+class AssistedObjectionForm(ObjectionForm):
     """The form a worker uses to enter an objection made in person or by letter."""
 
     resident = HiddenField()
@@ -89,7 +89,7 @@ class Enter(Object):
         return super().validate(extra_validators)
 
 
-class Decide(Form):
+class DecisionForm(Form):
     """The form for deciding an objection: outcome and public reply."""
 
     outcome = RadioField(_l("认定结果"), [require_choice(_l("请选择认定结果。"))])
@@ -124,7 +124,7 @@ class ReportPosted(Form):
     submit = SubmitField(_l("登记已张贴"))
 
 
-class TellDown(Form):
+class DamageReportForm(Form):
     """The form for reporting a posted notice as missing or damaged."""
 
     sheet = RadioField(_l("张贴位置"), [require_choice(_l("请选择是哪一处的。"))])

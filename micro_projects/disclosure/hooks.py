@@ -19,7 +19,7 @@ from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import queries as log_queries
 from micro_projects.disclosure.log import standing
-from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.log.models import Notice, RandomDraw
 from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
@@ -38,7 +38,7 @@ LATER_PACK = N_(
 )
 
 
-def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
+def post_ruleset_notice(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None = None) -> None:
     """Post notice C1: the cycle's frozen rules in full, with their hash. `supersedes` is the notice it corrects."""
     assert cycle.pack_hash is not None
     answer = objection_queries.upheld_answer(supersedes.id, cycle.id) if supersedes else None
@@ -67,27 +67,29 @@ def post_pack(cycle: Cycle, by: Actor, now: datetime, supersedes: Notice | None 
 
 def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """Repost the cycle rules (C1) after an upheld objection, with the reply as the correction."""
-    post_pack(cycles.by_id(subject_id), by, now, supersedes=notice)
+    post_ruleset_notice(cycles.by_id(subject_id), by, now, supersedes=notice)
 
 
-def lot_wanted() -> ColumnElement[bool]:
-    """Return the SQL condition that a random draw (`Lot`) is the one selecting the panel for an undecided
+def is_panel_draw_needed() -> ColumnElement[bool]:
+    """Return the SQL condition that a random draw (`RandomDraw`) is the one selecting the panel for an undecided
     objection.
     """
-    return exists().where(Objection.panel_lot_id == Lot.id, Objection.state.in_(("received", "acknowledged")))
+    return exists().where(
+        Objection.panel_lot_id == RandomDraw.id, Objection.state.in_(("received", "acknowledged"))
+    )
 
 
 BINDINGS = (
     # Bound here because the notifications package is in a lower layer and cannot import these events.
-    disclosure_hooks.entry_disclosed.bind("project", followers.disclosed),
-    disclosure_hooks.notice_posted.bind(followers.on_notice),
-    disclosure_hooks.select_lot_needed.bind("panel", lot_wanted),
+    disclosure_hooks.entry_disclosed.bind("project", followers.notify_of_disclosure),
+    disclosure_hooks.notice_posted.bind(followers.notify_of_notice),
+    disclosure_hooks.select_lot_needed.bind("panel", is_panel_draw_needed),
     disclosure_hooks.apply_upheld_objection.bind("cycle", objection_upheld),
     letter_hooks.select_logged_message.bind(sentence_entered),
     letter_hooks.select_message_withheld.bind(sentence_withheld),
     web_hooks.list_desk_items.bind("notices", desk.items),
     web_hooks.render_disclosure_preview.bind(previewing.page),
-    cycle_hooks.cycle_opened.bind(post_pack),
+    cycle_hooks.cycle_opened.bind(post_ruleset_notice),
     cycle_hooks.cycle_opened.bind(standing.cycle_opened),
     cycle_hooks.cycle_postponed.bind(standing.cycle_postponed),
     cycle_hooks.cycle_ended.bind(standing.cycle_ended),

@@ -8,7 +8,7 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression
 
-from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.log.models import Notice, RandomDraw
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook, KindEvent, KindHook
 from micro_projects.kernel.subject import Subject
@@ -36,7 +36,7 @@ def apply_upheld_objection_in_bulk(
 
 @KindHook
 def select_lot_needed() -> ColumnElement[bool]:
-    """Optional: return the SQL condition that a random draw (`Lot`) is still needed.
+    """Optional: return the SQL condition that a random draw (`RandomDraw`) is still needed.
 
     Implementations are registered by the draw's purpose.
     """
@@ -93,5 +93,5 @@ def notice_released(subject_id: int, notice_kind: str, by: Actor, now: datetime,
 
 
 @KindEvent
-def lot_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime, /) -> None:
+def lot_drawn(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime, /) -> None:
     """A random draw was completed; the members are in the order drawn. The kind is the draw's purpose."""

@@ -31,7 +31,7 @@ HANDLERS_IN_A_TICK = 3
 """How many handlers are checked per scheduler run; each check is an expensive query."""
 
 
-def gates(now: datetime) -> Iterator[Due]:
+def find_releasable_holds(now: datetime) -> Iterator[Due]:
     """Yield a scheduler job item for each subject whose public notice has run out unopposed, so that its hold can
     be released.
     """
@@ -50,7 +50,7 @@ def open_gate(due: Due, now: datetime) -> None:
 
 
 @dataclass(slots=True)
-class _Asking:
+class _ConflictCheckQueue:
     """The queue of objection handlers to check for conflicts of interest.
 
     It is refilled after each audited action and every hour. Each scheduler run checks a few; a process's first run
@@ -72,7 +72,7 @@ class _Asking:
         if since != self.since:
             self.since, self.left = since, [*dict.fromkeys([*self.left, *bearing.handlers()])]
         conflicts = {
-            handler_id: bearing.set_aside(handler_id)
+            handler_id: bearing.list_conflicted_objections(handler_id)
             for handler_id in self.left[: None if is_first_run else HANDLERS_IN_A_TICK]
         }
         self.left = [
@@ -83,17 +83,19 @@ class _Asking:
         return [objection for objections in conflicts.values() for objection in objections]
 
 
-def _asking() -> _Asking:
+def _get_conflict_check_queue() -> _ConflictCheckQueue:
     """Return this application's queue of handlers to check for conflicts of interest."""
-    queue: _Asking = current_app.extensions.setdefault("handlers_asked", _Asking())
+    queue: _ConflictCheckQueue = current_app.extensions.setdefault("handlers_asked", _ConflictCheckQueue())
     return queue
 
 
 def overdue(now: datetime) -> Iterator[Due]:
     """Yield a job item for each objection that is overdue or whose handler must be replaced."""
     late = objection_queries.overdue(now)
-    yield from _each(late)
-    for objection in dict.fromkeys([*handling.left_behind(now), *_asking().set_aside(now)]):
+    yield from _to_due_items(late)
+    for objection in dict.fromkeys(
+        [*handling.list_with_departed_handler(now), *_get_conflict_check_queue().set_aside(now)]
+    ):
         if objection not in late:
             yield Due(
                 f"{objection.id}:{objection.level}:{objection.handler_id}:{objection.due_at}:aside", now
@@ -105,27 +107,27 @@ def escalate(due: Due, now: datetime) -> None:
     reassign = (
         objection_deciding.replace_handler if due.key.endswith(":aside") else objection_deciding.escalate
     )
-    reassign(CLOCK_ACTOR, _objection(due), now)
+    reassign(CLOCK_ACTOR, _load_objection(due), now)
 
 
 def unappealed(now: datetime) -> Iterator[Due]:
     """Yield a job item for each rejected objection whose appeal period has expired."""
-    return _each(objection_queries.unappealed(now))
+    return _to_due_items(objection_queries.unappealed(now))
 
 
 def lapse(due: Due, now: datetime) -> None:
     """Close a rejected objection that was not appealed in time."""
-    objection_deciding.lapse(CLOCK_ACTOR, _objection(due), now)
+    objection_deciding.lapse(CLOCK_ACTOR, _load_objection(due), now)
 
 
-def _each(objections: Sequence[Objection]) -> Iterator[Due]:
+def _to_due_items(objections: Sequence[Objection]) -> Iterator[Due]:
     """Yield a job item for each objection, keyed by its id and deadline."""
     for objection in objections:
         assert objection.due_at is not None
         yield Due(f"{objection.id}:{objection.due_at.isoformat()}", objection.due_at)
 
 
-def _objection(due: Due) -> Objection:
+def _load_objection(due: Due) -> Objection:
     """Load the objection that a job item refers to."""
     return db.session.get_one(Objection, int(due.key.split(":")[0]))
 
@@ -190,9 +192,9 @@ JOBS = (
         overdue,
         escalate,
         among=Objection.state.in_(("received", "acknowledged")),
-        turns_on=lambda now: (newest_act(now), _asking().asked),
+        turns_on=lambda now: (newest_act(now), _get_conflict_check_queue().asked),
     ),
-    Job("notice.gate", gates, open_gate, among=any_of(queries.select_releasable(NOW))),
+    Job("notice.gate", find_releasable_holds, open_gate, among=any_of(queries.select_releasable(NOW))),
     drawing.JOB,
     *reminder_jobs.JOBS,
     *REDACTION_JOBS,

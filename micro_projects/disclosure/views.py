@@ -41,7 +41,7 @@ from micro_projects.web.transactions import begin_write
 def notice(code: str) -> Any:
     """Show a notice with its content, deadline, objections and held subjects."""
     at = now()
-    page = page_queries.posted(code)
+    page = page_queries.load_notice_page(code)
     subjects = queries.subjects(page.notice.id)
     reports = page_queries.reports(page.notice.id)
     objections = objection_queries.of_notice(page.notice.id)
@@ -54,12 +54,14 @@ def notice(code: str) -> Any:
         title=showing.title(page.notice),
         sentence=showing.sentence(page.entry),
         state=state,
-        owed=page.was_down and state.word == "waiting" and extension_queries.seems_over(page.notice, at),
+        owed=page.was_down
+        and state.word == "waiting"
+        and extension_queries.awaits_extension(page.notice, at),
         kind=KINDS[page.notice.kind],
         said=facts,
         glance=facts_view.overview(facts or {}),
         block=showing.content(page.entry.kind, facts or {}),
-        pack=showing.pack_shown(facts or {}),
+        pack=showing.format_ruleset(facts or {}),
         limits=page.of_cycle and page.of_cycle.pack,
         parts=parts,
         part_name=part_name,
@@ -86,7 +88,7 @@ def notice(code: str) -> Any:
 @allow("notice.read")
 def notice_json(code: str) -> Any:
     """Return a notice's log entry, facts and period as JSON."""
-    page = page_queries.posted(code)
+    page = page_queries.load_notice_page(code)
     notice_row = page.notice
     return jsonify(
         code=notice_row.code,
@@ -121,7 +123,7 @@ def of_place(place: str) -> Any:
 @allow("notice.report_posted")
 def report_form(code: str) -> Any:
     """Show the form on which a worker reports posting a notice on a board."""
-    return _report_page(queries.notice(code), ReportPosted())
+    return _render_report_form(queries.notice(code), ReportPosted())
 
 
 @bp.post("/notices/<code>/report")
@@ -132,19 +134,19 @@ def report(code: str) -> Any:
 
     def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""
-        file_id = _kept(form, notice_row, at)
+        file_id = _attach_posting_photo(form, notice_row, at)
         actions.report_posted(get_actor(), notice_row, form.board.data, file_id, at)
 
     return handle_form(
         form,
         record_posting,
-        lambda refused: _report_page(notice_row, form, refused),
+        lambda refused: _render_report_form(notice_row, form, refused),
         url_for("notices.notice", code=code),
         within=publish,
     )
 
 
-def _kept(form: ReportPosted, notice_row: Any, at: Any) -> int | None:
+def _attach_posting_photo(form: ReportPosted, notice_row: Any, at: Any) -> int | None:
     """Attach the form's photo of a posted notice to the notice's cycle or project; return its file id, or None if
     there is none.
     """
@@ -158,7 +160,7 @@ def _kept(form: ReportPosted, notice_row: Any, at: Any) -> int | None:
     ).id
 
 
-def _report_page(notice_row: Any, form: ReportPosted, refused: Refused | None = None) -> str:
+def _render_report_form(notice_row: Any, form: ReportPosted, refused: Refused | None = None) -> str:
     """Render the posting report form for a notice. Raises `Refused` without permission."""
     require(may(get_actor(), "notice.report_posted", notice_row.place_id, notice_row.path), NOT_ALLOWED)
     extra = format_refusal_lines(refused)
@@ -172,7 +174,7 @@ def _report_page(notice_row: Any, form: ReportPosted, refused: Refused | None = 
         sheets=sheet_queries.forms_made(notice_row.id),
         lacking=[
             f"{char}（U+{ord(char):04X}）"
-            for char in sheet_data.lacking(page_queries.posted(notice_row.code))
+            for char in sheet_data.find_unprintable_chars(page_queries.load_notice_page(notice_row.code))
         ],
     )
 

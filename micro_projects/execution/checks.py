@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.disclosure import checks as disclosure_checks
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
@@ -20,7 +20,7 @@ from micro_projects.execution.imported.checks import check_opening_balances
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.project.closing import SETTLED
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import HOLDERS, WAITS
 from micro_projects.execution.purchases.checks import check_purchases
@@ -44,7 +44,7 @@ def gates() -> Iterator[Finding]:
     """Yield an integrity finding for each contract signed before its award notice (E1) ended, or settlement begun
     before its acceptance notice (E3) ended.
     """
-    yield from disclosure_checks.behind(BEHIND)
+    yield from disclosure_checks.check_actions_during_holds(BEHIND)
 
 
 # Invariants 8 and 13: ledger limits and single payment
@@ -56,7 +56,7 @@ def money() -> Iterator[Finding]:
     Requires paid ≤ contracted + supplements ≤ approved + supplements + contributions, and public money within the
     project's cap.
     """
-    totals = _moved()
+    totals = _sum_postings_by_project()
     query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
     for project, code in db.session.execute(query):
         sums = totals[project.id]
@@ -75,7 +75,7 @@ def money() -> Iterator[Finding]:
             yield Finding(LEDGER, f"project {code}: resolved and added pass the cap of its kind")
 
 
-def _moved() -> defaultdict[int, defaultdict[str, int]]:
+def _sum_postings_by_project() -> defaultdict[int, defaultdict[str, int]]:
     """Return posted totals in fen, by project id and posting kind (`act`).
 
     Contract and reversal postings count only where they debit `contracted`. A supplement made before the contract
@@ -93,11 +93,11 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
     )
     totals: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
     for project, act, account_kind, amount in db.session.execute(query):
-        totals[project][_COUNTED_AS.get((act, account_kind), act)] += _fen(amount)
+        totals[project][_COUNTED_AS.get((act, account_kind), act)] += _to_fen(amount)
     return totals
 
 
-def _fen(amount: object) -> int:
+def _to_fen(amount: object) -> int:
     """Return a `Money` or numeric amount as integer fen."""
     return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
@@ -125,7 +125,7 @@ def plans() -> Iterator[Finding]:
         .group_by(SubjectRow.code, Contract.id, Contract.amount, Contract.advance)
     )
     for code, amount, advance, planned in db.session.execute(plan):
-        if advance.fen + _fen(planned) > amount.fen:
+        if advance.fen + _to_fen(planned) > amount.fen:
             yield Finding(LEDGER, f"project {code}: its payment plan passes its contract")
     invoice = (PaymentRequest.invoice_issuer, PaymentRequest.invoice_number)
     is_first_use = PaymentRequest.used_before.is_(False)
@@ -144,18 +144,23 @@ def paid_once() -> Iterator[Finding]:
     """
     row = PaymentRequest
     query = select(
-        SubjectRow.code, row.number, row.state, row.amount, _moved_for(*PAYING), _moved_for("reverse")
+        SubjectRow.code,
+        row.number,
+        row.state,
+        row.amount,
+        _select_posted_sum(*PAYING),
+        _select_posted_sum("reverse"),
     )
     for code, number, state, amount, fen, reversed_fen in db.session.execute(
         query.join(SubjectRow, SubjectRow.id == row.project_id)
     ):
         where = f"project {code}: payment {number}"
-        if state in ("released", "reversed") and _fen(fen) != amount.fen:
-            yield Finding(ONCE, f"{where} is not in the ledger as released: {_fen(fen)} fen were moved")
-        elif state not in ("released", "reversed") and _fen(fen):
-            yield Finding(ONCE, f"{where}: {_fen(fen)} fen were moved without a released request")
-        if _fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
-            yield Finding(ONCE, f"{where} is {state}, and {_fen(reversed_fen)} fen were taken back")
+        if state in ("released", "reversed") and _to_fen(fen) != amount.fen:
+            yield Finding(ONCE, f"{where} is not in the ledger as released: {_to_fen(fen)} fen were moved")
+        elif state not in ("released", "reversed") and _to_fen(fen):
+            yield Finding(ONCE, f"{where}: {_to_fen(fen)} fen were moved without a released request")
+        if _to_fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
+            yield Finding(ONCE, f"{where} is {state}, and {_to_fen(reversed_fen)} fen were taken back")
     has_request = exists().where(PaymentRequest.id == Posting.voucher_id)
     for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~has_request)):
         yield Finding(ONCE, f"posting {number} paid without a released request")
@@ -165,7 +170,7 @@ def paid_once() -> Iterator[Finding]:
         yield Finding(ONCE, f"project {code} is settled, but its final account is lost")
 
 
-def _moved_for(*acts: str) -> Any:
+def _select_posted_sum(*acts: str) -> Any:
     """Return a correlated subquery summing a payment request's postings of the given kinds."""
     query = select(func.coalesce(func.sum(Posting.amount), 0)).where(
         Posting.voucher_id == PaymentRequest.id,
@@ -201,8 +206,8 @@ def payments() -> Iterator[Finding]:
     for code, number in db.session.execute(query.where(row.state == "reversed", ~has_confirmed_reversal)):
         yield Finding(PEOPLE, f"project {code}: payment {number} was reversed without a second person")
     for act, person_column in (("payment.verify", row.verified_by), ("payment.release", row.released_by)):
-        audited_person = JournalEntry.person_id
-        other = query.join(JournalEntry, and_(JournalEntry.act == act, JournalEntry.subject_id == row.id))
+        audited_person = AuditEntry.person_id
+        other = query.join(AuditEntry, and_(AuditEntry.act == act, AuditEntry.subject_id == row.id))
         for code, number in db.session.execute(
             other.where(or_(person_column.is_(None), audited_person != person_column))
         ):
@@ -252,8 +257,8 @@ def work() -> Iterator[Finding]:
 
 def waits() -> Iterator[Finding]:
     """Yield findings for open tasks of unknown kind or holder, and milestone weights not totalling 100%."""
-    query = select(Wait, SubjectRow.code).join(SubjectRow, SubjectRow.id == Wait.project_id)
-    for wait, code in db.session.execute(query.where(Wait.met_at.is_(None))):
+    query = select(ProjectTask, SubjectRow.code).join(SubjectRow, SubjectRow.id == ProjectTask.project_id)
+    for wait, code in db.session.execute(query.where(ProjectTask.met_at.is_(None))):
         if wait.what not in WAITS or wait.holder not in HOLDERS:
             yield Finding(STUCK, f"project {code} waits for {wait.what} of {wait.holder}: nobody knows them")
     weights = (

@@ -20,11 +20,11 @@ from micro_projects.execution.firms.models import Suspension
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.funds.months import months_over
 from micro_projects.execution.procurement.models import Award
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_VARIATIONS
 from micro_projects.execution.project.rules import BEING_ACCEPTED, REPORTED
 from micro_projects.execution.project.waiting import OF_RUNNING
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 
 
@@ -58,14 +58,20 @@ def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
     """Select (id, order time) of warranty repair orders whose task is still open after the period for requesting
     payment has ended.
     """
-    query = select(Mending.id, Mending.at).join(Wait, (Wait.what == "mend") & (Wait.ref_id == Mending.id))
-    return query.where(Wait.met_at.is_(None), Mending.at <= now - ASKED_WITHIN)
+    query = select(RepairOrder.id, RepairOrder.at).join(
+        ProjectTask, (ProjectTask.what == "mend") & (ProjectTask.ref_id == RepairOrder.id)
+    )
+    return query.where(ProjectTask.met_at.is_(None), RepairOrder.at <= now - ASKED_WITHIN)
 
 
 def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
     """Select awards that await a contract while their contractor is suspended."""
-    to_sign = (Wait.project_id == Award.project_id) & (Wait.what == "contract") & Wait.met_at.is_(None)
-    query = select(Award.id, Suspension.begins_at).join(Wait, to_sign)
+    to_sign = (
+        (ProjectTask.project_id == Award.project_id)
+        & (ProjectTask.what == "contract")
+        & ProjectTask.met_at.is_(None)
+    )
+    query = select(Award.id, Suspension.begins_at).join(ProjectTask, to_sign)
     query = query.join(Suspension, Suspension.contractor_id == Award.contractor_id)
     return query.where(Award.cancelled_at.is_(None), Suspension.state == "imposed", Suspension.ends_at > now)
 
@@ -75,23 +81,29 @@ def select_left_running() -> Select[*tuple[Any, ...]]:
     has_open_work = or_(
         exists().where(Variation.project_id == Project.id, Variation.state.in_(OPEN_VARIATIONS)),
         exists().where(Pause.project_id == Project.id, Pause.resumed_at.is_(None)),
-        exists().where(Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.what.in_(OF_RUNNING)),
+        exists().where(
+            ProjectTask.project_id == Project.id,
+            ProjectTask.met_at.is_(None),
+            ProjectTask.what.in_(OF_RUNNING),
+        ),
     )
     return select(Project.id, Project.state_since).where(Project.state == "terminated", has_open_work)
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:
     """Return (task id, deadline) for open project tasks that are overdue but not yet published as such."""
-    query = select(Wait.id, Wait.due_at).where(
-        Wait.met_at.is_(None), Wait.overdue_at.is_(None), Wait.due_at <= now
+    query = select(ProjectTask.id, ProjectTask.due_at).where(
+        ProjectTask.met_at.is_(None), ProjectTask.overdue_at.is_(None), ProjectTask.due_at <= now
     )
-    rows = db.session.execute(query.order_by(Wait.due_at, Wait.id))
+    rows = db.session.execute(query.order_by(ProjectTask.due_at, ProjectTask.id))
     return [(row[0], row[1]) for row in rows if row[1] is not None]
 
 
 def waiting_in(cycle_id: int, steps: Sequence[str]) -> Sequence[Project]:
     """Return a cycle's projects that have an open task for one of `steps`."""
-    waits = exists().where(Wait.project_id == Project.id, Wait.what.in_(steps), Wait.met_at.is_(None))
+    waits = exists().where(
+        ProjectTask.project_id == Project.id, ProjectTask.what.in_(steps), ProjectTask.met_at.is_(None)
+    )
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return db.session.scalars(query.where(SubjectRow.cycle_id == cycle_id, waits).order_by(Project.id)).all()
 

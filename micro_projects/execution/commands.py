@@ -18,7 +18,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require_found
 from micro_projects.tables import LARGEST
 from micro_projects.web.context import now
-from micro_projects.web.import_commands import TOLD, explain_refusal, report_reading, told_in
+from micro_projects.web.import_commands import TOLD, explain_refusal, read_command_choices, report_reading
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
@@ -45,7 +45,7 @@ def import_ledger(
         account = require_found(people.account(login), NO_SUCH_LOGIN)
         by = require_found(people.actor(account.person_id, now()), NO_SUCH_LOGIN)
     communities = [places.named(community)] if community else places.communities()
-    choices = told_in(LEDGER, columns)
+    choices = read_command_choices(LEDGER, columns)
     with explain_refusal(LEDGER):
         ledger = read_ledger(file.read(LARGEST + 1), choices)
     plan = plan_import(ledger, communities)

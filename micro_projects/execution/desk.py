@@ -8,7 +8,7 @@ from micro_projects.execution import desk_queries
 from micro_projects.execution.project import award_queries
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import parse_slug
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 TITLES = {
@@ -51,7 +51,7 @@ TITLES = {
 REGISTER = N_("登记您的单位，登记后才能报价")
 
 
-def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
+def _get_task_endpoint(row: desk_queries.TaskRow) -> tuple[str, dict[str, str | int]]:
     """Return the endpoint and URL arguments of the page on which a task is done."""
     if row.what == "confirm_speaker":
         return "projects.speaker", {"credit_code": row.code}
@@ -63,12 +63,12 @@ def _page(row: desk_queries.Row) -> tuple[str, dict[str, str | int]]:
     return "projects.project", {"code": row.code}
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the project tasks for `actor`'s task list, soonest first (usually three queries)."""
     items = [
-        DeskItem(
+        TaskItem(
             TITLES[row.what],
-            *_page(row),
+            *_get_task_endpoint(row),
             row.due_at,
             {"project": row.project, "title": row.title},
         )
@@ -77,9 +77,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     ]
     if "contractor" in actor.roles:
         if award_queries.contractor_of(actor.id) is None:
-            items.append(DeskItem(REGISTER, "projects.register_contractor", {}))
+            items.append(TaskItem(REGISTER, "projects.register_contractor", {}))
         items += [
-            DeskItem(
+            TaskItem(
                 TITLES["quote"], "projects.project", {"code": row.code}, row.due_at, {"project": row.project}
             )
             for row in desk_queries.to_quote(actor, now)

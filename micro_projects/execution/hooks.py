@@ -27,7 +27,7 @@ from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.contracts import actions as contract_actions
 from micro_projects.execution.contracts import variation_actions
-from micro_projects.execution.desk import desk
+from micro_projects.execution.desk import list_tasks
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import suspension_actions as firm_suspension_actions
@@ -54,7 +54,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.life import ANSWERS_NOW
 from micro_projects.proposals.proposal.models import Proposal
@@ -63,14 +63,14 @@ from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each given project, keyed by id."""
-    rows = db.session.scalars(*_with_ids(list(ids)))
-    return {project.id: Described(project.title, f"/projects/{project.code}") for project in rows}
+    rows = db.session.scalars(*_select_projects(list(ids)))
+    return {project.id: SubjectLink(project.title, f"/projects/{project.code}") for project in rows}
 
 
 @built_once
-def _with_ids(ids: Sequence[int]) -> Select[Project]:
+def _select_projects(ids: Sequence[int]) -> Select[Project]:
     """Build the query for the projects with these ids."""
     return select(Project).where(Project.id.in_(ids))
 
@@ -80,9 +80,9 @@ def interested(subject_id: int) -> set[int]:
     return asked_queries.interested(subject_id)
 
 
-def firms(subject_id: int) -> set[str]:
+def contractor_codes(subject_id: int) -> set[str]:
     """Return the credit codes of a project's contractors; council members employed by them must recuse."""
-    return asked_queries.firms(subject_id)
+    return asked_queries.get_contractor_credit_codes(subject_id)
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
@@ -103,7 +103,7 @@ def proposal_approved(proposal: Proposal, by: Actor, now: datetime) -> None:
         cost = opinions.price(proposal.id)
     if cost is None:
         cost = proposal.estimate
-    actions.bear(proposal, cost, asked_queries.location(proposal.id, proposal.version), by, now)
+    actions.create_project(proposal, cost, asked_queries.location(proposal.id, proposal.version), by, now)
 
 
 def waits_for(subject_id: int, notice: Any) -> bool:
@@ -125,20 +125,20 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     (variation) or E7 (contractor suspension).
     """
     project = queries.by_id(subject_id)
-    if kind == "E1" and project.state == "procuring" and procurement_queries.award_let_go(project.id):
+    if kind == "E1" and project.state == "procuring" and procurement_queries.is_award_effective(project.id):
         if not procurement_award_actions.drop_if_suspended(CLOCK_ACTOR, project, now):
-            contract_actions.award_stands(project, now)
+            contract_actions.open_signing_task(project, now)
     elif kind == "E3" and project.state == "accepted":
         settlement_actions.begin_settling(by, project, now)
     elif kind == "E3" and project.state == "settling" and not waiting.is_open(project, "settle"):
         # The task was closed while the corrected notice was posted.
         waiting.open_task(project, "settle", "finance", now)
     elif kind == "E6":
-        variation_actions.variation_stands(project, by, now)
+        variation_actions.apply_after_notice(project, by, now)
     elif kind == "E7":
-        firm_suspension_actions.suspension_stands(project, by, now)
+        firm_suspension_actions.impose_after_notice(project, by, now)
     if kind in overdue_actions.BEHIND.values():
-        overdue_actions.move_limits(by, project, now)
+        overdue_actions.recompute_deadlines(by, project, now)
 
 
 def objection_upheld(subject_id: int, notice: Any, outcome: str, by: Actor, now: datetime) -> None:
@@ -169,20 +169,20 @@ HOLDING = (
 def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
     """Adjust a project's deadlines when a log entry starts or ends a hold, such as an objection or freeze."""
     if kind.startswith("objection.") or kind in HOLDING:
-        overdue_actions.move_limits(CLOCK_ACTOR, queries.by_id(ref.id), at)
+        overdue_actions.recompute_deadlines(CLOCK_ACTOR, queries.by_id(ref.id), at)
 
 
 def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None:
     """Adjust the deadlines of a cycle's projects when its funds are frozen or unfrozen."""
     if kind in FREEZING:
         for project in clock_queries.waiting_in(ref.id, tuple(overdue_actions.HELD)):
-            overdue_actions.move_limits(CLOCK_ACTOR, project, at)
+            overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, at)
 
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for a community's variations that await a council motion."""
     pending = asked_queries.variations_for_council(place_id)
-    until = waiting.until([project for project, _ in pending], "vary_council")
+    until = waiting.get_deadlines([project for project, _ in pending], "vary_council")
     return [
         AgendaDue(
             project.ref,
@@ -220,7 +220,7 @@ SIDE = N_("承接单位的说明见项目页。")
 SILENT = N_("承接单位没有按期说明情况。")
 
 
-def _side(termination: Termination) -> Sentence | str:
+def _describe_contractor_response(termination: Termination) -> Sentence | str:
     """Return the sentence of a council motion to terminate a project that says whether the contractor responded;
     empty if there is no contractor.
 
@@ -236,7 +236,7 @@ def _side(termination: Termination) -> Sentence | str:
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for proposed terminations whose contractor has responded or run out of time."""
     pending = asked_queries.terminations_for_council(place_id, now)
-    until = waiting.until([project for project, _ in pending], "terminate_council")
+    until = waiting.get_deadlines([project for project, _ in pending], "terminate_council")
     return [
         AgendaDue(
             project.ref,
@@ -245,7 +245,7 @@ def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
             build_message(
                 TERMINATE[termination.fault],
                 title=project.title,
-                side=_side(termination),
+                side=_describe_contractor_response(termination),
                 reason=termination.reason_told,
             ),
             until=until.get(project.id),
@@ -264,7 +264,7 @@ def cycle_unfinished(cycle_id: int) -> bool:
     return asked_queries.is_unfinished(cycle_id)
 
 
-def proposal_life(proposal_id: int) -> dict[str, str] | None:
+def describe_proposal_project(proposal_id: int) -> dict[str, str] | None:
     """Return the title, URL and status text of a proposal's project for the proposal page, or None."""
     state = db.session.get_one(Proposal, proposal_id).state  # Already loaded on the proposal page.
     if state not in ("approved", "urgent", "ratified", "not_ratified"):
@@ -294,7 +294,7 @@ BINDINGS = (
     letter_hooks.describe_subjects.bind("project", describe),
     journal_hooks.find_interested_people.bind("project", interested),
     disclosure_hooks.select_has_interest.bind("project", asked_queries.has_interest_in),
-    council_hooks.list_involved_firms.bind("project", firms),
+    council_hooks.list_involved_firms.bind("project", contractor_codes),
     file_hooks.check_file_owner.bind("project", asked_queries.owns_file),
     proposal_hooks.get_location.bind("project", site),
     disclosure_hooks.check_waits_for_notice.bind("project", waits_for),
@@ -304,10 +304,10 @@ BINDINGS = (
     cycle_hooks.apply_motion_decision.bind("project.vary", vary_decided),
     cycle_hooks.list_due_motions.bind("project.terminate", terminate_due),
     cycle_hooks.apply_motion_decision.bind("project.terminate", terminate_decided),
-    conduct_hooks.get_contributions.bind("impression", acceptance_queries.said),
+    conduct_hooks.get_contributions.bind("impression", acceptance_queries.load_feedback_texts),
     file_hooks.select_sole_file_reader.bind("impression", acceptance_queries.photo_only_for),
     conduct_hooks.get_contribution_photo.bind("impression", acceptance_queries.photo_of),
-    web_hooks.list_desk_items.bind("projects", desk),
+    web_hooks.list_desk_items.bind("projects", list_tasks),
     web_hooks.list_desk_items.bind("imported", list_opening_tasks),
     project_hooks.find_tied_people.bind(tied_to_winner),
     proposal_hooks.proposal_approved.bind(proposal_approved),
@@ -316,8 +316,8 @@ BINDINGS = (
     disclosure_hooks.entry_disclosed.bind("cycle", disclosed_of_cycle),
     cycle_hooks.check_cycle_unfinished.bind(cycle_unfinished),
     cycle_hooks.select_cycle_unfinished.bind(asked_queries.cycle_waits),
-    proposal_hooks.collect_proposal_history.bind(proposal_life),
-    web_hooks.backup_restored.bind(procurement_actions.restored),
-    people_hooks.role_granted.bind(newcomer_actions.compare),
+    proposal_hooks.collect_proposal_history.bind(describe_proposal_project),
+    web_hooks.backup_restored.bind(procurement_actions.notify_bidders_of_restore),
+    people_hooks.role_granted.bind(newcomer_actions.record_new_holder_conflicts),
     people_hooks.role_ended.bind(newcomer_actions.after_leaving),
 )

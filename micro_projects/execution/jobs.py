@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import date, datetime
 
 from micro_projects.community.journal.waiting import NOW, TODAY, any_of
-from micro_projects.disclosure.log.queries import disclosed
+from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.execution import clock_queries
 from micro_projects.execution.ending import retention_actions, retention_queries, termination_actions
 from micro_projects.execution.milestones import actions as milestone_actions
@@ -15,9 +15,9 @@ from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import overdue_actions, queries
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.rules import REPORTED
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -48,7 +48,7 @@ def overdue(now: datetime) -> Iterator[Due]:
 
 def disclose_overdue(due: Due, now: datetime) -> None:
     """Publish that the task identified by `due` is overdue, and who is responsible."""
-    wait = db.session.get_one(Wait, int(due.key.partition(":")[0]))
+    wait = db.session.get_one(ProjectTask, int(due.key.partition(":")[0]))
     overdue_actions.disclose_overdue(CLOCK_ACTOR, queries.by_id(wait.project_id), wait, now)
 
 
@@ -60,19 +60,19 @@ def retention(now: datetime) -> Iterator[Due]:
 
 def tell_retention(due: Due, now: datetime) -> None:
     """Notify the contractors of the project identified by `due` that they may request their retention."""
-    retention_actions.tell_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    retention_actions.notify_retention_due(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
-def unasked_mendings(now: datetime) -> Iterator[Due]:
+def find_unclaimed_repairs(now: datetime) -> Iterator[Due]:
     """Yield a due item for each repair order whose payment was not requested in time."""
     for repair_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
         yield Due(str(repair_id), at + retention_queries.ASKED_WITHIN)
 
 
-def let_mending_lapse(due: Due, now: datetime) -> None:
+def lapse_repair_order(due: Due, now: datetime) -> None:
     """Let the repair order identified by `due` lapse."""
-    repair = db.session.get_one(Mending, int(due.key))
-    retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
+    repair = db.session.get_one(RepairOrder, int(due.key))
+    retention_actions.lapse_repair_order(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
 
 
 def suspended_awards(now: datetime) -> Iterator[Due]:
@@ -128,7 +128,7 @@ JOBS = (
         drop_award,
         among=any_of(clock_queries.select_suspended_awards(NOW)),
     ),
-    Job("project.overdue", overdue, disclose_overdue, among=Wait.met_at.is_(None)),
+    Job("project.overdue", overdue, disclose_overdue, among=ProjectTask.met_at.is_(None)),
     Job(
         "project.retention",
         retention,
@@ -137,12 +137,16 @@ JOBS = (
     ),
     Job(
         "project.mending",
-        unasked_mendings,
-        let_mending_lapse,
+        find_unclaimed_repairs,
+        lapse_repair_order,
         among=any_of(clock_queries.select_unasked_mendings(NOW)),
     ),
     Job("project.clear_up", left_running, clear_up, among=any_of(clock_queries.select_left_running())),
     Job(
-        "project.progress", progress, disclose_progress, among=Project.state.in_(REPORTED), turns_on=disclosed
+        "project.progress",
+        progress,
+        disclose_progress,
+        among=Project.state.in_(REPORTED),
+        turns_on=last_entry_position,
     ),
 )

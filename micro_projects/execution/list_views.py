@@ -14,7 +14,7 @@ from micro_projects.execution.project.machine import STATES, TONES
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.points import queries as points
-from micro_projects.proposals.points.showing import Row, located
+from micro_projects.proposals.points.showing import Row, build_map_display
 from micro_projects.web import paging
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
@@ -54,7 +54,7 @@ def render_projects(community: Place, cycle: Cycle | None) -> str:
         cycle=cycle,
         rows=page.rows,
         wanted=filters,
-        map=located(markers, points.of([row.code for row in page.rows])),
+        map=build_map_display(markers, points.by_codes([row.code for row in page.rows])),
         parts=[
             (label, build_list_url(part=key), key == filters.stage) for key, label in list_options(STAGES)
         ],

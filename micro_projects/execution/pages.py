@@ -17,14 +17,14 @@ from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.objections import holds as objection_holds
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.milestones import plan as milestone_plan
-from micro_projects.execution.offers import Seen, offers
+from micro_projects.execution.offers import ButtonContext, list_buttons
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement.tie_queries import barred_from
 from micro_projects.execution.project import page_queries, queries, rules
 from micro_projects.execution.project.machine import MILESTONE_STATES, STATES, TONES
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.project.news import list_news
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.purchases.rules import METHODS
@@ -51,7 +51,7 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     holds = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
     payments = list(page_queries.open_payments(project.id))
-    button_context = Seen(
+    button_context = ButtonContext(
         page,
         lines,
         payments,
@@ -62,11 +62,11 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         and payment_queries.has_claim(project, actor.id, today, now),
         procurement_queries.of_bidder(actor, page.procurement) is not None,
         frozenset(objection.notice_id for objection in holds.objections),
-        _tied(page, payments, actor.id, now) if actor and actor.roles else frozenset(),
+        _find_conflicted_payment_ids(page, payments, actor.id, now) if actor and actor.roles else frozenset(),
     )
     milestones = [line.milestone for line in lines]
     percent_done = rules.progress([(milestone.weight, milestone.state) for milestone in milestones])
-    waits = [wait_shown(task, now, project.purchase) for task in queries.waits(project.id)]
+    waits = [describe_task(task, now, project.purchase) for task in queries.list_open_tasks(project.id)]
     plan = (
         milestone_plan.plan(contract, milestones, page.pause.at if page.pause else now) if contract else None
     )
@@ -76,32 +76,32 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
         "state": _(STATES[project.state]),
         "tone": TONES[project.state],
         "done": percent_done,
-        "sentence": _sentence(page, percent_done),
+        "sentence": _summarise_project(page, percent_done),
         "news": list_news(project),
         "following": actor is not None and follows(actor.id, project.id),
         "plan": plan,
         "rows": milestone_plan.shortened(plan.rows, FEW) if plan else [],
         "photo": next((line for line in reversed(lines) if line.photo), None),
-        "flow": _flow(page),
+        "flow": _build_money_flow(page),
         "paying": len(button_context.payments),
-        "held": objection_holds.shown(holds.objections),
+        "held": objection_holds.render_holds(holds.objections),
         "late": [task for task in waits if task["late"]],
         "waits": [task for task in waits if not task["late"]],
         "notices": [(notice, _(KINDS[notice.kind].name)) for notice in reversed(button_context.notices)],
         "findings": [
             finding for group in project_hooks.collect_project_findings.emit(project.id) for finding in group
         ],
-        "offers": offers(button_context, actor, now),
+        "offers": list_buttons(button_context, actor, now),
         "pages_about": [
             link for group in project_hooks.collect_project_links.emit(project, actor) for link in group
         ],
         "milestone_states": MILESTONE_STATES,
         "faults": settlement_rules.FAULTS,
-        "costing": _costing(page, now),
+        "costing": _compute_accrued_penalty(page, now),
     }
 
 
-def _tied(
+def _find_conflicted_payment_ids(
     page: page_queries.ProjectPage, payments: list[PaymentRequest], person_id: int, now: datetime
 ) -> frozenset[int]:
     """Return the ids of payments to replaced or repairing companies with which a person has a conflict of interest."""
@@ -114,7 +114,7 @@ def _tied(
     return tied | payment_queries.tied_to(person_id, replaced) if replaced else tied
 
 
-def _costing(page: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
+def _compute_accrued_penalty(page: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
     """Return (days late, penalty so far) for work in progress, or None if no penalty is accruing."""
     contract = page.contract
     if contract is None or page.project.state not in ("contracted", "executing"):
@@ -128,13 +128,13 @@ def _costing(page: page_queries.ProjectPage, now: datetime) -> tuple[int, Money]
     return (days, cost) if cost else None
 
 
-def _sentence(page: page_queries.ProjectPage, percent_done: int) -> str:
+def _summarise_project(page: page_queries.ProjectPage, percent_done: int) -> str:
     """Return the project's summary sentence: cost, contractor, progress and completion date."""
     project, contract = page.project, page.contract
     contractor_name = page.contractor.name if page.contractor else ""
     state = _(STATES[project.state])
     if project.state == "terminated":
-        summary = _ended(page, page.signer.name if page.signer else "")
+        summary = _summarise_terminated_project(page, page.signer.name if page.signer else "")
     elif project.purchase:
         summary = _(
             "%(method)s，立项金额%(amount)s，已报销%(paid)s，%(state)s。",
@@ -195,11 +195,11 @@ def _sentence(page: page_queries.ProjectPage, percent_done: int) -> str:
     return str(summary)
 
 
-def _ended(page: page_queries.ProjectPage, contractor_name: str) -> str:
+def _summarise_terminated_project(page: page_queries.ProjectPage, contractor_name: str) -> str:
     """Return the summary sentence of a terminated project; advances owed back do not count as spent."""
     if not (page.contract and contractor_name):
         return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=page.back))
-    owed = _owed_back(page)
+    owed = _sum_advances_owed(page)
     spent = page.contracted_now - owed
     if owed:
         return str(_("已经终止，花了%(sum)s；另有预付款%(owed)s还没有退回。", sum=spent, owed=owed))
@@ -208,14 +208,14 @@ def _ended(page: page_queries.ProjectPage, contractor_name: str) -> str:
     return str(_("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=contractor_name, sum=spent))
 
 
-def _owed_back(page: page_queries.ProjectPage) -> Money:
+def _sum_advances_owed(page: page_queries.ProjectPage) -> Money:
     """Return the total of unearned advances that current and former contractors have yet to repay."""
     termination = page.termination
     last = termination.reclaim if termination and termination.reclaimed_at is None else None
     return page.owed + (last or ZERO)
 
 
-def _flow(page: page_queries.ProjectPage) -> dict[str, Any]:
+def _build_money_flow(page: page_queries.ProjectPage) -> dict[str, Any]:
     """Return the data for a project's money flow chart: sources, approved, contracted, paid and returned."""
     balances, contracted, contributed, added = (
         page.balances,
@@ -231,7 +231,7 @@ def _flow(page: page_queries.ProjectPage) -> dict[str, Any]:
     }[bool(contributed), bool(added)]
     stages = [(first_label, page.had, "")]
     if page.contract and (page.contract.ended_at or page.project.state == "terminated"):
-        work_label = _("已经做的工作和要退回的预付款") if _owed_back(page) else _("已经做的工作")
+        work_label = _("已经做的工作和要退回的预付款") if _sum_advances_owed(page) else _("已经做的工作")
         stages.append((work_label, contracted, ""))
     elif page.contract and not page.project.purchase:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
@@ -248,7 +248,7 @@ def _flow(page: page_queries.ProjectPage) -> dict[str, Any]:
     }
 
 
-def wait_shown(wait: Wait, now: datetime, purchase: str = "") -> dict[str, Any]:
+def describe_task(wait: ProjectTask, now: datetime, purchase: str = "") -> dict[str, Any]:
     """Return an open task's translated description, responsible party, deadline and lateness for display."""
     return {
         "what": format_message(_(rules.WAITS[wait.what]), {"title": wait.title}, language()),
@@ -258,7 +258,7 @@ def wait_shown(wait: Wait, now: datetime, purchase: str = "") -> dict[str, Any]:
     }
 
 
-def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
+def list_stages(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     """Return a project's main stages with their dates and status, for the plan page."""
     project, contract, acceptance = whole.project, whole.contract, whole.acceptance
     opened = whole.procurement.opened_at if whole.procurement else None
@@ -269,16 +269,16 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     invitation = url_for("projects.procurement", code=project.code) if whole.procurement else ""
     steps = [
         {"title": _("立项，资金预留"), "when": moment(project.born_at), "text": str(project.approved)},
-        _step(_("开启报价"), opened, project.state == "procuring") | {"url": invitation},
+        _build_timeline_step(_("开启报价"), opened, project.state == "procuring") | {"url": invitation},
         {
             "title": _("签订合同"),
             "when": day(contract.signed_on) if contract and signed else "",
             "text": str(contract.amount) if contract and signed else "",
             "state": "done" if signed else "next",
         },
-        _step(_("验收、移交"), accepted, project.state in ("acceptance", "rectifying")),
-        _step(_("决算"), settled, project.state == "settling"),
-        _step(_("居民评价"), evaluated_at, project.state == "evaluating"),
+        _build_timeline_step(_("验收、移交"), accepted, project.state in ("acceptance", "rectifying")),
+        _build_timeline_step(_("决算"), settled, project.state == "settling"),
+        _build_timeline_step(_("居民评价"), evaluated_at, project.state == "evaluating"),
     ]
     if project.is_imported:
         steps[0]["title"] = _("从原有台账导入")
@@ -291,7 +291,7 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     return [step for step in steps if step.get("when")]
 
 
-def _step(title: str, at: datetime | None, current: bool) -> dict[str, Any]:
+def _build_timeline_step(title: str, at: datetime | None, current: bool) -> dict[str, Any]:
     """Build a timeline step: dated if it has happened, otherwise marked as current or upcoming."""
     if at is not None:
         return {"when": moment(at), "title": title}

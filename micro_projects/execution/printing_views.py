@@ -26,24 +26,28 @@ from micro_projects.web.pdf.documents import Data, Document
 @allow("project.read")
 def contract_pdf(code: str) -> Any:
     """Return the public contract summary as a PDF, without personal data."""
-    return documents.send_pdf(lambda: _contract(page_queries.load_project_page(code)), f"{code}-contract")
+    return documents.send_pdf(
+        lambda: _build_contract_summary(page_queries.load_project_page(code)), f"{code}-contract"
+    )
 
 
 @bp.get("/projects/<code>/acceptance.pdf")
 @allow("project.read")
 def acceptance_pdf(code: str) -> Any:
     """Return the blank acceptance checklist as a PDF, for use on site."""
-    return documents.send_pdf(lambda: _acceptance(page_queries.load_project_page(code)), f"{code}-acceptance")
+    return documents.send_pdf(
+        lambda: _build_acceptance_checklist(page_queries.load_project_page(code)), f"{code}-acceptance"
+    )
 
 
-def _in_force(page: ProjectPage) -> Contract:
+def _require_contract(page: ProjectPage) -> Contract:
     """Return the project's latest contract; raises `Refused` if it has none."""
     require(page.contract is not None, NO_SUCH_PART)
     assert page.contract is not None
     return page.contract
 
 
-def _head(page: ProjectPage) -> list[tuple[Any, Any]]:
+def _build_heading_rows(page: ProjectPage) -> list[tuple[Any, Any]]:
     """Return the printed heading rows: project, location and contractor."""
     return [
         (_("项目"), f"{page.project.code} {page.project.title}"),
@@ -52,9 +56,9 @@ def _head(page: ProjectPage) -> list[tuple[Any, Any]]:
     ]
 
 
-def _contract(page: ProjectPage) -> Document:
+def _build_contract_summary(page: ProjectPage) -> Document:
     """Build the printable summary of a project's contract."""
-    contract, project = _in_force(page), page.project
+    contract, project = _require_contract(page), page.project
     milestones = queries.milestones(contract.id)
     columns = [
         (_("节点"), "text"),
@@ -88,7 +92,7 @@ def _contract(page: ProjectPage) -> Document:
         ),
         documents.facts(
             [
-                *_head(page),
+                *_build_heading_rows(page),
                 (_("合同编号"), contract.number),
                 (_("立项金额"), project.approved),
                 (_("合同金额"), contract.amount),
@@ -99,13 +103,13 @@ def _contract(page: ProjectPage) -> Document:
                     if contract.retention
                     else "",
                 ),
-                (_("逾期违约金"), _late(contract)),
+                (_("逾期违约金"), _describe_late_penalty(contract)),
                 (_("签订"), day(contract.signed_on)),
                 (_("工期"), f"{day(contract.starts_on)} — {day(contract.ends_on)}"),
             ]
         ),
         documents.table(_("节点和付款计划"), columns, rows),
-        *_varied(contract),
+        *_build_variations_table(contract),
         documents.prose(
             _("联系人、电话和账号等个人和账户信息已遮盖。合同由街道签订，原件可到社区服务窗口查阅。")
         ),
@@ -113,7 +117,7 @@ def _contract(page: ProjectPage) -> Document:
     return Document(_("合同摘要"), page.place_name, project.code, contract.at, pieces)
 
 
-def _late(contract: Contract) -> str:
+def _describe_late_penalty(contract: Contract) -> str:
     """Describe the contract's late penalty, or return "" if it has none."""
     if not contract.penalty:
         return ""
@@ -126,9 +130,9 @@ def _late(contract: Contract) -> str:
     )
 
 
-def _varied(contract: Contract) -> list[Data]:
+def _build_variations_table(contract: Contract) -> list[Data]:
     """Return the printed table of a contract's effective variations, or an empty list if there are none."""
-    variations = queries.effective(contract.id)
+    variations = queries.effective_variations(contract.id)
     if not variations:
         return []
     columns = [
@@ -144,12 +148,15 @@ def _varied(contract: Contract) -> list[Data]:
     return [documents.table(_("已生效的变更"), columns, rows)]
 
 
-def _acceptance(page: ProjectPage) -> Document:
+def _build_acceptance_checklist(page: ProjectPage) -> Document:
     """Build the printable blank acceptance checklist for a project."""
-    contract, project = _in_force(page), page.project
+    contract, project = _require_contract(page), page.project
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
     recipients = {"works": [_("管养单位")], "goods": [_("保管人")], "service": []}[project.paperwork]
-    items = [_(item.text) for item in acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind)]
+    items = [
+        _(item.text)
+        for item in acceptance_rules.build_checklist(project.kind, titles, by_kind=project.by_kind)
+    ]
     columns = [
         (_("序号"), "text"),
         (_("查什么"), "text"),
@@ -160,7 +167,11 @@ def _acceptance(page: ProjectPage) -> Document:
     pieces = [
         documents.lead(_("到现场逐项查看，在“合格”或“不合格”里打勾；有一项不合格，就退回整改。")),
         documents.facts(
-            [*_head(page), (_("合同编号"), contract.number), (_("计划完工"), day(contract.ends_on))]
+            [
+                *_build_heading_rows(page),
+                (_("合同编号"), contract.number),
+                (_("计划完工"), day(contract.ends_on)),
+            ]
         ),
         documents.table(
             "", columns, [[number, text, "□", "□", ""] for number, text in enumerate(items, 1)], by_hand=True
@@ -168,10 +179,10 @@ def _acceptance(page: ProjectPage) -> Document:
         documents.blanks(_("其他情况"), 3),
         documents.signatures([_("居民监督员"), _("承接单位"), *recipients, _("街道专员"), _("日期")]),
     ]
-    return Document(_("验收清单"), page.place_name, project.code, _at(page, contract), pieces)
+    return Document(_("验收清单"), page.place_name, project.code, _get_checklist_date(page, contract), pieces)
 
 
-def _at(page: ProjectPage, contract: Contract) -> datetime:
+def _get_checklist_date(page: ProjectPage, contract: Contract) -> datetime:
     """Return the checklist's date: when acceptance was requested, or else when the contract was signed."""
     if page.acceptance:
         return page.acceptance.requested_at

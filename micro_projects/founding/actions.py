@@ -24,10 +24,10 @@ from micro_projects.community.places.naming import Key
 from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.disclosure.log import standing
-from micro_projects.disclosure.log.disclosing import begin_log, many
+from micro_projects.disclosure.log.disclosing import batch_log_writes, begin_log
 from micro_projects.extensions import db
 from micro_projects.founding import queries, rules
-from micro_projects.founding.plan import Human, Member, NewPlace, Office, Plan
+from micro_projects.founding.plan import ListedPerson, Member, NewPlace, Office, Plan
 from micro_projects.founding.wizard.rules import NO_WORKBOOK
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import Refused, require
@@ -41,14 +41,14 @@ YEARS = 3
 """The number of years in the initial calendar, starting with the current one."""
 
 
-class Founded(NamedTuple):
+class SetupResult(NamedTuple):
     """The new district and its first administrator's person id."""
 
     district: Place
     administrator: int
 
 
-def found(plan: Plan, now: datetime) -> Founded:
+def set_up_district(plan: Plan, now: datetime) -> SetupResult:
     """Set up a district from the plan: areas, calendar, first administrator, public log, staff roles and council
     seats. Raises `Refused` if a district exists, or the plan has faults or no administrator.
     """
@@ -59,7 +59,7 @@ def found(plan: Plan, now: datetime) -> Founded:
     district = made[plan.district]
     year = now.astimezone(ZONE).year
     begin_calendar(range(year, year + YEARS), now)
-    known = _People(CLOCK_ACTOR, plan, now)
+    known = _PersonResolver(CLOCK_ACTOR, plan, now)
     administrator = known.id_of(first.who)
     people_actions.add_role_holding(
         CLOCK_ACTOR, district.id, administrator, "admin", first.from_on, first.until_on, now
@@ -68,15 +68,15 @@ def found(plan: Plan, now: datetime) -> Founded:
     begin_disclosing(district, now)
     by = there(people.actor(administrator, now), rules.NO_ADMINISTRATOR)
     journal.write_audit_entry(by, "founding.found", None, now, place=district.id)
-    with many():
-        _appoint(by, (one for one in plan.offices if one is not first), made, known, now)
-        _seat(by, plan.members, made, known, now)
-    return Founded(district, administrator)
+    with batch_log_writes():
+        _appoint_staff(by, (one for one in plan.offices if one is not first), made, known, now)
+        _seat_members(by, plan.members, made, known, now)
+    return SetupResult(district, administrator)
 
 
-def found_with_account(plan: Plan, login: str, password_hash: str, now: datetime) -> Account:
+def set_up_with_account(plan: Plan, login: str, password_hash: str, now: datetime) -> Account:
     """Set up a district from the plan, then create and return its first administrator's account."""
-    made = found(plan, now)
+    made = set_up_district(plan, now)
     first = db.session.get_one(Person, made.administrator)
     return people_actions.make_account(CLOCK_ACTOR, made.district.id, first, login, password_hash, now)
 
@@ -125,14 +125,14 @@ def add_for(by: Actor, plan: Plan, now: datetime) -> None:
     for one in plan.contacts:
         place = made[one.key]
         place.address, place.phone = one.address or place.address, one.phone or place.phone
-    known = _People(by, plan, now)
+    known = _PersonResolver(by, plan, now)
     mended = [one.code for one in plan.contacts]
     journal.write_audit_entry(
         by, "founding.add", None, now, place=district.id, places=len(plan.places), contacts=mended
     )
-    with many():
-        _appoint(by, plan.offices, made, known, now)
-        _seat(by, plan.members, made, known, now)
+    with batch_log_writes():
+        _appoint_staff(by, plan.offices, made, known, now)
+        _seat_members(by, plan.members, made, known, now)
 
 
 def add_places(
@@ -162,7 +162,7 @@ def begin_calendar(years: Iterable[int], now: datetime) -> None:
     )
 
 
-def bring_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
+def import_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
     """Import `days` as a new version of the working-day calendar."""
     district = there(queries.district(), rules.NOT_FOUNDED)
     permit(by, "places.import_calendar", district.id, district.path)
@@ -173,10 +173,10 @@ def bring_holidays(by: Actor, days: Iterable[Day], now: datetime) -> None:
 def begin_disclosing(district: Place, now: datetime) -> None:
     """Start the district's public log and publish its current state. The signing key is created at first signing."""
     begin_log(district.code, urlsplit(current_app.extensions["settings"].base_url).netloc, now)
-    standing.begin(district, now)
+    standing.publish_opening_entries(district, now)
 
 
-class _People:
+class _PersonResolver:
     """Resolves a plan's people to person ids, reusing existing records and creating the rest on first use."""
 
     def __init__(self, by: Actor, plan: Plan, now: datetime) -> None:
@@ -193,7 +193,7 @@ class _People:
         entry.
         """
 
-    def id_of(self, who: Human) -> int:
+    def id_of(self, who: ListedPerson) -> int:
         """Return the person's id, creating the person if needed, and make their full name public as an office
         holder.
         """
@@ -205,13 +205,13 @@ class _People:
             self._rows[known] = person
         elif known not in self._rows:
             self._rows[known] = db.session.get_one(Person, known)
-            people_actions.name_in_full(known)
+            people_actions.unmask_name(known)
             identity.keep_number(known, who.national_id)
         return known
 
 
-def _appoint(
-    by: Actor, offices: Iterable[Office], where: dict[Key, Place], known: _People, now: datetime
+def _appoint_staff(
+    by: Actor, offices: Iterable[Office], where: dict[Key, Place], known: _PersonResolver, now: datetime
 ) -> None:
     """Create a role holding for each office in the plan."""
     for one in offices:
@@ -221,7 +221,9 @@ def _appoint(
         )
 
 
-def _seat(by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _People, now: datetime) -> None:
+def _seat_members(
+    by: Actor, new: Sequence[Member], where: dict[Key, Place], known: _PersonResolver, now: datetime
+) -> None:
     """Seat the plan's council members, creating missing seats.
 
     Raises `Refused` if an existing seat is unavailable.

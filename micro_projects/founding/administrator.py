@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import date
 
 from micro_projects.community.people.rules import ROLES
-from micro_projects.founding.plan import Human, Office, Plan, Remark
+from micro_projects.founding.plan import ListedPerson, Office, Plan, Remark
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import kinds
 from micro_projects.tables.columns import CellError, ColumnFormat
@@ -29,7 +29,7 @@ def appoint(plan: Plan, typed: str, today: date) -> Plan:
         name = phone = ""
     matches = [person for person in plan.humans() if person.name == name and phone in ("", person.phone)]
     if phone and not matches:
-        matches = [Human(name, "", phone)]
+        matches = [ListedPerson(name, "", phone)]
     if len(matches) != 1:
         return replace(plan, faults=[*plan.faults, Remark("", 0, UNKNOWN, {"name": typed[:40]})])
     office = Office(matches[0], "admin", ROLES["admin"], plan.district, today, None, dated=False)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from micro_projects.community.places.naming import Key, usual
+from micro_projects.community.places.naming import Key, standardize_name
 from micro_projects.founding import words
 from micro_projects.founding.columns import AREAS
-from micro_projects.founding.plan import Line
+from micro_projects.founding.plan import WorkbookRow
 from micro_projects.founding.sheets import Rows
 from micro_projects.founding.tree import Tree
 
@@ -18,7 +18,7 @@ MOST_GRIDS = 200
 def add_areas(tree: Tree, rows: Rows, district: Key) -> None:
     """Add the listed areas to the tree, then those that people's rows imply."""
     people = [replace(row, cells=_read_path(row.cells, district)) for row in (*rows.staff, *rows.members)]
-    subdistrict_index = _Homes(tree.codes, [*rows.places, *people])
+    subdistrict_index = _SubdistrictIndex(tree.codes, [*rows.places, *people])
     tree.read(map(subdistrict_index.complete, _number_grids(rows.places)), district)
     # Where areas are listed, an unknown name beside a person is a misspelling to ask about.
     closed_depths = {len(key) for key in tree.codes} if rows.places else set()
@@ -46,7 +46,7 @@ def _read_path(cells: Mapping[str, str], district: Key) -> dict[str, str]:
     return path | {"explicit": row_areas.get("subdistrict", "")}
 
 
-def _number_grids(rows: Sequence[Line]) -> Iterator[Line]:
+def _number_grids(rows: Sequence[WorkbookRow]) -> Iterator[WorkbookRow]:
     """Yield the rows and, if the file names no grids but counts them, numbered grids."""
     names_grids = any(row.cells.get("grid") for row in rows)
     for row in rows:
@@ -62,24 +62,24 @@ def _number_grids(rows: Sequence[Line]) -> Iterator[Line]:
                 yield replace(row, cells={**row.cells, "grid": words.list_grids(str(number))[0], "code": ""})
 
 
-class _Homes:
+class _SubdistrictIndex:
     """The sub-district of each community, wherever the file or the database gives it."""
 
-    def __init__(self, known: Iterable[Key], rows: Iterable[Line]) -> None:
+    def __init__(self, known: Iterable[Key], rows: Iterable[WorkbookRow]) -> None:
         """Index the existing areas and the rows."""
         pairs = {(*key, "")[1:3]: None for key in known if len(key) > 1}
         pairs |= {(row.cells.get("subdistrict", ""), row.cells.get("community", "")): None for row in rows}
         self.streets: dict[str, dict[str, str]] = {"": {}}
         for street, community in pairs:
-            for name in ("", usual("community", community)) if street else ():
-                self.streets.setdefault(name, {}).setdefault(usual("subdistrict", street), street)
+            for name in ("", standardize_name("community", community)) if street else ():
+                self.streets.setdefault(name, {}).setdefault(standardize_name("subdistrict", street), street)
 
-    def complete(self, row: Line) -> Line:
+    def complete(self, row: WorkbookRow) -> WorkbookRow:
         """Return the row with its community's sub-district, if only one is possible."""
         cells = dict(row.cells)
         if not cells.get("community") and cells.get("grid"):
             cells["community"] = words.split_path(cells["grid"]).get("community", "")
         if cells.get("community") and not cells.get("subdistrict"):
-            streets = self.streets.get(usual("community", cells["community"]), self.streets[""])
+            streets = self.streets.get(standardize_name("community", cells["community"]), self.streets[""])
             cells["subdistrict"] = next(iter(streets.values())) if len(streets) == 1 else ""
         return replace(row, cells=cells)

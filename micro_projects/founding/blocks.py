@@ -17,7 +17,7 @@ MOST_BLOCKS = 20
 COUNCIL = re.compile("议事(?!.*(?:工作人员|干部))")  # zh only
 _MEMBERS = re.compile("议事会?(?:成员|员|委员|代表)")  # zh only
 _MIXED = re.compile("(?:工作人员|干部|机构).*议事")  # zh only
-_OF_PEOPLE = Table(tuple(replace(column, required=column.key == "name") for column in COLUMNS.columns))
+_PEOPLE_TABLE = Table(tuple(replace(column, required=column.key == "name") for column in COLUMNS.columns))
 
 
 def split_blocks(sheet: Sheet) -> Iterator[Sheet]:
@@ -57,7 +57,7 @@ def locate_columns(sheet: Sheet, choices: Choices) -> Headings:
     }
     if not positions.keys().isdisjoint(("national_id", "role", "seat")):
         positions |= guessing.guess_columns(
-            _OF_PEOPLE, {*COLUMNS.by_key} - ({"name"} - positions.keys()), unassigned, samples
+            _PEOPLE_TABLE, {*COLUMNS.by_key} - ({"name"} - positions.keys()), unassigned, samples
         )[0]
     if "name" in positions:
         # Without a better column, these say where a person works and as what.

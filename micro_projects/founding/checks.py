@@ -25,7 +25,7 @@ NO_ADMINISTRATOR = (
 )
 
 
-def founded() -> Iterator[Finding]:
+def check_district_exists() -> Iterator[Finding]:
     """Yield a finding if there is no district, which may mean the wrong database is configured."""
     if not queries.is_founded():
         yield Finding("founded", UNFOUNDED)
@@ -51,4 +51,4 @@ def administrator() -> Iterator[Finding]:
         )
 
 
-CHECKS = (founded, holidays, administrator)
+CHECKS = (check_district_exists, holidays, administrator)

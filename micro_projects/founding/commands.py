@@ -31,7 +31,7 @@ from micro_projects.web.context import now
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.import_commands import explain_refusal, suggest_flags
-from micro_projects.web.import_feedback import TOLD, told_in
+from micro_projects.web.import_feedback import TOLD, read_command_choices
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
@@ -74,11 +74,11 @@ def found_command(
     require_own_key()
     with file.open("rb") as stream:
         book = read_workbook(stream.read(LARGEST + 1), file.name)
-    choices = told_in(COLUMNS, columns)
+    choices = read_command_choices(COLUMNS, columns)
     choices = replace(choices, meanings={**choices.meanings, administrator.KEY: {"": admin}})
     with explain_refusal(COLUMNS):
-        plan, existing_count = queries.planned(book, now(), district=district, term=term, told=choices)
-    _show(plan, existing_count)
+        plan, existing_count = queries.build_plan(book, now(), district=district, term=term, told=choices)
+    _print_plan(plan, existing_count)
     needs_administrator = not (
         plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date())
     )
@@ -94,16 +94,16 @@ def found_command(
         actions.add_in_turns(plan, partial(actions.add_for, CLOCK_ACTOR))
         click.echo(_("已经添加。"))
     else:
-        _found(plan)
+        _set_up_district(plan)
     remember_choices(COLUMNS, choices, plan.layouts)
 
 
-def _show(plan: Plan, existing_count: int) -> None:
+def _print_plan(plan: Plan, existing_count: int) -> None:
     """Print what the plan would create, with its warnings and errors.
 
     `existing_count` is the number of roles and seats that already exist.
     """
-    for name, value in telling.made(plan):
+    for name, value in telling.summarize_plan(plan):
         click.echo(f"{name}  {value}")
     if existing_count:
         click.echo(_("已经有的任职和席位：%(count)d", count=existing_count))
@@ -141,12 +141,12 @@ def _suggest_flags(plan: Plan) -> list[str]:
     ]
 
 
-def _found(plan: Plan) -> None:
+def _set_up_district(plan: Plan) -> None:
     """Set up the district from the plan and print the administrator's one-time activation code."""
     first, rest = plan.begun(now().astimezone(ZONE).date())
     with begin_write() as at:
-        result = actions.found(first, at)
-        activation_codes = codes.draw([result.administrator])
+        result = actions.set_up_district(first, at)
+        activation_codes = codes.generate_codes([result.administrator])
         codes.put_in_force(CLOCK_ACTOR, result.district.id, activation_codes, at)
         params = {
             "place": result.district.name,

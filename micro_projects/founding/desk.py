@@ -8,9 +8,9 @@ from datetime import datetime
 from micro_projects.community.people.activation import queries as activation
 from micro_projects.community.places.queries import get_sole_community_code
 from micro_projects.founding import queries, rules
-from micro_projects.founding.queries import Begun
+from micro_projects.founding.queries import CommunitySetupStatus
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 HOLIDAYS = N_("导入%(year)s年的放假安排：现在的工作日历是暂定的")
@@ -21,7 +21,7 @@ CYCLE = N_("%(place)s还没有年度：请召集人或者社区工作者规划�
 OTHERS = N_("另有%(count)s个社区也还没有")
 
 
-def items(actor: Actor, now: datetime) -> list[DeskItem]:
+def items(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return an administrator's outstanding setup tasks; empty for anyone else."""
     top_path = min(
         (holding.path for holding in actor.holdings if holding.role == "admin"), key=len, default=""
@@ -32,15 +32,17 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     tasks = []
     # only district administrators manage the calendar
     for year in queries.holidays_missing(now) if top_path == f"{code}/" else ():
-        tasks.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
+        tasks.append(TaskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
     if waiting_count := activation.officials_without_code(top_path, now):
-        tasks.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting_count)}))
-    communities = queries.begun(top_path)
+        tasks.append(TaskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting_count)}))
+    communities = queries.list_setup_statuses(top_path)
     admission_task = (
         (INVITE, "people.show_invitations") if get_sole_community_code() else (ROLL, "people.import_roll")
     )
-    tasks += _of(*admission_task, (community for community in communities if not community.roll))
-    tasks += _of(
+    tasks += _build_community_tasks(
+        *admission_task, (community for community in communities if not community.roll)
+    )
+    tasks += _build_community_tasks(
         CYCLE,
         "front.community",
         (community for community in communities if community.roll and not community.cycle),
@@ -48,16 +50,18 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     return tasks
 
 
-def _of(label: str, endpoint: str, communities: Iterable[Begun]) -> list[DeskItem]:
+def _build_community_tasks(
+    label: str, endpoint: str, communities: Iterable[CommunitySetupStatus]
+) -> list[TaskItem]:
     """Return a setup task list item with the text `label` for each of the first five communities, plus one that
     counts the rest.
     """
     all_communities = list(communities)
     tasks = [
-        DeskItem(label, endpoint, {"place": community.code}, None, {"place": community.name})
+        TaskItem(label, endpoint, {"place": community.code}, None, {"place": community.name})
         for community in all_communities[: rules.SHOWN]
     ]
     hidden_count = len(all_communities) - rules.SHOWN
     if hidden_count > 0:
-        tasks.append(DeskItem(OTHERS, "people.administration", {}, None, {"count": str(hidden_count)}))
+        tasks.append(TaskItem(OTHERS, "people.administration", {}, None, {"count": str(hidden_count)}))
     return tasks

@@ -18,7 +18,7 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from micro_projects.web.forms import FileOrRows, Form, at_most, pasted_rows, required, to_half_width
 
 
-class Open(Form):
+class SetupCodeForm(Form):
     """The form for the setup code printed in the terminal."""
 
     code = StringField(
@@ -29,7 +29,7 @@ class Open(Form):
     submit = SubmitField(_l("继续"))
 
 
-class Bring(Form):
+class WorkbookUploadForm(Form):
     """The workbook upload form. `token` refers to the previous upload, which is used until another file is chosen."""
 
     file = FileField(
@@ -49,7 +49,7 @@ class Bring(Form):
     submit = SubmitField(_l("预览将要建立的内容"))
 
 
-class Typed(Form):
+class MinimalSetupForm(Form):
     """The form for a minimal setup without a workbook: one community and the administrator."""
 
     district = StringField(_l("区"), [required(), at_most(40)])
@@ -66,7 +66,7 @@ class Typed(Form):
     submit = SubmitField(_l("预览将要建立的内容"))
 
 
-class Found(Form):
+class ConfirmSetupForm(Form):
     """The form that confirms setup and chooses the first administrator's login and password."""
 
     token = HiddenField()
@@ -81,7 +81,7 @@ class Found(Form):
     submit = SubmitField(_l("建立"))
 
 
-class Add(Form):
+class ConfirmAdditionsForm(Form):
     """The form that confirms additions from a workbook."""
 
     token = HiddenField()

@@ -35,21 +35,21 @@ from micro_projects.web.import_feedback import (
     read_column_choices,
 )
 from micro_projects.web.import_memory import remember_choices
-from micro_projects.web.preview import SEEN, Unseen, publish
+from micro_projects.web.preview import SEEN, PreviewRequired, publish
 
 MOST_FAULTS = 100
 """The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
-_KEPT = "calendar"
+_UPLOAD_KIND = "calendar"
 
 
 @bp.get("/people/holidays")
 @allow("places.import_calendar")
 def holidays() -> Any:
     """Show the forms for pasting a holiday notice or uploading a calendar table."""
-    return _choosing()
+    return _render_import_page()
 
 
-def _choosing(
+def _render_import_page(
     notice: Holidays | None = None,
     table: CalendarFile | None = None,
     faults: Sequence[str] = (),
@@ -87,7 +87,7 @@ def calendar_sample() -> Response:
         for day_date, day in sorted(current_calendar.days.items())
         if day_date.year >= now().astimezone(ZONE).year
     ]
-    response = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
+    response = Response("\ufeff" + calendar_file.to_csv(from_now), mimetype="text/csv")
     save_as(response, "calendar.csv")
     return response
 
@@ -103,10 +103,10 @@ def bring_holidays() -> Any:
         require(form.validate(), FORM_INCOMPLETE)
         days = holiday_notice.read(form.text.data, form.year.data)
         fields = [("year", str(form.year.data)), ("text", form.text.data)]
-        return _taken_over(days, True, fields, partial_years=[form.year.data - 1])
+        return _preview_or_import(days, True, fields, partial_years=[form.year.data - 1])
     except Refused as refused:
         extra = [] if form.errors else format_refusal_lines(refused)
-        return _choosing(notice=form, extra=extra), refused.refusal.status
+        return _render_import_page(notice=form, extra=extra), refused.refusal.status
 
 
 @bp.post("/people/holidays/table")
@@ -118,22 +118,22 @@ def bring_calendar() -> Any:
     """
     form, choices, whole_years = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
     if "token" not in request.form and not form.validate():
-        return _choosing(table=form), 422
-    data, token = pending_files.read_upload(form.file, _KEPT)
+        return _render_import_page(table=form), 422
+    data, token = pending_files.read_upload(form.file, _UPLOAD_KIND)
     try:
         table = tables.read(tables.read_workbook(data), CALENDAR, choices)
         days, faults = calendar_file.read(table.rows)
         faults = sorted([*table.faults, *faults], key=lambda fault: fault.line)
         preview = build_preview(table, CALENDAR, choices, faults)
         if faults:
-            return _choosing(
+            return _render_import_page(
                 faults=format_faults(faults, table.sheet), questions=preview.asked, token=token
             ), 422
         fields = [("token", token), *([("whole", "1")] if whole_years else [])]
-        response = _taken_over(days, whole_years, fields, preview)
+        response = _preview_or_import(days, whole_years, fields, preview)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(
+        return _render_import_page(
             table=form, questions=build_column_questions(CALENDAR, refused, choices), token=token
         ), refused.refusal.status
     if not isinstance(response, str):
@@ -142,7 +142,7 @@ def bring_calendar() -> Any:
     return response
 
 
-def _taken_over(
+def _preview_or_import(
     days: Sequence[Day],
     whole_years: bool,
     fields: Sequence[tuple[str, str]],
@@ -155,19 +155,19 @@ def _taken_over(
     shown again.
     """
     current_calendar = places.standing_calendar()
-    changes = calendar_file.laid_over(days, current_calendar, whole_years=whole_years, partly=partial_years)
+    changes = calendar_file.merge_days(days, current_calendar, whole_years=whole_years, partly=partial_years)
     try:
         with publish() as at:
-            actions.bring_holidays(get_actor(), changes.days, at)
-    except Unseen as unconfirmed:
+            actions.import_holidays(get_actor(), changes.days, at)
+    except PreviewRequired as unconfirmed:
         unlisted_days = (
-            [] if whole_years else calendar_file.laid_over(days, current_calendar, whole_years=True).gone
+            [] if whole_years else calendar_file.merge_days(days, current_calendar, whole_years=True).gone
         )
         return render_template(
             "founding/calendar_check.html",
             changes=changes,
             left=unlisted_days,
-            would=previewing.shown(unconfirmed.would),
+            would=previewing.build_previews(unconfirmed.would),
             changed=unconfirmed.changed,
             fields=fields,
             token=dict(fields).get("token", ""),

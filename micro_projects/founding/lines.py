@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from micro_projects.community.people.rules import ROLES
 from micro_projects.founding import blocks, words
 from micro_projects.founding.columns import AREAS
-from micro_projects.founding.plan import Line
-from micro_projects.tables import Read, kinds
+from micro_projects.founding.plan import WorkbookRow
+from micro_projects.tables import ParsedTable, kinds
 from micro_projects.tables.headings import Headings
 from micro_projects.tables.reading import is_foot
 
@@ -50,22 +50,22 @@ def find_sections(at: Headings) -> dict[int, str]:
 
 
 def read_lines(
-    at: Headings, read: Read, kind: str, sections: Mapping[int, str]
-) -> Iterator[tuple[str, Line]]:
+    at: Headings, read: ParsedTable, kind: str, sections: Mapping[int, str]
+) -> Iterator[tuple[str, WorkbookRow]]:
     """Yield (``places``, ``staff`` or ``members``, line) for each record of a table of that `kind`."""
     rows = {row.line - 1: dict(row.cells) for row in read.rows}
-    context = _Context(at, kind, list(rows.values()))
+    context = _RowContext(at, kind, list(rows.values()))
     for number in range(at.below, len(at.sheet.rows)):
         if number in sections:
             context.enter_section(sections[number])
         elif number in rows:
             for name, cells in context.interpret(rows[number]):
-                yield name, Line(at.sheet.name, number + 1, cells)
+                yield name, WorkbookRow(at.sheet.name, number + 1, cells)
         else:
             context.pass_row(number)
 
 
-class _Context:
+class _RowContext:
     """What the titles and the rows so far say about the next row."""
 
     def __init__(self, at: Headings, kind: str, rows: Sequence[Mapping[str, str]]) -> None:

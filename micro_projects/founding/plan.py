@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from micro_projects.community.people.role_conflicts import Conflict
 from micro_projects.community.places.naming import LEVELS, Key
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Layout, Read
+from micro_projects.tables import Layout, ParsedTable
 
 
 class Listed(NamedTuple):
@@ -19,11 +19,11 @@ class Listed(NamedTuple):
     sheet: str
     name: str
     """A key of `sheets.LISTS`."""
-    read: Read
+    read: ParsedTable
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class WorkbookRow:
     """A workbook row: sheet name, row number and cells by column key."""
 
     sheet: str
@@ -67,7 +67,7 @@ class NewPlace:
 
 
 @dataclass(frozen=True, slots=True)
-class Human:
+class ListedPerson:
     """A person listed in the workbook, identified by national id or else by name and phone."""
 
     name: str
@@ -84,7 +84,7 @@ class Human:
 class Office:
     """A person's staff role in an area for a term."""
 
-    who: Human
+    who: ListedPerson
     role: str
     title: str
     """The job title as written in the file."""
@@ -99,7 +99,7 @@ class Office:
 class Member:
     """A council seat and its holder."""
 
-    who: Human
+    who: ListedPerson
     community: Key
     number: int
     kind: str
@@ -147,7 +147,7 @@ class Plan:
         """Whether applying the plan would write anything."""
         return bool(self.places or self.contacts or self.offices or self.members)
 
-    def humans(self) -> Collection[Human]:
+    def humans(self) -> Collection[ListedPerson]:
         """Return the distinct people who get a role or seat."""
         persons = [office.who for office in self.offices] + [member.who for member in self.members]
         return {person.same: person for person in persons}.values()

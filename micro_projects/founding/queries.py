@@ -27,7 +27,7 @@ from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat
 from micro_projects.extensions import db
 from micro_projects.founding import administrator, reading, rules, sheets
-from micro_projects.founding.plan import Human, Member, Office, Plan, Remark
+from micro_projects.founding.plan import ListedPerson, Member, Office, Plan, Remark
 from micro_projects.kernel.refusal import Refusal
 from micro_projects.tables import Choices, Workbook
 from micro_projects.web.formatting import ZONE
@@ -65,7 +65,9 @@ def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
         return seat_rules.BY_ELECTION_ONLY
     if vacancy is not None and seat_queries.running(vacancy.id) is not None:
         return seat_rules.BY_ELECTION_RUNS
-    return seat_rules.SEAT_TAKEN if seat_queries.sits(seat.id, member.from_on, member.until_on) else None
+    return (
+        seat_rules.SEAT_TAKEN if seat_queries.is_occupied(seat.id, member.from_on, member.until_on) else None
+    )
 
 
 def _assign_free_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
@@ -89,7 +91,7 @@ def _assign_free_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     return replace(plan, members=members)
 
 
-def _with_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
+def _check_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     """Return the plan with faults for unavailable seats and notes for seats that keep their existing name."""
     members = [member for member in plan.members if member.community in places_by_key]
     existing_seats = seats({places_by_key[member.community].id for member in members})
@@ -106,7 +108,7 @@ def _with_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     return replace(plan, faults=[*plan.faults, *faults], left_out=[*notes, *plan.left_out])
 
 
-class Begun(NamedTuple):
+class CommunitySetupStatus(NamedTuple):
     """A community, and whether it has a roll and a cycle."""
 
     code: str
@@ -115,17 +117,17 @@ class Begun(NamedTuple):
     cycle: bool
 
 
-def begun(path: str) -> list[Begun]:
+def list_setup_statuses(path: str) -> list[CommunitySetupStatus]:
     """Return each community in or below an area, with whether it has a roll and a cycle."""
     roll_query = select(RollEntry.id).where(RollEntry.place_id == Place.id, RollEntry.removed_at.is_(None))
     cycle_query = select(SubjectRow.id).where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     query = select(Place.code, Place.name, roll_query.exists(), cycle_query.exists()).where(
         Place.level == "community", Place.path.startswith(path, autoescape=True)
     )
-    return [Begun(*row) for row in db.session.execute(query.order_by(Place.code))]
+    return [CommunitySetupStatus(*row) for row in db.session.execute(query.order_by(Place.code))]
 
 
-def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
+def drop_existing_roles(plan: Plan, today: date) -> tuple[Plan, int]:
     """Return the plan without roles and seats that the same people already hold, and the number of those
     duplicates.
 
@@ -188,10 +190,10 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     members = [member for member in plan.members if is_new_term(member, "council_member", member.community)]
     duplicate_count = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(notes)
     plan = replace(plan, offices=offices, members=members, left_out=[*notes, *plan.left_out])
-    return _with_other_names(plan, person_ids), duplicate_count
+    return _check_name_mismatches(plan, person_ids), duplicate_count
 
 
-def _with_other_names(plan: Plan, person_ids: Mapping[tuple[str, ...], int]) -> Plan:
+def _check_name_mismatches(plan: Plan, person_ids: Mapping[tuple[str, ...], int]) -> Plan:
     """Return the plan with a fault for each national id registered under a different name, or a warning if the
     names are similar. A misplaced id would give a role to a stranger.
     """
@@ -215,7 +217,7 @@ def _find_role_conflicts(plan: Plan, places_by_key: Mapping[Key, Place]) -> list
     """Return the conflicts of the plan's roles with each other and with roles that its people already hold."""
 
     def build_assignment(
-        person: Human, role: str, place: Key, from_on: date, until_on: date | None
+        person: ListedPerson, role: str, place: Key, from_on: date, until_on: date | None
     ) -> Assignment:
         """Build the `Assignment` used to check one role for conflicts."""
         path = "".join(f"{name}/" for name in place)  # by name: new places have no stored path yet
@@ -240,7 +242,7 @@ def _find_role_conflicts(plan: Plan, places_by_key: Mapping[Key, Place]) -> list
     return [conflict for conflict in find_conflicts([*existing, *new]) if conflict.second in new]
 
 
-def planned(
+def build_plan(
     book: Workbook,
     now: datetime,
     *,
@@ -264,6 +266,6 @@ def planned(
         if contact.address not in ("", places_by_key[contact.key].address)
         or contact.phone not in ("", places_by_key[contact.key].phone)
     ]
-    plan, existing_count = without_what_is_there(replace(plan, contacts=changed_contacts), today)
+    plan, existing_count = drop_existing_roles(replace(plan, contacts=changed_contacts), today)
     plan = replace(plan, conflicts=_find_role_conflicts(plan, places_by_key))
-    return _with_seats(_assign_free_seats(plan, places_by_key), places_by_key), existing_count
+    return _check_seats(_assign_free_seats(plan, places_by_key), places_by_key), existing_count

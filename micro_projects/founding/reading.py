@@ -8,11 +8,11 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 
 from micro_projects.community.people.rules import ROLES
-from micro_projects.community.places.naming import Key, bare
+from micro_projects.community.places.naming import Key, strip_level_suffix
 from micro_projects.founding import words
 from micro_projects.founding.areas import add_areas
 from micro_projects.founding.lines import OF_COMMUNITY
-from micro_projects.founding.plan import NO_DISTRICT, Human, Line, Member, Office, Plan, Remark
+from micro_projects.founding.plan import NO_DISTRICT, ListedPerson, Member, Office, Plan, Remark, WorkbookRow
 from micro_projects.founding.sheets import Rows
 from micro_projects.founding.tree import NO_ABOVE, Tree
 from micro_projects.kernel.refusal import N_
@@ -21,21 +21,21 @@ from micro_projects.tables.reading import GUESSED, RECALLED, REPLACED
 
 EVERYBODY = "全体居民"  # zh only
 
-_WHO = N_("证件号码和手机都没有写；至少写一项，以后才认得出是同一个人。")
+_NO_ID_OR_PHONE = N_("证件号码和手机都没有写；至少写一项，以后才认得出是同一个人。")
 _TWO_NAMES = N_("这个证件号码在第%(other)d行是另一个姓名。")
-_ROLE = N_("没有认出“%(role)s”这个职务。可以写：%(known)s。")
+_UNKNOWN_ROLE = N_("没有认出“%(role)s”这个职务。可以写：%(known)s。")
 _SEAT = N_("议事会成员要写在有“席位”的表里，不写在工作人员里。")
 _LATER = N_("“%(role)s”不在这里登记：承接单位自己注册，居民监督员由抽签产生。")
-_TERM = N_("没有认出任期“%(term)s”，请写成 2027.1.1-2029.12.31。")
+_INVALID_TERM = N_("没有认出任期“%(term)s”，请写成 2027.1.1-2029.12.31。")
 NO_TERM = N_("没有写任期。")
 _BACKWARDS = N_("任期的结束日期早于开始日期。")
 BESIDE = {
-    _TERM: N_("没有认出任期“%(term)s”，请另外填写成 2027.1.1-2029.12.31 这样。"),
+    _INVALID_TERM: N_("没有认出任期“%(term)s”，请另外填写成 2027.1.1-2029.12.31 这样。"),
     _BACKWARDS: N_("另外填写的任期，结束日期早于开始日期。"),
 }
 """Variants of the term errors for the default term entered alongside the file."""
-_NUMBER = N_("没有认出席位“%(seat)s”，请写成“第3席”。")
-_TAKEN = N_("%(place)s第%(number)d席和第%(other)d行重复。")
+_INVALID_SEAT = N_("没有认出席位“%(seat)s”，请写成“第3席”。")
+_SEAT_TAKEN = N_("%(place)s第%(number)d席和第%(other)d行重复。")
 _SEATED_TWICE = N_("此人在第%(other)d行已经有一个席位。")
 _HELD_TWICE = N_("此人在第%(other)d行已经任同一个职务。")
 _NOT_COMMUNITY = N_("“%(place)s”不是社区。")
@@ -76,7 +76,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
 
     `known` maps existing areas to their codes; `term` is the default for rows without one.
     """
-    district_key = next((key for key in known if len(key) == 1), None) or _district(rows, district)
+    district_key = next((key for key in known if len(key) == 1), None) or _find_district_key(rows, district)
     if district_key is None:
         return Plan(
             (),
@@ -88,8 +88,8 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     tree = Tree(known)
     tree.add(district_key)
     add_areas(tree, rows, district_key)
-    reader = _Reader(tree, district_key, today, term.strip(), founding=not known)
-    reader.numbers = _numbers([*rows.staff, *rows.members])
+    reader = _PeopleReader(tree, district_key, today, term.strip(), founding=not known)
+    reader.numbers = _index_national_ids([*rows.staff, *rows.members])
     for row in sorted(rows.staff, key=lambda row: "seated" in row.cells):
         reader.office(row)
     for row in sorted(rows.members, key=lambda row: not words.seat_number(row.cells.get("seat", ""))):
@@ -104,8 +104,8 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
         reader.members,
         [
             *guesses,
-            *_other_districts(rows, district_key[0], tree.codes[district_key]),
-            *_januaries(rows),
+            *_warn_of_other_districts(rows, district_key[0], tree.codes[district_key]),
+            *_warn_of_ambiguous_months(rows),
             *reader.understood(),
         ],
         [
@@ -121,7 +121,7 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     )
 
 
-def _district(rows: Rows, entered_name: str) -> Key | None:
+def _find_district_key(rows: Rows, entered_name: str) -> Key | None:
     """Return the district's key from `entered_name`, else the district column, a staff workplace or the sheet title; or
     None.
     """
@@ -138,19 +138,23 @@ def _district(rows: Rows, entered_name: str) -> Key | None:
     return (name,) if name else None
 
 
-def _other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
+def _warn_of_other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
     """Return a warning for each other district named in the file, whose areas would permanently join this one."""
     district_names = dict.fromkeys(row.cells.get("district", "") for row in rows.places)
     return [
         Remark("", 0, AS_DISTRICT, {"other": other[:40], "district": name})
         for other in district_names
-        if other.upper() not in ("", code) and bare("district", name) not in other
+        if other.upper() not in ("", code) and strip_level_suffix("district", name) not in other
     ]
 
 
-def _januaries(rows: Rows) -> list[Remark]:
+def _warn_of_ambiguous_months(rows: Rows) -> list[Remark]:
     """Return a warning for each date like 2026.1, which a spreadsheet may have shortened from 2026.10."""
-    days = (day for row in (*rows.staff, *rows.members) for day in (_first(row), row.cells.get("until", "")))
+    days = (
+        day
+        for row in (*rows.staff, *rows.members)
+        for day in (_get_term_start_cell(row), row.cells.get("until", ""))
+    )
     return [
         Remark("", 0, AS_JANUARY, {"day": day})
         for day in dict.fromkeys(days)
@@ -158,7 +162,7 @@ def _januaries(rows: Rows) -> list[Remark]:
     ]
 
 
-def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
+def _index_national_ids(people: Sequence[WorkbookRow]) -> dict[tuple[str, str], str]:
     """Return (name, phone) -> national id for people who have exactly one id across the rows."""
     ids_by_person: dict[tuple[str, str], set[str]] = {}
     for cells in (row.cells for row in people):
@@ -167,7 +171,7 @@ def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
     return {person: numbers.pop() for person, numbers in ids_by_person.items() if len(numbers) == 1}
 
 
-class _Reader:
+class _PeopleReader:
     """Accumulates staff roles, council members and faults from the rows that list people."""
 
     def __init__(self, tree: Tree, top: Key, today: date, term: str, *, founding: bool) -> None:
@@ -187,17 +191,17 @@ class _Reader:
         self._options: dict[tuple[str, Key], list[str]] = {}
         self._next_seat: dict[Key, int] = {}
         self._assumed: words.Term | None = None
-        self._beside = Line("", 0, {"term": term})
+        self._beside = WorkbookRow("", 0, {"term": term})
         """A pseudo-row holding the default term entered alongside the file."""
 
-    def _fault(self, row: Line, message: str, **facts: object) -> None:
+    def _fault(self, row: WorkbookRow, message: str, **facts: object) -> None:
         """Record a fault for a row. A fault in the default term is recorded only once."""
         if row is not self._beside:
             self.faults.append(Remark(row.sheet, row.line, message, facts))
         elif (remark := Remark("", 0, BESIDE[message], facts)) not in self.faults:
             self.faults.append(remark)
 
-    def _human(self, row: Line) -> Human:
+    def _human(self, row: WorkbookRow) -> ListedPerson:
         """Return the person in a row, recording a fault if they have no id or phone, or the id appears under
         another name.
         """
@@ -206,17 +210,17 @@ class _Reader:
         if not name:
             self._fault(row, _NO_NAME)
         if not number and not phone:
-            self._fault(row, _WHO)
+            self._fault(row, _NO_ID_OR_PHONE)
         first_name, first_line = self._names.setdefault(number or f"{name} {phone}", (name, row.line))
         if first_name != name:
             self._fault(row, _TWO_NAMES, other=first_line)
-        return Human(name, number, phone)
+        return ListedPerson(name, number, phone)
 
-    def _ask(self, row: Line, key: str, options: Sequence[str], why: str, **facts: object) -> None:
+    def _ask(self, row: WorkbookRow, key: str, options: Sequence[str], why: str, **facts: object) -> None:
         """Record a fault that the user can settle by saying what the cell in the column `key` means."""
         self.faults.append(Remark(row.sheet, row.line, why, facts, key, row.cells.get(key, ""), options))
 
-    def _place(self, row: Line, key: str, under: Key = ()) -> Key | None:
+    def _place(self, row: WorkbookRow, key: str, under: Key = ()) -> Key | None:
         """Return the area below `under` that the column `key` names, or record a fault and return None."""
         text = row.cells.get(key, "")
         match = self.tree.find(text, under) if text else Remark("", 0, _NOWHERE)
@@ -231,7 +235,7 @@ class _Reader:
             self._ask(row, key, self._options[key, under], match.why, **match.facts)
         return None
 
-    def _workplace(self, row: Line, *, local: bool) -> Key | None:
+    def _workplace(self, row: WorkbookRow, *, local: bool) -> Key | None:
         """Return the most specific area in a person's row, or else the district unless the role is `local`."""
         cells = row.cells
         street = self._place(row, "subdistrict") if cells.get("subdistrict") else self.top
@@ -244,15 +248,15 @@ class _Reader:
             return street if department else self._place(row, "place", street)
         return self._place(row, "community", street) if cells.get("community") or local else street
 
-    def _says_term(self, row: Line) -> Line:
+    def _says_term(self, row: WorkbookRow) -> WorkbookRow:
         """Return the setup workbook row that supplies the term of office: `row` if it has one, otherwise the
         pseudo-row with the default term.
         """
-        return row if _first(row) or row.cells.get("until") else self._beside
+        return row if _get_term_start_cell(row) or row.cells.get("until") else self._beside
 
-    def _term(self, row: Line) -> words.Term | None:
+    def _term(self, row: WorkbookRow) -> words.Term | None:
         """Parse the row's term, recording a fault if it is invalid. Returns None if the row has no term."""
-        first = _first(row)
+        first = _get_term_start_cell(row)
         last = "" if says_none(compact(row.cells.get("until", ""))) else row.cells["until"]
         if not first and not last:
             return None
@@ -261,27 +265,27 @@ class _Reader:
         term = words.term(first, last)
         if term is None and row is not self._beside:
             key = "until" if last and words.term(first) else "term" if row.cells.get("term") else "from"
-            self._ask(row, key, (), _TERM, term=f"{first} {last}".strip()[:40])
+            self._ask(row, key, (), _INVALID_TERM, term=f"{first} {last}".strip()[:40])
         elif term is None:
-            self._fault(row, _TERM, term=f"{first} {last}".strip()[:40])
+            self._fault(row, _INVALID_TERM, term=f"{first} {last}".strip()[:40])
         elif term.until_on is not None and term.until_on <= term.from_on:
             self._fault(row, _BACKWARDS)
         return term or words.Term(self.today, None)
 
-    def office(self, row: Line) -> None:
+    def office(self, row: WorkbookRow) -> None:
         """Add the staff role described by a row, or record its faults."""
         person, title = self._human(row), row.cells.get("role", "")
         place = self._workplace(row, local=words.role(title, "") in OF_COMMUNITY)
         if place and len(place) == 3 and row.cells.get("grid") and "网格" in title:  # zh only
             place = self._place(row, "grid", place)
-        role = words.role(title, _level(place or self.top))
+        role = words.role(title, _get_level(place or self.top))
         if role is None:
             role_names = [ROLES[key] for key in ROLES if key not in ("supervisor", "contractor")]
             self._ask(
                 row,
                 "role",
                 role_names,
-                _ROLE if title else _NO_ROLE,
+                _UNKNOWN_ROLE if title else _NO_ROLE,
                 role=title[:40],
                 known="、".join(role_names),
             )
@@ -293,7 +297,7 @@ class _Reader:
             self._fault(row, NO_TERM)
         if place is None or role is None or term is None:
             return
-        dated = not words.is_open(_first(term_row))
+        dated = not words.is_open(_get_term_start_cell(term_row))
         if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
             self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": person.name}))
             term, dated = term._replace(from_on=self.today), False
@@ -304,14 +308,14 @@ class _Reader:
             self._fault(row, _HELD_TWICE, other=first_line)
         self.offices.append(Office(person, role, title, place, *term, dated))
 
-    def member(self, row: Line) -> None:
+    def member(self, row: WorkbookRow) -> None:
         """Add the council member and seat described by a row, or record its faults."""
         person, cells = self._human(row), row.cells
         place = self._workplace(row, local=True)
         number = words.seat_number(cells.get("seat", ""))
         numbered = number is not None
         if not numbered and re.fullmatch(r"第.*席|[-\d.]*\d", cells.get("seat", "")):  # zh only
-            self._ask(row, "seat", (), _NUMBER, seat=cells["seat"][:40])
+            self._ask(row, "seat", (), _INVALID_SEAT, seat=cells["seat"][:40])
         term_row = self._says_term(row)
         stated_term = self._term(term_row)
         term = stated_term or self._usual(place)
@@ -322,7 +326,7 @@ class _Reader:
         if len(place) != 3:
             return self._fault(row, _NOT_COMMUNITY, place=place[-1])
         number = number or self._take_seat(place)
-        for key, message in (((place, number), _TAKEN), ((place, person.same), _SEATED_TWICE)):
+        for key, message in (((place, number), _SEAT_TAKEN), ((place, person.same), _SEATED_TWICE)):
             first_line = self._seen.setdefault(key, row.line)
             if first_line != row.line:
                 self._fault(row, message, place=place[-1], number=number, other=first_line)
@@ -330,7 +334,7 @@ class _Reader:
         grid = self._grid(row, place, name)
         kind = "grid" if grid else words.seat_kind(name)
         seat_name = grid[-1] if grid else name or EVERYBODY
-        dated = not words.is_open(_first(term_row)) if stated_term else self._is_written(term)
+        dated = not words.is_open(_get_term_start_cell(term_row)) if stated_term else self._is_written(term)
         self.members.append(
             Member(person, place, number, kind, seat_name, grid, "elected", *term, dated, numbered)
         )
@@ -347,7 +351,7 @@ class _Reader:
         """Return whether some staff row of the setup workbook explicitly gives this term of office."""
         return any(office.dated and (office.from_on, office.until_on) == term for office in self.offices)
 
-    def _grid(self, row: Line, community: Key, name: str) -> Key | None:
+    def _grid(self, row: WorkbookRow, community: Key, name: str) -> Key | None:
         """Return the key of the grid that a seat represents, from the grid column or the seat's name, or None."""
         if row.cells.get("grid", ""):
             return self._place(row, "grid", community)
@@ -377,7 +381,7 @@ class _Reader:
             for (title, role), count in titles.items()
         ]
         if self._assumed is not None:
-            notes.append(Remark("", 0, AS_TERM, _days(self._assumed)))
+            notes.append(Remark("", 0, AS_TERM, _format_term_dates(self._assumed)))
         if not all(member.numbered for member in self.members):
             notes.append(Remark("", 0, AS_NUMBERED))
         if any(member.name == EVERYBODY for member in self.members):
@@ -418,17 +422,17 @@ _READINGS = (GUESSED, RECALLED, REPLACED)
 _ELSEWHERE = {"council_member": _SEAT, "supervisor": _LATER, "contractor": _LATER}
 
 
-def _first(row: Line) -> str:
+def _get_term_start_cell(row: WorkbookRow) -> str:
     """Return the start-date cell of a setup workbook row, or else its combined term-of-office cell."""
     return row.cells.get("from") or row.cells.get("term", "")
 
 
-def _level(place: Key) -> str:
+def _get_level(place: Key) -> str:
     """Return the administrative level of an area key."""
     return ("district", "subdistrict", "community", "grid")[len(place) - 1]
 
 
-def _days(term: words.Term) -> dict[str, str]:
+def _format_term_dates(term: words.Term) -> dict[str, str]:
     """Return a term's first and last day (inclusive) as ISO strings for a message."""
     last = term.until_on.fromordinal(term.until_on.toordinal() - 1).isoformat() if term.until_on else ""
     return {"from_on": term.from_on.isoformat(), "last_on": last}

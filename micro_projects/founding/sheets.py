@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from micro_projects.founding import blocks, lines, words
 from micro_projects.founding.columns import COLUMNS
-from micro_projects.founding.plan import Line, Listed, Remark
+from micro_projects.founding.plan import Listed, Remark, WorkbookRow
 from micro_projects.founding.rules import NOT_FILLED
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.tuples import unpacks_until
@@ -17,7 +17,7 @@ from micro_projects.tables import (
     Column,
     Layout,
     Note,
-    Read,
+    ParsedTable,
     Sheet,
     Table,
     Workbook,
@@ -110,9 +110,9 @@ NO_NAMES = N_("没有认出哪一列是姓名，请说明。")
 class Rows(NamedTuple):
     """A workbook's rows by table, with notes on skipped content and cell errors."""
 
-    places: Sequence[Line] = ()
-    staff: Sequence[Line] = ()
-    members: Sequence[Line] = ()
+    places: Sequence[WorkbookRow] = ()
+    staff: Sequence[WorkbookRow] = ()
+    members: Sequence[WorkbookRow] = ()
     left_out: Sequence[Remark] = ()
     faults: Sequence[Remark] = ()
     title: str = ""
@@ -129,11 +129,11 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
     Raises `Refused` if there are none.
     """
     located = max(
-        (_locate(sheets, told) for sheets in book.ways()),
+        (_locate_tables(sheets, told) for sheets in book.ways()),
         key=lambda headers: sum(len(header.places) for header in headers),
     )
     layouts = [replace(headings.describe(header), kind=_choose_kind(header)) for header in located]
-    lines_by_kind: dict[str, list[Line]] = {name: [] for name in LISTS}
+    lines_by_kind: dict[str, list[WorkbookRow]] = {name: [] for name in LISTS}
     left_out: list[Remark] = []
     faults: list[Remark] = []
     lists: list[Listed] = []
@@ -182,7 +182,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
     )
 
 
-def _locate(sheets: Sequence[Sheet], user_choices: Mapping[str, str] | None) -> list[Headings]:
+def _locate_tables(sheets: Sequence[Sheet], user_choices: Mapping[str, str] | None) -> list[Headings]:
     """Return the headings of each table in the workbook, except the template's instructions."""
     tables = [
         block
@@ -205,7 +205,7 @@ def _choose_kind(header: Headings) -> str:
     return chosen if chosen in ("", *LISTS) else blocks.classify(header)
 
 
-def _read_table(header: Headings, sections: Mapping[int, str]) -> Read | None:
+def _read_table(header: Headings, sections: Mapping[int, str]) -> ParsedTable | None:
     """Parse a table's rows apart from its subheadings; None if it has none."""
     headings.require_no_doubts(header, COLUMNS)
     records = [() if number in sections else row for number, row in enumerate(header.sheet.rows)]

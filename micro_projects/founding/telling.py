@@ -72,15 +72,17 @@ def faults(many: Sequence[Remark]) -> list[str]:
     ]
 
 
-def made(plan: Plan) -> list[tuple[str, str]]:
+def summarize_plan(plan: Plan) -> list[tuple[str, str]]:
     """Return (label, summary) pairs describing what the plan would create."""
     rows = [
         (_("街道"), plan.of_level("subdistrict")),
         (_("社区"), plan.of_level("community")),
         (_("网格"), plan.of_level("grid")),
     ]
-    summary = [(_("区"), _named(plan.of_level("district")))]
-    summary += [(name, f"{len(places)}{_('：')}{_named(places)}") for name, places in rows[:2] if places]
+    summary = [(_("区"), _join_place_names(plan.of_level("district")))]
+    summary += [
+        (name, f"{len(places)}{_('：')}{_join_place_names(places)}") for name, places in rows[:2] if places
+    ]
     summary += [(name, str(len(places))) for name, places in rows[2:] if places]
     if plan.contacts:
         contact_lines = (
@@ -89,7 +91,7 @@ def made(plan: Plan) -> list[tuple[str, str]]:
         )
         summary.append((_("地址、电话改为"), "、".join(contact_lines)))
     if plan.offices:
-        summary.append((_("任职"), f"{len(plan.offices)}{_('：')}{_offices(plan)}"))
+        summary.append((_("任职"), f"{len(plan.offices)}{_('：')}{_format_role_counts(plan)}"))
     if plan.members:
         summary.append((_("议事会席位"), str(len(plan.members))))
     if people := len(plan.humans()):
@@ -97,12 +99,12 @@ def made(plan: Plan) -> list[tuple[str, str]]:
     return [(name, value) for name, value in summary if value]
 
 
-def _named(places: list[NewPlace]) -> str:
+def _join_place_names(places: list[NewPlace]) -> str:
     """Join the areas' names and codes into one string."""
     return "、".join(f"{place.name}（{place.code}）" for place in places)
 
 
-def _offices(plan: Plan) -> str:
+def _format_role_counts(plan: Plan) -> str:
     """Return the number of planned holders of each role as one string."""
     counts = {role: sum(office.role == role for office in plan.offices) for role in ROLES}
     return "、".join(f"{_(ROLES[role])} {count}" for role, count in counts.items() if count)

@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from micro_projects.founding.sheets import GUIDE, LISTS
-from micro_projects.tables.saving import saved
+from micro_projects.tables.saving import to_xlsx_bytes
 
 if TYPE_CHECKING:  # openpyxl is imported lazily to keep start-up fast
     from openpyxl import Workbook
@@ -53,11 +53,11 @@ def template() -> bytes:
         guide.append(line)
     guide.column_dimensions["A"].width, guide.column_dimensions["B"].width = 14, 90
     for name in _COLUMNS:
-        _sheet(book, name)
-    return saved(book)
+        _add_sheet(book, name)
+    return to_xlsx_bytes(book)
 
 
-def _sheet(book: Workbook, name: str) -> None:
+def _add_sheet(book: Workbook, name: str) -> None:
     """Add the sheet for table `name`, with headings, text-formatted cells and a drop-down of job titles."""
     from openpyxl.styles import Alignment, Font, PatternFill
     from openpyxl.utils import get_column_letter
@@ -80,7 +80,7 @@ def _sheet(book: Workbook, name: str) -> None:
             sheet.add_data_validation(choices)
 
 
-def typed(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
+def build_minimal_workbook(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> bytes:
     """Return an XLSX setup workbook built from the minimal setup form.
 
     `above` is (district, subdistrict, community); `name` and `phone` are the administrator's.
@@ -98,4 +98,4 @@ def typed(above: Sequence[str], grids: Sequence[str], name: str, phone: str) -> 
     for grid in grids or [""]:
         places.append([*above, grid])
     staff.append([name, phone, _TITLES[0], above[0], "长期"])  # zh only
-    return saved(book)
+    return to_xlsx_bytes(book)

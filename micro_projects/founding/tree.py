@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Container, Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from micro_projects.community.places.naming import LEVELS, Key, Names, shorten_grid, usual
+from micro_projects.community.places.naming import LEVELS, Key, Names, shorten_grid, standardize_name
 from micro_projects.founding import names, words
-from micro_projects.founding.plan import Line, NewPlace, Remark
+from micro_projects.founding.plan import NewPlace, Remark, WorkbookRow
 from micro_projects.kernel.refusal import N_
 
 TWICE = N_("“%(place)s”和第%(other)d行重复。")
@@ -29,7 +29,7 @@ _OFFICE = re.compile("(?:[局办科所站室部]|中心|政府|党委|[委员事
 _NAME = re.compile(r"[^\W_][\w·（）()\-#]{0,39}")
 
 
-def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
+def _fill_contact_details(community: NewPlace, grids: Sequence[WorkbookRow]) -> NewPlace:
     """Fill in a community's missing address and phone with values on which its grid rows agree.
 
     A phone beside a grid worker is ignored because it may be personal.
@@ -51,11 +51,11 @@ def _is_code(text: str, depth: int) -> bool:
     return bool(re.fullmatch("[A-Z]{2,8}" + "-[A-Z0-9]{1,8}" * _CODES[depth - 1].count("-"), text.upper()))
 
 
-def _usual(key: Key) -> Key:
+def _normalize_key(key: Key) -> Key:
     """Return the key with its last name normalised, so that different spellings compare equal."""
     if len(key) == 4:
         return (*key[:-1], shorten_grid(key[3], key[2]))
-    return (*key[:-1], usual(LEVELS[len(key) - 1], key[-1]))
+    return (*key[:-1], standardize_name(LEVELS[len(key) - 1], key[-1]))
 
 
 class Tree:
@@ -78,7 +78,7 @@ class Tree:
         """Areas that exist or have an explicit code. Two of these may share a name without being a typo."""
         self._there = self._names = Names(known)
         self._named = len(known)
-        self._usual = {_usual(key): key for key in known}
+        self._usual = {_normalize_key(key): key for key in known}
 
     def add(self, key: Key, code: str = "", address: str = "", phone: str = "") -> None:
         """Add an area and any missing ancestors, generating codes as needed. Existing areas are unchanged."""
@@ -91,13 +91,13 @@ class Tree:
             area_code = code if is_leaf and code else names.code(level, prefix[-1], parent_code, self._taken)
             self.codes[prefix] = area_code
             self._taken.setdefault(area_code, prefix)
-            self._usual.setdefault(_usual(prefix), prefix)
+            self._usual.setdefault(_normalize_key(prefix), prefix)
             contact_details = (address, phone) if is_leaf else ("", "")
             self.new.append(NewPlace(prefix, area_code, names.english(level, prefix[-1]), *contact_details))
 
-    def read(self, lines: Iterable[Line], district: Key) -> None:
+    def read(self, lines: Iterable[WorkbookRow], district: Key) -> None:
         """Add the areas in these rows under `district`."""
-        grids: dict[Key, list[Line]] = {}
+        grids: dict[Key, list[WorkbookRow]] = {}
         existing = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
             cells = row.cells
@@ -118,11 +118,16 @@ class Tree:
                 existing[key] = replace(
                     existing[key], address=cells.get("address", ""), phone=cells.get("phone", "")
                 )
-        self.new = [_reached(place, grids[place.key]) if place.key in grids else place for place in self.new]
+        self.new = [
+            _fill_contact_details(place, grids[place.key]) if place.key in grids else place
+            for place in self.new
+        ]
         grid_counts = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
         # A community's contact details are inferred only if the file lists all its grids.
         fully_listed = {key: rows for key, rows in grids.items() if len(rows) == grid_counts[key]}
-        self.contacts = [_reached(place, fully_listed.get(key, ())) for key, place in existing.items()]
+        self.contacts = [
+            _fill_contact_details(place, fully_listed.get(key, ())) for key, place in existing.items()
+        ]
 
     def add_implied(self, district: Key, path: Sequence[str], closed: Container[int]) -> None:
         """Add the areas on a path named beside a person, except at the `closed` depths."""
@@ -146,10 +151,10 @@ class Tree:
             matches = [candidate for candidate in self._there.found(name, key) if candidate[:-1] == key]
             key = (*key, name)
             if key not in self.codes:
-                key = matches[0] if len(matches) == 1 else self._usual.get(_usual(key), key)
+                key = matches[0] if len(matches) == 1 else self._usual.get(_normalize_key(key), key)
         return key
 
-    def _code(self, row: Line, depth: int) -> str:
+    def _code(self, row: WorkbookRow, depth: int) -> str:
         """Return the row's explicit area code, or an empty string; records a note if it is malformed and a fault if
         it is taken.
         """
@@ -163,7 +168,7 @@ class Tree:
             self.faults.append(Remark(row.sheet, row.line, CODE_TAKEN, {"code": code, "place": other}))
         return code
 
-    def _wrong(self, row: Line, key: Key, street: str, community: str) -> bool:
+    def _wrong(self, row: WorkbookRow, key: Key, street: str, community: str) -> bool:
         """Record a fault and return True if an area row has a bad name, lacks a parent, is a duplicate or puts a
         community in two subdistricts.
         """

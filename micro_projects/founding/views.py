@@ -12,12 +12,18 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import pending_files
 from micro_projects.community.people import rules as people_rules
 from micro_projects.community.people.role_conflict_queries import format_warnings
-from micro_projects.community.people.sign_in.two_step_views import enter
+from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.founding import actions, opening, queries, rules, telling
 from micro_projects.founding import template as form_to_fill
 from micro_projects.founding.blueprint import bp
 from micro_projects.founding.columns import COLUMNS
-from micro_projects.founding.forms import Add, Bring, Found, Open, Typed
+from micro_projects.founding.forms import (
+    ConfirmAdditionsForm,
+    ConfirmSetupForm,
+    MinimalSetupForm,
+    SetupCodeForm,
+    WorkbookUploadForm,
+)
 from micro_projects.founding.plan import NO_DISTRICT, Plan
 from micro_projects.founding.reading import BESIDE, NO_TERM
 from micro_projects.kernel.refusal import Refused, require
@@ -35,19 +41,19 @@ from micro_projects.web.import_feedback import (
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
-_KEPT = "founding"
+_SETUP_KEY = "founding"
 _ENTRANCES = frozenset({"front.home", "front.help_page", "people.sign_in", "notices.logs"})
 """Entry pages that redirect to setup while there is no district."""
 _XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 
 @bp.before_app_request
-def nothing_yet() -> Any:
+def redirect_to_setup() -> Any:
     """Redirect entry pages to setup until a district exists. Once it does, the process stops checking."""
-    if request.endpoint not in _ENTRANCES or current_app.extensions.get(_KEPT):
+    if request.endpoint not in _ENTRANCES or current_app.extensions.get(_SETUP_KEY):
         return None
     if queries.is_founded():
-        current_app.extensions[_KEPT] = True
+        current_app.extensions[_SETUP_KEY] = True
         return None
     return redirect(url_for("founding.start"))
 
@@ -58,17 +64,21 @@ def start() -> Any:
     """Show the setup code form, or the workbook upload form once the code is entered. Redirects home after setup."""
     if queries.is_founded():
         return redirect(url_for("front.home"))
-    return _choose(Bring()) if opening.is_open() else render_template("founding/open.html", form=Open())
+    return (
+        _render_upload_page(WorkbookUploadForm())
+        if opening.is_open()
+        else render_template("founding/open.html", form=SetupCodeForm())
+    )
 
 
 @bp.post("/start")
 @allow("founding.found")
 def open_start() -> Any:
     """Check the submitted setup code and redirect to the setup page."""
-    form = Open()
+    form = SetupCodeForm()
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
-        opening.typed(form.code.data, request.remote_addr or "")
+        opening.verify_code(form.code.data, request.remote_addr or "")
     except Refused as refused:
         form.code.errors = form.code.errors or format_refusal_lines(refused)
         return render_template("founding/open.html", form=form), refused.refusal.status
@@ -88,46 +98,46 @@ def template() -> Response:
 @allow("founding.found")
 def check() -> Any:
     """Preview what the uploaded workbook would set up, or list its invalid rows."""
-    _require_open()
-    return _checked(Bring())
+    _require_setup_session()
+    return _handle_upload(WorkbookUploadForm())
 
 
 @bp.post("/start/typed")
 @allow("founding.found")
 def check_typed() -> Any:
     """Preview what the minimal setup form (one community and an administrator) would set up."""
-    _require_open()
-    form = Typed(prefix="typed")
+    _require_setup_session()
+    form = MinimalSetupForm(prefix="typed")
     if not form.validate():
-        return _choose(Bring(None), form), 422
+        return _render_upload_page(WorkbookUploadForm(None), form), 422
     grids = [line.strip() for line in (form.grids.data or "").splitlines() if line.strip()]
     area_names = [form[name].data for name in ("district", "subdistrict", "community")]
-    data = form_to_fill.typed(area_names, grids, form.name.data, form.phone.data)
-    return _previewed(Bring(None), data, form)
+    data = form_to_fill.build_minimal_workbook(area_names, grids, form.name.data, form.phone.data)
+    return _preview_workbook(WorkbookUploadForm(None), data, form)
 
 
 @bp.post("/start/found")
 @allow("founding.found")
 def found() -> Any:
     """Set up the district from the previewed workbook and sign in its administrator."""
-    _require_open()
-    form = Found()
-    data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
+    _require_setup_session()
+    form = ConfirmSetupForm()
+    data = pending_files.load_pending_file(form.token.data or "", _SETUP_KEY).encode("latin-1")
     options = {"district": form.district.data or "", "term": form.term.data or ""}
     choices = read_column_choices(COLUMNS)
-    plan, _existing_count = queries.planned(read_workbook(data), now(), told=choices, **options)
+    plan, _existing_count = queries.build_plan(read_workbook(data), now(), told=choices, **options)
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
         new_hash = people_actions.hash_if_strong(form.password.data)
         first, rest = plan.begun(now().astimezone(ZONE).date())
         with begin_write() as at:
-            account = actions.found_with_account(first, form.login.data, new_hash, at)
+            account = actions.set_up_with_account(first, form.login.data, new_hash, at)
     except Refused as refused:
         extra = [] if form.errors else format_refusal_lines(refused)
-        return _preview(plan, 0, form, choices, extra), refused.refusal.status
+        return _render_preview(plan, 0, form, choices, extra), refused.refusal.status
     pending_files.drop(form.token.data)
     opening.close()
-    response = enter(account, url_for("front.desk"))
+    response = complete_sign_in(account, url_for("front.desk"))
     actions.add_rest(rest, account.person_id)
     remember_choices(COLUMNS, choices)
     return response
@@ -137,30 +147,30 @@ def found() -> Any:
 @allow("founding.add")
 def bring() -> Any:
     """Show the upload form for adding areas, staff or council members from a workbook."""
-    return _choose(Bring())
+    return _render_upload_page(WorkbookUploadForm())
 
 
 @bp.post("/people/add")
 @allow("founding.add")
 def check_added() -> Any:
     """Preview what the uploaded workbook would add, or list its invalid rows."""
-    return _checked(Bring())
+    return _handle_upload(WorkbookUploadForm())
 
 
 @bp.post("/people/add/confirm")
 @allow("founding.add")
 def add() -> Any:
     """Add the previewed workbook's new areas, roles and seats, then redirect to the administration page."""
-    form = Add()
-    data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
+    form = ConfirmAdditionsForm()
+    data = pending_files.load_pending_file(form.token.data or "", _SETUP_KEY).encode("latin-1")
     choices = read_column_choices(COLUMNS)
-    plan, existing_count = queries.planned(
+    plan, existing_count = queries.build_plan(
         read_workbook(data), now(), term=form.term.data or "", told=choices
     )
     try:
         actions.add_in_turns(plan, partial(actions.add, get_actor()))
     except Refused as refused:
-        return _preview(
+        return _render_preview(
             plan, existing_count, form, choices, format_refusal_lines(refused)
         ), refused.refusal.status
     pending_files.drop(form.token.data)
@@ -168,21 +178,23 @@ def add() -> Any:
     return redirect(url_for("people.administration", added=1), 303)
 
 
-def _require_open() -> None:
+def _require_setup_session() -> None:
     """Raise `Refused` if a district already exists or this session has not entered the setup code."""
     require(not queries.is_founded(), rules.ALREADY)
     require(opening.is_open(), rules.NOT_OPEN)
 
 
-def _checked(form: Bring) -> Any:
+def _handle_upload(form: WorkbookUploadForm) -> Any:
     """Validate the upload form and respond with the workbook's preview or its errors."""
     if not form.validate():
-        return _choose(form), 422
-    data, form.token.data = pending_files.read_upload(form.file, _KEPT)
-    return _previewed(form, data)
+        return _render_upload_page(form), 422
+    data, form.token.data = pending_files.read_upload(form.file, _SETUP_KEY)
+    return _preview_workbook(form, data)
 
 
-def _previewed(form: Bring, data: bytes, minimal_form: Typed | None = None) -> Any:
+def _preview_workbook(
+    form: WorkbookUploadForm, data: bytes, minimal_form: MinimalSetupForm | None = None
+) -> Any:
     """Respond with the preview of workbook `data`, or with the upload form and its errors.
 
     The file is retained for the next attempt.
@@ -190,35 +202,37 @@ def _previewed(form: Bring, data: bytes, minimal_form: Typed | None = None) -> A
     options = {"district": form.district.data or "", "term": form.term.data or ""}
     choices = read_column_choices(COLUMNS)
     try:
-        plan, existing_count = queries.planned(read_workbook(data), now(), told=choices, **options)
+        plan, existing_count = queries.build_plan(read_workbook(data), now(), told=choices, **options)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choose(
+        return _render_upload_page(
             form, minimal_form, questions=telling.build_questions(refused, choices)
         ), refused.refusal.status
     needs_administrator = not (
         plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date())
     )
     if plan.faults or needs_administrator:
-        return _choose(
+        return _render_upload_page(
             form,
             minimal_form,
             plan,
             telling.build_questions(plan, choices, needs_administrator=needs_administrator),
         ), 422
-    token = form.token.data or pending_files.keep(data.decode("latin-1"), _KEPT)
+    token = form.token.data or pending_files.keep(data.decode("latin-1"), _SETUP_KEY)
     if queries.is_founded():
-        return _preview(plan, existing_count, Add(None, token=token, term=options["term"]), choices)
-    return _preview(plan, existing_count, Found(None, token=token, **options), choices)
+        return _render_preview(
+            plan, existing_count, ConfirmAdditionsForm(None, token=token, term=options["term"]), choices
+        )
+    return _render_preview(plan, existing_count, ConfirmSetupForm(None, token=token, **options), choices)
 
 
 _MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.values(), "term")}
 """Faults that an extra form field can fix without editing the file, mapped to that field."""
 
 
-def _choose(
-    form: Bring,
-    minimal_form: Typed | None = None,
+def _render_upload_page(
+    form: WorkbookUploadForm,
+    minimal_form: MinimalSetupForm | None = None,
     plan: Plan | None = None,
     questions: ColumnQuestions | None = None,
 ) -> str:
@@ -234,7 +248,7 @@ def _choose(
     return render_template(
         "founding/bring.html",
         form=form,
-        typed=minimal_form or Typed(None, prefix="typed"),
+        typed=minimal_form or MinimalSetupForm(None, prefix="typed"),
         faults=faults[: telling.MOST],
         more=len(faults) - telling.MOST,
         missing=sorted(missing),
@@ -244,10 +258,10 @@ def _choose(
     )
 
 
-def _preview(
+def _render_preview(
     plan: Plan,
     existing_count: int,
-    form: Found | Add,
+    form: ConfirmSetupForm | ConfirmAdditionsForm,
     choices: Mapping[str, str],
     extra: list[str] | None = None,
 ) -> str:
@@ -261,7 +275,7 @@ def _preview(
         form=form,
         extra=extra,
         district=plan.district[-1],
-        made=telling.made(plan),
+        made=telling.summarize_plan(plan),
         coded=any(place.level != "grid" for place in plan.places),
         there=existing_count,
         warnings=format_warnings(plan.conflicts, now()),

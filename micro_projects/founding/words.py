@@ -79,8 +79,8 @@ def term(first: str, last: str = "") -> Term | None:
     if has_end and int(matches[1][1]) not in YEARS:
         return None
     try:
-        begins = _day(matches[0], last=False)
-        ends = _day(matches[1], last=True) + timedelta(days=1) if has_end else None
+        begins = _parse_date(matches[0], last=False)
+        ends = _parse_date(matches[1], last=True) + timedelta(days=1) if has_end else None
     except ValueError:
         return None
     return Term(begins, ends)
@@ -91,7 +91,7 @@ def is_open(text: str) -> bool:
     return text.strip() in ("至今", "长期", "在任", "在职")  # zh only
 
 
-def _day(match: re.Match[str], *, last: bool) -> date:
+def _parse_date(match: re.Match[str], *, last: bool) -> date:
     """Return the date in a regex match. Without a day, use the month's first day, or its last if `last`."""
     year, month, day = int(match[1]), int(match[2]), int(match[3] or 0)
     if day or not last:

@@ -3,8 +3,8 @@
 from flask import Blueprint
 
 from micro_projects.front.current_community import remember_visit
-from micro_projects.front.place_names import called
+from micro_projects.front.place_names import translate_place_name
 
 bp = Blueprint("front", __name__)
-bp.add_app_template_filter(called)
+bp.add_app_template_filter(translate_place_name)
 bp.after_app_request(remember_visit)

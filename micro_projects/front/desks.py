@@ -13,10 +13,10 @@ from micro_projects.community.people.rules import ROLES
 from micro_projects.community.places import queries as places
 from micro_projects.front import queries
 from micro_projects.front.links import link
-from micro_projects.front.place_names import called
+from micro_projects.front.place_names import translate_place_name
 from micro_projects.front.progress import progress
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.proposals.proposal import page_queries as proposal_pages
 from micro_projects.proposals.proposal.life import OF_ANY_CYCLE, STEPS, TONES
 from micro_projects.web import hookspecs as web_hooks
@@ -25,21 +25,23 @@ from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import Sentence, format_message
 
 _NEVER = datetime.max.replace(tzinfo=UTC)
-_COMING = 5
+_MAX_COMMUNITIES = 5
 """The maximum number of communities whose cycle is shown on an empty task list."""
 _STOPPED = STEPS["proposal.stop"]
 
 
-def desk(who: Actor, now: datetime) -> dict[str, Any]:
+def build_page_context(who: Actor, now: datetime) -> dict[str, Any]:
     """Return the template context of a user's task list: own tasks by deadline, tasks waiting on others and recent
     proposals.
     """
     items = _collect_items(who, now)
-    lines = [_line(item, now) for item in items if not item.waits]
+    lines = [_build_task_row(item, now) for item in items if not item.waits]
     return {
         "lines": lines,
         "bulk_tables": list_task_links(who, items),
-        "others": [_line(item, now) | {"late": False, "today": False} for item in items if item.waits],
+        "others": [
+            _build_task_row(item, now) | {"late": False, "today": False} for item in items if item.waits
+        ],
         "most": MOST if len(items) >= MOST else 0,
         "late": sum(line["late"] for line in lines),
         "today": sum(line["today"] for line in lines),
@@ -47,7 +49,7 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
         "oversees": bool(who.roles & {"officer", "district", "finance", "auditor"}),
         "is_firm": "contractor" in who.roles,
         "belongs": bool(who.rolls or who.bound_by),
-        "coming": _coming(who, now) if not lines else [],
+        "coming": _list_cycle_progress(who, now) if not lines else [],
         "mine": [
             {
                 "title": proposal.title or _("未命名的草稿"),
@@ -62,42 +64,44 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
 
 def list_tasks(who: Actor, now: datetime) -> list[dict[str, Any]]:
     """Return the template rows of the tasks that wait for the user."""
-    return [_line(item, now) for item in _collect_items(who, now) if not item.waits]
+    return [_build_task_row(item, now) for item in _collect_items(who, now) if not item.waits]
 
 
-def _collect_items(actor: Actor, now: datetime) -> list[DeskItem]:
+def _collect_items(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return every package's tasks for the user, by deadline."""
-    items: list[DeskItem] = []
+    items: list[TaskItem] = []
     for package in web_hooks.list_desk_items.kinds():
         items += web_hooks.list_desk_items(package, actor, now)
     items.sort(key=lambda item: item.deadline or _NEVER)
     return [item for item in items if item.endpoint in current_app.view_functions]
 
 
-def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
+def _build_task_row(item: TaskItem, now: datetime) -> dict[str, Any]:
     """Convert a task item to a template row with its text, URL and overdue and due-today flags."""
     due, today = item.deadline, now.astimezone(ZONE).date()
     last_day = (due if item.begins else due - timedelta.resolution).astimezone(ZONE).date() if due else None
     late = due is not None and due <= now and not (item.begins and last_day == today)
     return {
-        "what": _filled(item.what, item),
+        "what": _format_task_message(item.what, item),
         "url": link(item.endpoint, **item.args),
         "deadline": due,
         "late": late,
         "today": not late and last_day == today,
         "begins": item.begins,
-        "blocked": [_filled(condition, item) for condition in item.blocked],
+        "blocked": [_format_task_message(condition, item) for condition in item.blocked],
     }
 
 
-def _filled(msgid: str, item: DeskItem) -> str:
+def _format_task_message(msgid: str, item: TaskItem) -> str:
     """Translate a message and fill in the task item's parameters."""
     text = _(msgid)
-    facts = {name: called(value) if name == "place" else value for name, value in item.facts.items()}
+    facts = {
+        name: translate_place_name(value) if name == "place" else value for name, value in item.facts.items()
+    }
     return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
-def _coming(actor: Actor, now: datetime) -> list[Any]:
+def _list_cycle_progress(actor: Actor, now: datetime) -> list[Any]:
     """Return the cycle progress of the user's communities, for display when the task list is empty."""
     paths = {roll.path for roll in actor.rolls} | {holding.path for holding in actor.bound_by}
     communities = [
@@ -105,12 +109,12 @@ def _coming(actor: Actor, now: datetime) -> list[Any]:
         for place in places.communities()
         if any(place.path.startswith(path) or path.startswith(place.path) for path in paths)
     ]
-    if len(communities) > _COMING:
-        is_running = queries.begun()
+    if len(communities) > _MAX_COMMUNITIES:
+        is_running = queries.get_open_cycle_flags()
         communities = sorted(
             (place for place in communities if place.id in is_running),
             key=lambda place: not is_running[place.id],
-        )[:_COMING]
+        )[:_MAX_COMMUNITIES]
     years = queries.newest_cycles([place.id for place in communities])
     cycle_ids = [year.cycle.id for year in years.values()]
     notices = queries.notices(cycle_ids, "", now) if years else []

@@ -18,7 +18,7 @@ MOST = 3
 """The maximum number of buttons for community actions, before those that are always there."""
 
 
-class Act(NamedTuple):
+class LargeButton(NamedTuple):
     """A large button."""
 
     label: str
@@ -36,25 +36,25 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     if open_now:
         until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text
         voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
-        buttons = [Act(open_now.what, until, open_now.url, not voted)]
-        buttons += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
+        buttons = [LargeButton(open_now.what, until, open_now.url, not voted)]
+        buttons += [LargeButton(label, "", url) for label, url in open_now.more][: MOST - 1]
     place = preferred or (first.place if first else current_community.find_current(who))
     if place and place.uses("service_requests"):
         buttons.append(
-            Act(
+            LargeButton(
                 _("反映问题"),
                 _("灯坏了、垃圾没人收，告诉社区"),
                 url_for("neighbourhood.trouble", place=place.code),
             )
         )
     if who is not None:
-        buttons.append(Act(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
+        buttons.append(LargeButton(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
     if who is None:
-        buttons.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
-        buttons.append(Act(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
+        buttons.append(LargeButton(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
+        buttons.append(LargeButton(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
     elif who.unread:
-        buttons.append(Act(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
+        buttons.append(LargeButton(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
     if place and (tel_url := build_tel_url(place.phone)):
-        buttons.append(Act(_("给社区打电话"), place.phone, tel_url))
-    buttons.append(Act(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
+        buttons.append(LargeButton(_("给社区打电话"), place.phone, tel_url))
+    buttons.append(LargeButton(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
     return {"first": first, "acts": buttons}

@@ -32,15 +32,15 @@ def frame() -> dict[str, Any]:
         "nav": menu.build_links(menu.SECTIONS, place),
         "nav_more": menu.build_links(menu.COMMUNITY_PAGES, place),
         "nav_staff": menu.build_staff_links(actor, place),
-        "back_link": _find_way_back(),
-        "whose": _whose(actor) if actor else "",
+        "back_link": _find_back_url(),
+        "whose": _build_draft_owner_token(actor) if actor else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
         "demo": settings.demo,
         "rehearsal_time": now() if is_rehearsal(current_app.extensions["clock"]) else None,
         "base_url": settings.base_url,
         "settings_url": url_for("front.preferences"),
-        "sign_in_url": url_for("people.sign_in", next=_here()),
+        "sign_in_url": url_for("people.sign_in", next=_get_return_url()),
         "account_url": url_for("people.account"),
         "help_url": url_for("front.help_page"),
         "log_url": link("notices.logs"),
@@ -48,7 +48,7 @@ def frame() -> dict[str, Any]:
     }
 
 
-def _whose(actor: Actor) -> str:
+def _build_draft_owner_token(actor: Actor) -> str:
     """Return an opaque per-user token that separates users' drafts in browser storage."""
     return hmac.digest(str(current_app.secret_key).encode(), f"draft {actor.id}".encode(), "sha256").hex()[
         :12
@@ -62,15 +62,15 @@ def own_community(who: Actor) -> str:
     return next((parts[_COMMUNITY_DEPTH - 1] for parts in split_paths if len(parts) == _COMMUNITY_DEPTH), "")
 
 
-def _find_way_back() -> str:
+def _find_back_url() -> str:
     """Return where 长辈版's back button leads without JavaScript: the previous page, otherwise the home page."""
     previous = (
         if_a_page(same_site(referring_path(), "/")) if request.cookies.get(SIZE_COOKIE) == "large" else ""
     )
-    return previous if previous and previous != _here() else current_app.url_for("front.home")
+    return previous if previous and previous != _get_return_url() else current_app.url_for("front.home")
 
 
-def _here() -> str:
+def _get_return_url() -> str:
     """Return the URL to come back to after signing in: the current GET page, otherwise the home page."""
     if request.method == "GET" and request.endpoint != "people.sign_in":
         return request.full_path.rstrip("?")

@@ -10,7 +10,7 @@ from micro_projects.proposals import hookspecs as proposal_hooks
 
 BINDINGS = (
     disclosure_hooks.notice_posted.bind(indexing.notice_posted),
-    disclosure_hooks.redaction_changed.bind(indexing.withheld),
+    disclosure_hooks.redaction_changed.bind(indexing.reindex_after_redaction),
     neighbourhood_hooks.list_published.bind(indexing.list_published),
     proposal_hooks.proposal_text_changed.bind(indexing.proposal_written),
     proposal_hooks.proposal_renumbered.bind(indexing.renumber_proposal),

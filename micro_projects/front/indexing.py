@@ -38,7 +38,7 @@ def notice_posted(notice: Notice, subjects: Sequence[Any], now: datetime) -> Non
     put("notice", notice.code, notice.path, KINDS[notice.kind].name, sentence, now)
 
 
-def withheld(log_id: int, index: int) -> None:
+def reindex_after_redaction(log_id: int, index: int) -> None:
     """Update the search index for the notice at this log position, and related proposals, after content was
     redacted or restored.
     """
@@ -47,17 +47,17 @@ def withheld(log_id: int, index: int) -> None:
         return
     notice_posted(notice, (), notice.posted_at)
     if f"notice.{notice.kind}" in NOTICES:
-        _put_withheld(notice.place_id, notice.posted_at)
+        _reindex_redacted_proposals(notice.place_id, notice.posted_at)
 
 
 def forget_withheld(now: datetime) -> None:
     """Reindex proposals in areas with redactions, because earlier releases also indexed redacted text."""
     places = select(Redaction.place_id).where(Redaction.state.in_(IN_FORCE)).distinct()
     for place_id in db.session.scalars(places).all():
-        _put_withheld(place_id, now)
+        _reindex_redacted_proposals(place_id, now)
 
 
-def _put_withheld(place_id: int, now: datetime) -> None:
+def _reindex_redacted_proposals(place_id: int, now: datetime) -> None:
     """Update the search index, using redacted text, for all proposals by authors who have redactions in the
     community.
     """
@@ -68,12 +68,12 @@ def _put_withheld(place_id: int, now: datetime) -> None:
     for proposal, text in zip(
         affected, redact_versions([versions[proposal.id] for proposal in affected]), strict=True
     ):
-        _put_proposal(proposal, text, now)
+        _index_proposal(proposal, text, now)
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
     """Index a proposal's current version with redactions applied. Drafts have no version and are not indexed."""
-    _put_proposal(proposal, redact_version(words), now)
+    _index_proposal(proposal, redact_version(words), now)
 
 
 def renumber_proposal(proposal: Proposal, old_code: str, now: datetime) -> None:
@@ -83,7 +83,7 @@ def renumber_proposal(proposal: Proposal, old_code: str, now: datetime) -> None:
     proposal_written(proposal, proposals.version(proposal.id, proposal.version), now)
 
 
-def _put_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
+def _index_proposal(proposal: Proposal, text: Text, now: datetime) -> None:
     """Index a proposal under the given (already redacted) title and text."""
     body = "\n".join(line.value for line in text.shown())
     put("proposal", proposal.code, proposal.path, text.title, body, now)
@@ -98,24 +98,26 @@ def list_published(place: Place, kind: str, lines: Sequence[ListLine], now: date
     """Start updating the search index for a newly published duty or service list: drop a batch of old entries and
     process one more batch. The scheduler does the rest.
     """
-    _forget([entry_id for entry_id, _ in _of_list(place.path, kind).values()][:ENTRIES])
-    some_of_list(place.id, kind)
+    _delete_entries([entry_id for entry_id, _ in _load_list_entries(place.path, kind).values()][:ENTRIES])
+    index_list_batch(place.id, kind)
 
 
-def some_of_list(place_id: int, kind: str) -> bool:
+def index_list_batch(place_id: int, kind: str) -> bool:
     """Do one batch of updating the search index for an area's newest duty or service list; return False once
     nothing is left to do.
     """
     edition, path = lists.newest(place_id, kind), db.session.get_one(Place, place_id).path
     assert edition is not None
-    indexed = _of_list(path, kind)
+    indexed = _load_list_entries(path, kind)
     if older := [entry_id for entry_id, at in indexed.values() if at != edition.at]:
-        _forget(older[:ENTRIES])
+        _delete_entries(older[:ENTRIES])
         return True
     entries, terms = [], []
     for line in lists.lines_but(edition.id, indexed, ENTRIES):
         body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
-        entries.append((kind, line.code, path, line.name, _excerpt(body), bulk.encode_instant(edition.at)))
+        entries.append(
+            (kind, line.code, path, line.name, _build_excerpt(body), bulk.encode_instant(edition.at))
+        )
         terms.append(search_rules.indexed(f"{line.name} {line.code}", body))
         if sum(map(len, terms)) > TERMS:
             break
@@ -133,7 +135,7 @@ def some_of_list(place_id: int, kind: str) -> bool:
     return bool(entries)
 
 
-def _of_list(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
+def _load_list_entries(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
     """Return line code -> (search entry id, edition time) for the search index entries of an area's duty or service
     list.
     """
@@ -142,13 +144,13 @@ def _of_list(path: str, kind: str) -> dict[str, tuple[int, datetime]]:
     return {code: (entry_id, at) for code, entry_id, at in rows}
 
 
-def _forget(entry_ids: Sequence[int]) -> None:
+def _delete_entries(entry_ids: Sequence[int]) -> None:
     """Delete these search entries and their terms."""
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id.in_(entry_ids)))
     db.session.execute(delete(SearchEntry).where(SearchEntry.id.in_(entry_ids)))
 
 
-def _excerpt(body: str) -> str:
+def _build_excerpt(body: str) -> str:
     """Return the first 120 characters of the text, with whitespace collapsed, for a search result."""
     return " ".join(body.split())[:EXCERPT]
 
@@ -159,7 +161,7 @@ def put(kind: str, code: str, path: str, title: str, body: str, now: datetime) -
     if row is None:
         row = SearchEntry(kind=kind, code=code, path=path, title=title, excerpt="", at=now)
         db.session.add(row)
-    row.title, row.excerpt = title, _excerpt(body)
+    row.title, row.excerpt = title, _build_excerpt(body)
     db.session.flush()
     db.session.execute(delete(SearchTerm).where(SearchTerm.entry_id == row.id))
     terms = search_rules.indexed(f"{title} {code}", body)

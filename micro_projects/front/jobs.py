@@ -14,14 +14,14 @@ from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.lists.models import ListEdition
 
 LIST = "search.list"
-_NEW = ~exists().where(DueWork.job == LIST, DueWork.key == cast(ListEdition.id, Text))
+_NOT_INDEXED = ~exists().where(DueWork.job == LIST, DueWork.key == cast(ListEdition.id, Text))
 
 
 def editions(now: datetime) -> Iterator[Due]:
     """Yield a scheduler job item for each edition of a duty or service list that is not yet fully in the search
     index.
     """
-    for edition_id, at in db.session.execute(select(ListEdition.id, ListEdition.at).where(_NEW)):
+    for edition_id, at in db.session.execute(select(ListEdition.id, ListEdition.at).where(_NOT_INDEXED)):
         yield Due(str(edition_id), at)
 
 
@@ -30,13 +30,21 @@ def index_some(due: Due, now: datetime) -> bool:
     work.
     """
     edition = db.session.get_one(ListEdition, int(due.key))
-    return indexing.some_of_list(edition.place_id, edition.kind)
+    return indexing.index_list_batch(edition.place_id, edition.kind)
 
 
-def whole(due: Due, now: datetime) -> None:
+def finish_indexing(due: Due, now: datetime) -> None:
     """Do nothing. This is the required final step of the search indexing job, whose work is all done in batches by
     `index_some`.
     """
 
 
-JOBS = (Job(LIST, editions, whole, among=exists(select(ListEdition.id).where(_NEW)), piece=index_some),)
+JOBS = (
+    Job(
+        LIST,
+        editions,
+        finish_indexing,
+        among=exists(select(ListEdition.id).where(_NOT_INDEXED)),
+        piece=index_some,
+    ),
+)

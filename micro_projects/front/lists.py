@@ -11,7 +11,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.front.links import link
 
-Way: TypeAlias = tuple[str, str, Mapping[str, str | int]]
+LinkSpec: TypeAlias = tuple[str, str, Mapping[str, str | int]]
 """A link: label, endpoint and URL arguments."""
 _FEATURES = {
     "bank.differences": "bank",
@@ -30,17 +30,17 @@ def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]
             topic,
             [(name, link(target, **url_args)) for name, target, url_args in specs if target not in unused],
         )
-        for topic, specs in _ways(place, cycle)
+        for topic, specs in _list_link_specs(place, cycle)
     )
     available = [(topic, [(name, url) for name, url in rows if url]) for topic, rows in groups]
     return [(topic, rows) for topic, rows in available if rows]
 
 
-def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
+def _list_link_specs(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[LinkSpec]]]:
     """Return (topic, [(label, endpoint, URL arguments)]) for all list pages of a community's cycle."""
     place_args: dict[str, str | int] = {"place": place.code}
     cycle_args = place_args | {"year": cycle.slug}
-    data_links: list[Way] = [
+    data_links: list[LinkSpec] = [
         (_("工作成效：年度数据"), "neighbourhood.indicators", place_args | {"year": cycle.year}),
         (_("开放数据"), "open_data.cycle", cycle_args),
     ]

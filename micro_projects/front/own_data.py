@@ -9,7 +9,7 @@ from typing import Any
 from flask_babel import gettext as _
 from sqlalchemy import ScalarSelect, Select, Table, func, select, union
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, PersonSecret
@@ -24,7 +24,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import queries as exchange
 from micro_projects.neighbourhood.exchange.models import Need
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.proposals.proposal.models import Proposal, ProposalDraft
 from micro_projects.supervision.audits.acts.words import WORDS
 
@@ -55,8 +55,8 @@ SECRETS = {
     "wechat": N_("微信公众号"),
 }
 SEALED: dict[str, Callable[[int], Mapping[str, str]]] = {
-    "need": lambda key: {"words": exchange.words(db.session.get_one(Need, key))},
-    "person_request": lambda key: requests.typed(db.session.get_one(PersonRequest, key)),
+    "need": lambda key: {"words": exchange.decrypt_need_text(db.session.get_one(Need, key))},
+    "person_request": lambda key: requests.decrypt_form_data(db.session.get_one(PersonRequest, key)),
 }
 """The tables in `WRITTEN` that encrypt their text, with a function that decrypts a row by id."""
 LAST = 20
@@ -65,15 +65,15 @@ LAST = 20
 
 def page(who: Actor, now: datetime) -> dict[str, Any]:
     """Return the template context of the personal data page: stored details, content counts and recent actions."""
-    counts = db.session.execute(*_select_page(who.id)).one()
+    counts = db.session.execute(*_select_content_counts(who.id)).one()
     content_counts = [
         (_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)
     ]
     return {
-        "known": _known(who.id),
+        "known": _decrypt_details(who.id),
         "entry": people.my_entry(who.id),
         "written": [(name, count) for name, count in content_counts if count],
-        "acts": _acts(who.id, LAST),
+        "acts": _list_audit_entries(who.id, LAST),
         "years": rules.KEPT.days // 365,
         "firm_years": (rules.KEPT + rules.FIRMS_LONGER).days // 365,
         "in_office": bool(who.bound_by),
@@ -81,17 +81,17 @@ def page(who: Actor, now: datetime) -> dict[str, Any]:
 
 
 @built_once
-def _select_page(
+def _select_content_counts(
     person_id: int,
 ) -> Select[int, int, int, int, int, int, int, int, int, int, *tuple[Any, ...]]:
     """Build the query for the personal data page: one count per table of content written by or to the person
     (`WRITTEN`).
     """
-    counts = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
+    counts = [_select_row_count(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
     return select(*counts)
 
 
-def whole(who: Actor, now: datetime) -> dict[str, Any]:
+def build_export(who: Actor, now: datetime) -> dict[str, Any]:
     """Return all of the user's personal data as a JSON-serialisable dict with translated section names."""
     person = db.session.get_one(Person, who.id)
     account = db.session.get(Account, who.id)
@@ -100,26 +100,27 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
         _("生成时间"): now.isoformat(),
         _("对外显示的名字"): person.public_name,
         _("账号"): account.login if account else "",
-        _("登记的信息"): dict(_known(who.id)),
-        _("名册登记"): _plain(entry._asdict()) if entry else {},
+        _("登记的信息"): dict(_decrypt_details(who.id)),
+        _("名册登记"): _to_json_row(entry._asdict()) if entry else {},
         _("角色"): [
             {
                 _("角色"): _(ROLES[holding.role]),
                 _("地方"): holding.place,
-                _("开始"): _said(holding.from_on),
-                _("结束"): _said(holding.until_on),
+                _("开始"): _to_json_value(holding.from_on),
+                _("结束"): _to_json_value(holding.until_on),
             }
             for holding in people.holdings(who.id, now)
         ],
         _("办理记录"): [
-            {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code} for at, act, code in _acts(who.id)
+            {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code}
+            for at, act, code in _list_audit_entries(who.id)
         ],
-        _("草稿"): _drafts(who.id),
-        _("反映时写的话"): _reported(who.id),
-    } | {_(name): _rows(table, column, who.id) for table, (column, name) in WRITTEN.items()}
+        _("草稿"): _export_drafts(who.id),
+        _("反映时写的话"): _export_service_request_texts(who.id),
+    } | {_(name): _export_rows(table, column, who.id) for table, (column, name) in WRITTEN.items()}
 
 
-def _known(person_id: int) -> list[tuple[str, str]]:
+def _decrypt_details(person_id: int) -> list[tuple[str, str]]:
     """Return the person's decrypted details as (label, value) pairs; empty if their key has been destroyed."""
     wrapped_key = people.key_of(person_id)
     query = select(PersonSecret.kind, PersonSecret.ciphertext).where(PersonSecret.person_id == person_id)
@@ -130,13 +131,13 @@ def _known(person_id: int) -> list[tuple[str, str]]:
     return [(_(name), decrypt(kind, sealed[kind])) for kind, name in SECRETS.items() if kind in sealed]
 
 
-def _acts(person_id: int, limit: int | None = None) -> list[tuple[datetime, str, str]]:
+def _list_audit_entries(person_id: int, limit: int | None = None) -> list[tuple[datetime, str, str]]:
     """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `limit`."""
     query = (
-        select(JournalEntry.at, JournalEntry.act, SubjectRow.code)
-        .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
-        .where(JournalEntry.person_id == person_id)
-        .order_by(JournalEntry.id.desc())
+        select(AuditEntry.at, AuditEntry.act, SubjectRow.code)
+        .outerjoin(SubjectRow, SubjectRow.id == AuditEntry.subject_id)
+        .where(AuditEntry.person_id == person_id)
+        .order_by(AuditEntry.id.desc())
         .limit(limit)
     )
     return [
@@ -145,40 +146,47 @@ def _acts(person_id: int, limit: int | None = None) -> list[tuple[datetime, str,
     ]
 
 
-def _drafts(person_id: int) -> list[dict[str, Any]]:
+def _export_drafts(person_id: int) -> list[dict[str, Any]]:
     """Return the person's proposal drafts as JSON-serialisable dicts."""
     query = select(ProposalDraft).join(Proposal, Proposal.id == ProposalDraft.proposal_id)
     rows = db.session.scalars(query.where(Proposal.author_id == person_id).order_by(Proposal.id))
-    return [_plain({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]
+    return [_to_json_row({**row.words.columns(), "saved_at": row.saved_at}) for row in rows]
 
 
-def _reported(person_id: int) -> list[dict[str, Any]]:
+def _export_service_request_texts(person_id: int) -> list[dict[str, Any]]:
     """Return what the person wrote on their own service requests, and on those these were merged into or became."""
-    keys = (Matter.id, Matter.joined_id, Matter.signal_id)
-    request_ids = union(*(select(key).where(Matter.reporter_id == person_id) for key in keys))
+    keys = (ServiceRequest.id, ServiceRequest.joined_id, ServiceRequest.signal_id)
+    request_ids = union(*(select(key).where(ServiceRequest.reporter_id == person_id) for key in keys))
     query = (
-        select(SubjectRow.code, MatterTurn.at, MatterTurn.text)
-        .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
-        .where(MatterTurn.matter_id.in_(request_ids), MatterTurn.by_id == person_id, MatterTurn.text != "")
+        select(SubjectRow.code, ServiceRequestEvent.at, ServiceRequestEvent.text)
+        .join(SubjectRow, SubjectRow.id == ServiceRequestEvent.matter_id)
+        .where(
+            ServiceRequestEvent.matter_id.in_(request_ids),
+            ServiceRequestEvent.by_id == person_id,
+            ServiceRequestEvent.text != "",
+        )
     )
-    return [_plain(dict(row)) for row in db.session.execute(query.order_by(MatterTurn.id)).mappings()]
+    return [
+        _to_json_row(dict(row))
+        for row in db.session.execute(query.order_by(ServiceRequestEvent.id)).mappings()
+    ]
 
 
-def _table(name: str) -> Table:
+def _get_table(name: str) -> Table:
     """Return the SQLAlchemy table with this name."""
     return db.metadata.tables[name]
 
 
-def _counted(name: str, column: str, person_id: int) -> ScalarSelect[int]:
+def _select_row_count(name: str, column: str, person_id: int) -> ScalarSelect[int]:
     """Return a scalar subquery counting the rows of table `name` whose `column` is the person's id."""
-    table = _table(name)
+    table = _get_table(name)
     return select(func.count()).select_from(table).where(table.c[column] == person_id).scalar_subquery()
 
 
-def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
+def _export_rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
     """Return the person's rows of table `name`, decrypted, without ids, hashes or references to other people."""
-    table = _table(name)
-    overrides: Mapping[str, Any] = letters.words() if name == "letter" else {}
+    table = _get_table(name)
+    overrides: Mapping[str, Any] = letters.build_display_columns() if name == "letter" else {}
     columns = [
         overrides.get(table_column.name, table_column)
         for table_column in table.c
@@ -190,19 +198,19 @@ def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
     if name in SEALED:
         for row in rows:
             row |= SEALED[name](row.pop("id"))
-    return [_plain(row) for row in rows]
+    return [_to_json_row(row) for row in rows]
 
 
-def _plain(row: dict[str, Any]) -> dict[str, Any]:
+def _to_json_row(row: dict[str, Any]) -> dict[str, Any]:
     """Return the row with JSON-serialisable values, dropping empty and binary ones."""
     return {
-        name: _said(value)
+        name: _to_json_value(value)
         for name, value in row.items()
         if value not in (None, "") and not isinstance(value, bytes)
     }
 
 
-def _said(value: Any) -> Any:
+def _to_json_value(value: Any) -> Any:
     """Convert a date or `Money` value to a string; return other values unchanged."""
     if isinstance(value, datetime | date):
         return value.isoformat()

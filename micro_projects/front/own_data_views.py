@@ -16,17 +16,17 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.downloads import save_as
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import leave_for
+from micro_projects.web.logout_marker import sign_out_and_redirect
 
 
 @bp.get("/account/data")
 @allow("people.own_data")
 def own_data_page() -> Any:
     """Show the user's stored personal data, its retention period and the deletion options."""
-    return _page(None)
+    return _render_page(None)
 
 
-def _page(refused: Refused | None) -> str:
+def _render_page(refused: Refused | None) -> str:
     """Render the personal data page with any error."""
     error_lines = translate_refusal(refused.refusal, refused.facts) if refused else ()
     return render_template("front/own_data.html", **own_data.page(get_actor(), now()), refused=error_lines)
@@ -36,7 +36,7 @@ def _page(refused: Refused | None) -> str:
 @allow("people.own_data")
 def own_data_file() -> Any:
     """Send all of the user's personal data as a JSON download."""
-    body = json.dumps(own_data.whole(get_actor(), now()), ensure_ascii=False, indent=1)
+    body = json.dumps(own_data.build_export(get_actor(), now()), ensure_ascii=False, indent=1)
     response = Response(body, mimetype="application/json")
     save_as(response, "my-data.json")
     response.headers["Cache-Control"] = "no-store"
@@ -48,7 +48,10 @@ def own_data_file() -> Any:
 def forget_contacts() -> Any:
     """Delete the user's phone number, postal address and messaging contacts."""
     return handle_form(
-        None, lambda at: actions.forget_contacts(get_actor(), at), _page, url_for("front.own_data_page")
+        None,
+        lambda at: actions.forget_contacts(get_actor(), at),
+        _render_page,
+        url_for("front.own_data_page"),
     )
 
 
@@ -56,9 +59,11 @@ def forget_contacts() -> Any:
 @allow("people.close_account")
 def close_account() -> Any:
     """Close the user's account and sign them out."""
-    return handle_form(None, lambda at: actions.close_account(get_actor(), at), _page, lambda _done: _left())
+    return handle_form(
+        None, lambda at: actions.close_account(get_actor(), at), _render_page, lambda _done: _sign_out()
+    )
 
 
-def _left() -> Any:
+def _sign_out() -> Any:
     """Sign the user out and redirect to the home page."""
-    return leave_for(url_for("front.home"))
+    return sign_out_and_redirect(url_for("front.home"))

@@ -16,10 +16,10 @@ from micro_projects.community.places import calendar_rules
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import pack_table
-from micro_projects.cycles.folding import folded
+from micro_projects.cycles.folding import render_ruleset
 from micro_projects.cycles.rules import NO_CYCLE
 from micro_projects.cycles.rules import STATES as CYCLE_STATES
-from micro_projects.cycles.station_rules import RESOLVE, Standing
+from micro_projects.cycles.station_rules import RESOLVE, CycleProgress
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.forums import queries as forums
 from micro_projects.deliberation.forums.models import Forum
@@ -28,8 +28,8 @@ from micro_projects.execution.funds.year.queries import load_year_totals
 from micro_projects.front import five, lists, overview, queries, search_queries, search_rules
 from micro_projects.front.links import link
 from micro_projects.front.models import SearchEntry
-from micro_projects.front.place_names import called
-from micro_projects.front.progress import Open, Progress, notice_line, open_to, progress
+from micro_projects.front.place_names import translate_place_name
+from micro_projects.front.progress import Progress, SuggestedAction, notice_line, progress, suggest_action
 from micro_projects.front.search_pages import find_pages
 from micro_projects.kernel import text
 from micro_projects.kernel.actor import Actor
@@ -80,7 +80,7 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     """Return the home page's context: communities' cycle progress (the `preferred` one and the user's own
     first), running notices and overdue approvals.
     """
-    communities, owed = places.communities(), owed_queries.owed("", now)
+    communities, owed = places.communities(), owed_queries.load_outstanding("", now)
     own_place_ids = (
         {roll.place_id for roll in who.rolls} | {holding.place_id for holding in who.holdings}
         if who
@@ -89,7 +89,7 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     places_by_id, directory = {area.id: area for area in communities}, places.directory(communities)
     preferred_id = preferred.id if preferred else 0
     if directory:
-        communities = _foremost(communities, own_place_ids | {preferred_id})
+        communities = _choose_featured_communities(communities, own_place_ids | {preferred_id})
     years = queries.newest_cycles([area.id for area in communities])
     cycle_ids = [year.cycle.id for year in years.values()]
     with_cycle = [place for place in communities if place.id in years]
@@ -105,8 +105,8 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     notices = queries.notices(cycle_ids, with_cycle[0].path if directory and with_cycle else "", now)
     sessions, rounds = queries.meetings("", now, cycle_ids, open_in=with_cycle[0].id if with_cycle else 0)
     notices_by_cycle, rounds_by_cycle = (
-        _by_cycle(notices, lambda summary: summary.notice.cycle_id),
-        _by_cycle(rounds, lambda voting_round: voting_round.cycle_id),
+        _group_by_cycle(notices, lambda summary: summary.notice.cycle_id),
+        _group_by_cycle(rounds, lambda voting_round: voting_round.cycle_id),
     )
     lines = []
     for index, place in enumerate(with_cycle):
@@ -128,35 +128,35 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     return {
         "first": featured,
         "own": is_own,
-        "open_now": _at_home(who, featured, local_sessions, rounds, now)
+        "open_now": _suggest_home_action(who, featured, local_sessions, rounds, now)
         if featured and not is_outsider
         else None,
         "lines": [line for line in lines if line is not featured][:SHOWN_IN_FULL],
         "others": [line for line in lines if line is not featured][SHOWN_IN_FULL:],
         "without": [area for area in communities if area.id not in years],
         "directory": directory,
-        "running": _running(
+        "running": _build_running_notice_rows(
             [summary for summary in notices if featured and summary.notice.place_id == featured.place.id],
             places_by_id,
             now,
         ),
-        "elsewhere": _running(
+        "elsewhere": _build_running_notice_rows(
             [summary for summary in notices if not featured or summary.notice.place_id != featured.place.id],
             places_by_id,
             now,
         ),
-        "sessions": [_session_line(session) for session in local_sessions],
+        "sessions": [_build_session_row(session) for session in local_sessions],
         "overview": overview.build_overview(featured.place, featured.cycle, now) if featured else None,
-        "overdue": _overdue(owed.approvals, now),
+        "overdue": _build_overdue_rows(owed.approvals, now),
         "not_ratified": owed.not_ratified,
     }
 
 
-def _foremost(communities: Sequence[Place], own_place_ids: set[int]) -> list[Place]:
+def _choose_featured_communities(communities: Sequence[Place], own_place_ids: set[int]) -> list[Place]:
     """Choose the communities to feature in a large district: the user's own, or else one with a cycle, preferring
     open cycles.
     """
-    is_open = queries.begun()
+    is_open = queries.get_open_cycle_flags()
     with_cycle = [place for place in communities if place.id in is_open]
     own_communities = [place for place in with_cycle if place.id in own_place_ids]
     return sorted(own_communities or with_cycle, key=lambda place: not is_open[place.id])[
@@ -164,7 +164,9 @@ def _foremost(communities: Sequence[Place], own_place_ids: set[int]) -> list[Pla
     ]
 
 
-def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> defaultdict[int | None, list[T]]:
+def _group_by_cycle(
+    rows: Sequence[T], cycle_of: Callable[[T], int | None]
+) -> defaultdict[int | None, list[T]]:
     """Group rows by cycle id."""
     groups: defaultdict[int | None, list[T]] = defaultdict(list)
     for row in rows:
@@ -172,23 +174,23 @@ def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> default
     return groups
 
 
-def _open_now(
+def _suggest_action(
     actor: Actor | None,
     place: Place,
     cycle_progress: Progress | None,
     sessions: Sequence[CouncilSession],
     *,
     under_way: bool = False,
-) -> Open | None:
+) -> SuggestedAction | None:
     """Return the most urgent action to suggest to the visitor in a community, such as proposing or voting, or None.
 
     `cycle_progress` is the cycle's progress. During voting it looks up whether they are eligible and have voted.
     """
     voter, channel = None, None
     if actor and cycle_progress and cycle_progress.round and cycle_progress.standing.why == "voting":
-        voter_status = voting.mine_of(cycle_progress.round.id, actor.id)
+        voter_status = voting.get_voter_status(cycle_progress.round.id, actor.id)
         voter, channel = voter_status.voter, voter_status.channel
-    return open_to(
+    return suggest_action(
         actor,
         place,
         cycle_progress,
@@ -200,18 +202,18 @@ def _open_now(
     )
 
 
-def _at_home(
+def _suggest_home_action(
     actor: Actor | None,
     cycle_progress: Progress,
     sessions: Sequence[CouncilSession],
     rounds: Sequence[Round],
     now: datetime,
-) -> Open | None:
+) -> SuggestedAction | None:
     """Return the home page's main action, or None.
 
     An earlier cycle's open vote takes priority over the newest cycle's actions.
     """
-    default_action = _open_now(actor, cycle_progress.place, cycle_progress, sessions)
+    default_action = _suggest_action(actor, cycle_progress.place, cycle_progress, sessions)
     for voting_round in rounds:
         earlier = (
             voting_round.place_id == cycle_progress.place.id
@@ -221,9 +223,9 @@ def _at_home(
             voting_progress = replace(
                 cycle_progress,
                 round=voting_round,
-                standing=Standing(RESOLVE, "voting", voting_round.closes_at),
+                standing=CycleProgress(RESOLVE, "voting", voting_round.closes_at),
             )
-            if ballot := _open_now(actor, cycle_progress.place, voting_progress, ()):
+            if ballot := _suggest_action(actor, cycle_progress.place, voting_progress, ()):
                 other_actions = (
                     [(default_action.label, default_action.url), *default_action.more]
                     if default_action
@@ -238,8 +240,8 @@ def _at_home(
     return default_action
 
 
-def _running(
-    notices: Sequence[queries.Shown], places_by_id: dict[int, Place], now: datetime
+def _build_running_notice_rows(
+    notices: Sequence[queries.NoticeListItem], places_by_id: dict[int, Place], now: datetime
 ) -> list[dict[str, Any]]:
     """Return template rows for the notices that are still running, soonest ending first."""
     running = [
@@ -249,7 +251,7 @@ def _running(
     return [notice_line(summary, places_by_id) for summary in running[: queries.RUNNING]]
 
 
-def _overdue(overdue: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
+def _build_overdue_rows(overdue: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
     """Return template rows (title, URL, deadline, working days late) for proposals whose approval by the
     sub-district is overdue (P14).
     """
@@ -274,28 +276,30 @@ def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
     notices = queries.notices([current.cycle.id] if current else [], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
     cycle_progress = progress(place, current, notices, rounds, now) if current else None
-    counts = queries.at_hand(current.cycle.id if current else 0, place.id)
-    notice_rows = _running(notices, {place.id: place}, now)
+    counts = queries.load_community_counts(current.cycle.id if current else 0, place.id)
+    notice_rows = _build_running_notice_rows(notices, {place.id: place}, now)
     earlier = [year.cycle for year in active[1:] if year.cycle.state == "open"]
     decided = {voting_round.cycle_id for voting_round in rounds if voting_round.state == "adopted"}
     current_cycle = current.cycle if current else None
     return {
-        "desks": five.desks(place, current_cycle, counts, len(notice_rows), earlier=earlier, decided=decided),
+        "desks": five.build_tiles(
+            place, current_cycle, counts, len(notice_rows), earlier=earlier, decided=decided
+        ),
         "place": place,
         "line": cycle_progress,
-        "open_now": _at_home(who, cycle_progress, sessions, rounds, now)
+        "open_now": _suggest_home_action(who, cycle_progress, sessions, rounds, now)
         if cycle_progress
-        else _open_now(who, place, None, sessions),
+        else _suggest_action(who, place, None, sessions),
         "running": notice_rows,
         "overview": overview.build_overview(place, current_cycle, now) if current_cycle else None,
-        "sessions": [_session_line(session) for session in sessions],
-        "forums": [_forum_line(forum) for forum in forums.coming(place.path)],
+        "sessions": [_build_session_row(session) for session in sessions],
+        "forums": [_build_forum_row(forum) for forum in forums.coming(place.path)],
         "rounds": [
-            _round_line(voting_round, now)
+            _build_round_row(voting_round, now)
             for voting_round in rounds
             if current_cycle and (voting_round.cycle_id == current_cycle.id or voting_round.state in RUNNING)
         ],
-        "holders": _holders(place, now),
+        "holders": _list_role_holders(place, now),
         "roll": counts.roll,
         "cycles": [
             {
@@ -334,7 +338,7 @@ HELP = (
 """Search keywords that suggest a help page: (keywords, title, endpoint)."""
 
 
-def _asks(query: str, keywords: str) -> bool:
+def _contains_keyword(query: str, keywords: str) -> bool:
     """Return whether the search text contains any of the space-separated `keywords`."""
     return any(word in to_simplified(query) for word in keywords.split())
 
@@ -343,7 +347,7 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
     """Run the search in the query arguments and return the results page's context, falling back to near matches."""
     query = text.clean_line(asked.get("q", ""))[:80]
     kind = asked.get("kind", "") if asked.get("kind", "") in SEARCHED else ""
-    term_lists = search_rules.ways(query)
+    term_lists = search_rules.expand_query(query)
     # Show proposals, projects and services before the notices about them.
     top_hits = () if kind else search_queries.search_any(term_lists, THINGS, limit=FIRST)
     shown_ids = [row.id for row in top_hits]
@@ -351,27 +355,31 @@ def search(asked: Mapping[str, str]) -> dict[str, Any]:
     rows = search_queries.search_any(term_lists, [kind] if kind else [], "", after_id(), SIZE + 1, shown_ids)
     is_fuzzy = not (top_hits or rows or after_id())
     if is_fuzzy and (topic := search_rules.extract_topic(query)):
-        rows = search_queries.search_closest(search_rules.asked(topic), [kind] if kind else THINGS, FIRST)
+        rows = search_queries.search_closest(
+            search_rules.tokenize_query(topic), [kind] if kind else THINGS, FIRST
+        )
     elif is_fuzzy:
-        rows = search_queries.search_any(search_rules.nearly(query), [kind] if kind else [], limit=FIRST)
+        rows = search_queries.search_any(
+            search_rules.list_typo_variants(query), [kind] if kind else [], limit=FIRST
+        )
     result_page = page(rows, lambda row: row.id)
     return {
         "typed": query,
         "kind": kind,
         "nearly": is_fuzzy,
         "kinds": [("", _("全部"))] + [(key, _(name)) for key, (name, _endpoint) in SEARCHED.items()],
-        "rows": [_found_line(row) for row in (*top_hits, *result_page.rows)],
+        "rows": [_build_search_row(row) for row in (*top_hits, *result_page.rows)],
         "next_key": result_page.next_key,
         "help": find_pages(query)
         + [
             (_(title), link(endpoint))
             for keywords, title, endpoint in HELP
-            if query and _asks(query, keywords)
+            if query and _contains_keyword(query, keywords)
         ],
     }
 
 
-def _found_line(row: SearchEntry) -> dict[str, str]:
+def _build_search_row(row: SearchEntry) -> dict[str, str]:
     """Convert a search hit to a template row.
 
     In English, notice titles are translated and their Chinese excerpts dropped.
@@ -386,7 +394,7 @@ def _found_line(row: SearchEntry) -> dict[str, str]:
     }
 
 
-def _session_line(session: Any) -> dict[str, Any]:
+def _build_session_row(session: Any) -> dict[str, Any]:
     """Convert a council session to a template row."""
     return {
         "title": _("居民议事会会议"),
@@ -396,7 +404,7 @@ def _session_line(session: Any) -> dict[str, Any]:
     }
 
 
-def _forum_line(forum: Forum) -> dict[str, Any]:
+def _build_forum_row(forum: Forum) -> dict[str, Any]:
     """Convert a consultation forum to a template row."""
     return {
         "title": _("%(form)s：%(topic)s", form=_(FORUM_FORMS[forum.form]), topic=forum.topic),
@@ -406,7 +414,7 @@ def _forum_line(forum: Forum) -> dict[str, Any]:
     }
 
 
-def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
+def _build_round_row(round_: Round, now: datetime) -> dict[str, Any]:
     """Convert a voting round to a template row."""
     return {
         "title": round_pages.title_of(round_),
@@ -417,13 +425,17 @@ def _round_line(round_: Round, now: datetime) -> dict[str, Any]:
     }
 
 
-def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
+def _list_role_holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
     """Return (role label, holders' names) for roles held in or above the area, except project supervisors and
     contractors.
     """
     by_role: dict[str, dict[tuple[int, str], str]] = {}
     for holder in people.holders(place.path, now):
-        name = holder.name if holder.place == place.name else f"{holder.name}（{called(holder.place)}）"
+        name = (
+            holder.name
+            if holder.place == place.name
+            else f"{holder.name}（{translate_place_name(holder.place)}）"
+        )
         by_role.setdefault(holder.role, {})[holder.person_id, name] = name
     return [
         (_(ROLES[role]), list(by_role[role].values()))
@@ -432,7 +444,7 @@ def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
     ]
 
 
-def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
+def _count_proposals_by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
     """Return (state label, count) for a cycle's proposals, counting urgent orders stopped by an objection
     separately.
     """
@@ -467,17 +479,21 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
         "place": place,
         "line": cycle_progress,
         "phases": current.phases,
-        "open_now": _open_now(who, place, cycle_progress, sessions, under_way=under_way),
+        "open_now": _suggest_action(who, place, cycle_progress, sessions, under_way=under_way),
         "notices": [notice_line(summary, {place.id: place}) for summary in cycle_progress.shown],
         "sessions": [
-            _session_line(session) for session in sessions if session.cycle_id in (None, current.cycle.id)
+            _build_session_row(session)
+            for session in sessions
+            if session.cycle_id in (None, current.cycle.id)
         ],
         "rounds": [
-            _round_line(voting_round, now)
+            _build_round_row(voting_round, now)
             for voting_round in rounds
             if voting_round.cycle_id == current.cycle.id
         ],
-        "states": _by_state(current.cycle.id, ruleset.for_procedure(cycle_progress.simplified).resolve_by),
+        "states": _count_proposals_by_state(
+            current.cycle.id, ruleset.for_procedure(cycle_progress.simplified).resolve_by
+        ),
         "state": _(CYCLE_STATES[current.cycle.state]),
         "pool": Money(ruleset.pool),
         "budget": ruleset.round_budget(),
@@ -487,7 +503,7 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
             (_("应急预备金"), ruleset.share(ruleset.urgent_reserve, Money(ruleset.pool)), 3),
         ],
         "main_lines": pack_table.lines(ruleset, MAIN_RULES, previous_ruleset),
-        "rules": folded(current.cycle, compared),
+        "rules": render_ruleset(current.cycle, compared),
         "compared": compared,
         "lists": lists.of_cycle(place, current.cycle),
         "adjacent": [*later[-1:], *earlier[:1]],

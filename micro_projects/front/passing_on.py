@@ -37,7 +37,7 @@ SHORT = 60
 """The maximum characters of a proposal's problem statement in a shared message."""
 
 
-class PassedOn(NamedTuple):
+class ShareContent(NamedTuple):
     """The content to share: title, area name, summary and absolute URL."""
 
     title: str
@@ -48,36 +48,36 @@ class PassedOn(NamedTuple):
     """When the item entered its current state; used as the generated file's date."""
 
 
-def _proposal(code: str, now: datetime) -> PassedOn:
+def _summarize_proposal(code: str, now: datetime) -> ShareContent:
     """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
     page = proposal_pages.load_proposal_page(code)
     proposal = page.proposal
     require(proposal.is_public, proposal_rules.NO_PROPOSAL)
-    until, history = proposal_showing.deadline(page), proposal_showing.life(proposal)
+    until, history = proposal_showing.deadline(page), proposal_showing.build_timeline(proposal)
     hold_sentence = proposal_showing.held_sentence(page, holds.of_subject(proposal.id))
     summary = hold_sentence or proposal_showing.first_sentence(page, until, now, history)
     if page.version:
-        summary = f"{_in_short(redact_version(page.version).problem)}\n{summary}"
-    return _made(
+        summary = f"{_truncate(redact_version(page.version).problem)}\n{summary}"
+    return _build_share_content(
         proposal.title, page.place, summary, url_for("proposals.proposal", code=code), proposal.state_since
     )
 
 
-def _in_short(text: str) -> str:
+def _truncate(text: str) -> str:
     """Collapse whitespace and truncate the text to `SHORT` characters with an ellipsis."""
     collapsed = " ".join(text.split())
     return collapsed if len(collapsed) <= SHORT else f"{collapsed[:SHORT]}…"
 
 
-def _notice(code: str, now: datetime) -> PassedOn:
+def _summarize_notice(code: str, now: datetime) -> ShareContent:
     """Build the shareable summary of a notice."""
-    posted = notice_pages.posted(code)
+    posted = notice_pages.load_notice_page(code)
     title, summary = notice_showing.title(posted.notice), notice_showing.sentence(posted.entry)
     address = url_for("notices.notice", code=posted.notice.code)
-    return _made(title, posted.place, summary, address, posted.notice.posted_at)
+    return _build_share_content(title, posted.place, summary, address, posted.notice.posted_at)
 
 
-def _round(code: str, now: datetime) -> PassedOn:
+def _summarize_round(code: str, now: datetime) -> ShareContent:
     """Build the shareable summary of a voting round."""
     voting_round = rounds.round_or_404(code)
     summary = round_pages.state_of(voting_round)
@@ -86,7 +86,7 @@ def _round(code: str, now: datetime) -> PassedOn:
             "正在投票，到%(closes)s截止。名册上的居民都可以投。", closes=last_minute(voting_round.closes_at)
         )
     place = db.session.get_one(Place, voting_round.place_id)
-    return _made(
+    return _build_share_content(
         round_pages.title_of(voting_round),
         place,
         summary,
@@ -95,21 +95,21 @@ def _round(code: str, now: datetime) -> PassedOn:
     )
 
 
-def _made(title: str, place: Place, summary: str, path: str, since: datetime) -> PassedOn:
-    """Build a `PassedOn` with the area's display name and the absolute URL for `path`."""
-    return PassedOn(
+def _build_share_content(title: str, place: Place, summary: str, path: str, since: datetime) -> ShareContent:
+    """Build a `ShareContent` with the area's display name and the absolute URL for `path`."""
+    return ShareContent(
         title, get_place_name(place), summary, f"{current_app.extensions['settings'].base_url}{path}", since
     )
 
 
-KINDS: Mapping[str, Callable[[str, datetime], PassedOn]] = {
-    "proposal": _proposal,
-    "notice": _notice,
-    "round": _round,
+KINDS: Mapping[str, Callable[[str, datetime], ShareContent]] = {
+    "proposal": _summarize_proposal,
+    "notice": _summarize_notice,
+    "round": _summarize_round,
 }
 
 
-def of(kind: str, code: str, now: datetime) -> PassedOn:
+def load_share_content(kind: str, code: str, now: datetime) -> ShareContent:
     """Return the shareable summary of a proposal, notice or round.
 
     Raises `Refused` (404) if the kind or code is unknown.
@@ -117,19 +117,19 @@ def of(kind: str, code: str, now: datetime) -> PassedOn:
     return require_found(KINDS.get(kind), NO_SUCH_KIND)(code, now)
 
 
-def words(one: PassedOn) -> str:
+def format_share_text(one: ShareContent) -> str:
     """Return the summary as plain text for a chat group: area, title, status and URL."""
     return f"【{one.place}】{one.title}\n{one.said}\n{one.address}"
 
 
-def drawn(one: PassedOn, form: str) -> bytes:
+def render_poster(one: ShareContent, form: str) -> bytes:
     """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
     prompt, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
-    return _drawn(one, form, prompt, note, _("网址的二维码"))
+    return _typeset_poster(one, form, prompt, note, _("网址的二维码"))
 
 
 @lru_cache(maxsize=64)
-def _drawn(content: PassedOn, file_format: str, prompt: str, note: str, alt: str) -> bytes:
+def _typeset_poster(content: ShareContent, file_format: str, prompt: str, note: str, alt: str) -> bytes:
     """Typeset the share card or poster (cached). `prompt`, `note` and `alt` are the translated captions."""
     data = {
         "card": file_format == "png",

@@ -18,9 +18,9 @@ from micro_projects.web.pdf.documents import pdf
 @allow("front.read")
 def pass_on(kind: str, code: str) -> Any:
     """Show the share page for a proposal, notice or round."""
-    content = passing_on.of(kind, code, now())
+    content = passing_on.load_share_content(kind, code, now())
     return render_template(
-        "front/pass_on.html", one=content, words=passing_on.words(content), kind=kind, code=code
+        "front/pass_on.html", one=content, words=passing_on.format_share_text(content), kind=kind, code=code
     )
 
 
@@ -28,15 +28,15 @@ def pass_on(kind: str, code: str) -> Any:
 @allow("front.read")
 def passed_picture(kind: str, code: str) -> Any:
     """Send an item's PNG share card, which is also used in link previews."""
-    content = passing_on.of(kind, code, now())
+    content = passing_on.load_share_content(kind, code, now())
     with acquire_slot():
-        return Response(passing_on.drawn(content, "png"), mimetype="image/png")
+        return Response(passing_on.render_poster(content, "png"), mimetype="image/png")
 
 
 @bp.get("/pass-on/<kind>/<code>.pdf")
 @allow("front.read")
 def poster(kind: str, code: str) -> Any:
     """Send an item's printable PDF poster."""
-    content = passing_on.of(kind, code, now())
+    content = passing_on.load_share_content(kind, code, now())
     with acquire_slot():
-        return pdf(passing_on.drawn(content, "pdf"), code)
+        return pdf(passing_on.render_poster(content, "pdf"), code)

@@ -10,7 +10,7 @@ from micro_projects.extensions import db
 from micro_projects.web.i18n.locale import language
 
 
-def called(name: str | None) -> str:
+def translate_place_name(name: str | None) -> str:
     """Return an area's name in the reader's language, falling back to Chinese.
 
     Names never change, so they are cached per process.
@@ -19,11 +19,11 @@ def called(name: str | None) -> str:
         return name or ""
     english: dict[str, str] = current_app.extensions.get("english_places", {})
     if name not in english:
-        english = current_app.extensions["english_places"] = {**english, name: "", **_english()}
+        english = current_app.extensions["english_places"] = {**english, name: "", **_load_english_names()}
     return english[name] or name
 
 
-def _english() -> dict[str, str]:
+def _load_english_names() -> dict[str, str]:
     """Return Chinese name -> English name for all areas; empty where areas with the same name differ in English."""
     query = select(Place.name, func.min(Place.name_en), func.max(Place.name_en)).group_by(Place.name)
     return {name: first if first == last else "" for name, first, last in db.session.execute(query)}

@@ -12,13 +12,13 @@ from flask_babel import gettext as _
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import station_rules
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.station_rules import Posted, Standing, Vote
+from micro_projects.cycles.station_rules import CycleProgress, NoticeSummary, Vote
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.front import rules
 from micro_projects.front.links import link
-from micro_projects.front.queries import Shown, Year
+from micro_projects.front.queries import NoticeListItem, Year
 from micro_projects.kernel.actor import Actor
 from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds.lost_days import seems_closed
@@ -32,10 +32,10 @@ class Progress:
 
     place: Place
     cycle: Cycle
-    standing: Standing
+    standing: CycleProgress
     dates: list[str]
     days_left: int | None
-    shown: Sequence[Shown]
+    shown: Sequence[NoticeListItem]
     round: Round | None
     simplified: bool = False
     """Whether the stage and round are those of the simplified procedure."""
@@ -63,13 +63,13 @@ class Progress:
     def step_url(self) -> str:
         """The URL of the current step's proposals, notice, vote or projects; the cycle's page until there is one."""
         page = _STEP_PAGES.get(self.standing.at, "")
-        return _pages(self.place, self, ()).get(page) or self.url
+        return _build_action_urls(self.place, self, ()).get(page) or self.url
 
 
 def progress(
     place: Place,
     year: Year,
-    shown: Sequence[Shown],
+    shown: Sequence[NoticeListItem],
     rounds: Sequence[Round],
     now: datetime,
     *,
@@ -97,13 +97,15 @@ def progress(
         key=lambda voting_round: voting_round.id,
         default=None,
     )
-    vote = _vote(newest, now) if newest else None
-    stage = station_rules.standing(cycle.state, year.phases, posted, vote, now)
+    vote = _summarize_vote(newest, now) if newest else None
+    stage = station_rules.compute_progress(cycle.state, year.phases, posted, vote, now)
     return Progress(
         place,
         cycle,
         stage,
-        _dates(year, station_rules.gates(posted, vote, now), newest, now, simplified) if dated else [],
+        _format_stage_dates(year, station_rules.gates(posted, vote, now), newest, now, simplified)
+        if dated
+        else [],
         station_rules.days_left(stage.until, now, ZONE),
         cycle_notices,
         newest,
@@ -111,7 +113,7 @@ def progress(
     )
 
 
-def _shows_simplified(notices: Sequence[Shown], rounds: Sequence[Round]) -> bool:
+def _shows_simplified(notices: Sequence[NoticeListItem], rounds: Sequence[Round]) -> bool:
     """Return whether a cycle's progress is that of its simplified proposals, which lead until they are decided."""
     for voting_round in rounds:
         if voting_round.state != "adopted":
@@ -129,7 +131,7 @@ def _shows_simplified(notices: Sequence[Shown], rounds: Sequence[Round]) -> bool
     )
 
 
-def _vote(voting_round: Round, now: datetime) -> Vote:
+def _summarize_vote(voting_round: Round, now: datetime) -> Vote:
     """Return the facts about a voting round that are needed to work out which stage its budgeting cycle is at."""
     return Vote(
         voting_round.state == "adopted",
@@ -144,8 +146,8 @@ def _vote(voting_round: Round, now: datetime) -> Vote:
     )
 
 
-def _dates(
-    year: Year, gates: Mapping[str, Posted], round_: Round | None, now: datetime, simplified: bool
+def _format_stage_dates(
+    year: Year, gates: Mapping[str, NoticeSummary], round_: Round | None, now: datetime, simplified: bool
 ) -> list[str]:
     """Return a formatted date range for each of the cycle's seven stages; `simplified` ones have no earliest date."""
     proposing, deliberating = year.phases["proposing"], year.phases["deliberating"]
@@ -153,37 +155,37 @@ def _dates(
     if round_ and not round_.without_vote:
         voting = (round_.opens_at, get_closing_time(round_, now))
     return [
-        _span(*proposing),
-        _notice_span(gates.get("D1")),
-        "" if simplified else _span(*deliberating),
-        _notice_span(gates.get("D2")),
-        "" if simplified and voting[1] is None else _span(*voting),
-        _notice_span(gates.get("D3")),
-        "" if simplified else _span(*year.phases["executing"]),
+        _format_date_range(*proposing),
+        _format_notice_period(gates.get("D1")),
+        "" if simplified else _format_date_range(*deliberating),
+        _format_notice_period(gates.get("D2")),
+        "" if simplified and voting[1] is None else _format_date_range(*voting),
+        _format_notice_period(gates.get("D3")),
+        "" if simplified else _format_date_range(*year.phases["executing"]),
     ]
 
 
-def _span(starts: datetime, ends: datetime | None) -> str:
+def _format_date_range(starts: datetime, ends: datetime | None) -> str:
     """Format a phase's date range, or its earliest start if it has no end."""
     if ends is None:
         return str(_("最早%(day)s", day=short_day(starts)))
-    return f"{short_day(starts)}–{short_day(_last_day(ends))}"
+    return f"{short_day(starts)}–{short_day(_get_last_instant(ends))}"
 
 
-def _notice_span(notice: Posted | None) -> str:
+def _format_notice_period(notice: NoticeSummary | None) -> str:
     """Format a notice's period; empty if there is no notice or it has no period."""
     if notice is None or notice.ends_at is None:
         return ""
-    return f"{short_day(notice.posted_at)}–{short_day(_last_day(notice.ends_at))}"
+    return f"{short_day(notice.posted_at)}–{short_day(_get_last_instant(notice.ends_at))}"
 
 
-def _last_day(ends: datetime) -> datetime:
+def _get_last_instant(ends: datetime) -> datetime:
     """Return the last instant before the exclusive end `ends`."""
     return ends - timedelta.resolution
 
 
 @dataclass(frozen=True, slots=True)
-class Open:
+class SuggestedAction:
     """An action available to the visitor, with the URL where it is done."""
 
     what: str
@@ -195,7 +197,7 @@ class Open:
     """Other available actions, as (label, URL)."""
 
 
-def open_to(
+def suggest_action(
     who: Actor | None,
     place: Place,
     now_at: Progress | None,
@@ -205,7 +207,7 @@ def open_to(
     on_paper: bool = False,
     voter: bool | None = None,
     under_way: bool = False,
-) -> Open | None:
+) -> SuggestedAction | None:
     """Return the most urgent action open to the visitor in a community, with the others attached; None if there is
     none.
 
@@ -221,7 +223,7 @@ def open_to(
         household=round_ is not None and round_.unit == "household",
         on_web=round_ is not None and round_.on_web and not on_paper,
     )
-    pages = _pages(place, now_at, sessions) | ({"plan": ""} if under_way else {})
+    pages = _build_action_urls(place, now_at, sessions) | ({"plan": ""} if under_way else {})
     stage = now_at.standing if now_at else None
     offers = rules.offers(visitor, stage, {name for name, url in pages.items() if url})
     if not offers:
@@ -229,7 +231,7 @@ def open_to(
     if now_at and now_at.cycle.pack_hash and pages["propose"] and rules.PROPOSE_NOW not in offers:
         offers.append(rules.PROPOSE_NOW)  # between batches, into the project pool
     first, *others = offers
-    return Open(
+    return SuggestedAction(
         _(first.what),
         _(first.text),
         pages[first.page],
@@ -243,7 +245,7 @@ _DATED = ("propose", "notice", "vote", "ballot")
 """Page keys whose action ends with the current stage."""
 
 
-def _pages(
+def _build_action_urls(
     place: Place, cycle_progress: Progress | None, sessions: Sequence[CouncilSession]
 ) -> dict[str, str]:
     """Return the URLs for the actions that a community's page can suggest (propose, vote, object and so on), by
@@ -290,7 +292,7 @@ _STEP_PAGES = dict.fromkeys(_GATES, "notice") | {
 }
 
 
-def notice_line(shown: Shown, places: dict[int, Place]) -> dict[str, Any]:
+def notice_line(shown: NoticeListItem, places: dict[int, Place]) -> dict[str, Any]:
     """Convert a notice to a template row with its period and number of open objections."""
     notice = shown.notice
     place = places.get(notice.place_id)

@@ -25,7 +25,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.station_rules import Posted, Window
+from micro_projects.cycles.station_rules import NoticeSummary, Window
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.sessions.models import CouncilSession
@@ -38,7 +38,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, ordinal_to_slug
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
 from micro_projects.proposals.listing.models import ProposalCount
 from micro_projects.proposals.listing.queries import select_counts
@@ -58,11 +58,11 @@ class Year(NamedTuple):
 
 def newest_cycles(place_ids: Sequence[int]) -> dict[int, Year]:
     """Return each community's open cycle, or else its newest, keyed by community id."""
-    return {year.cycle.place_id: year for year in _years(*_newest(place_ids))}
+    return {year.cycle.place_id: year for year in _load_cycles_with_phases(*_select_newest_cycles(place_ids))}
 
 
 @built_once
-def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
+def _select_newest_cycles(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
     """Build the query for each community's open or else newest cycle, joined to its phases."""
     rank = Cycle.ordinal + case((Cycle.state == "open", 10**9), else_=0)
     newest = (
@@ -72,17 +72,17 @@ def _newest(place_ids: Sequence[int]) -> Select[Cycle, Phase]:
         .group_by(SubjectRow.place_id)
         .subquery()
     )
-    query = _with_phases().where(SubjectRow.place_id.in_(place_ids))
+    query = _select_cycles_with_phases().where(SubjectRow.place_id.in_(place_ids))
     return query.join(newest, and_(newest.c.place_id == SubjectRow.place_id, newest.c.rank == rank))
 
 
-def begun() -> dict[int, bool]:
+def get_open_cycle_flags() -> dict[int, bool]:
     """Return community id -> whether it has an open cycle, for communities with any cycle."""
-    return {place_id: bool(is_open) for place_id, is_open in db.session.execute(*_begun())}
+    return {place_id: bool(is_open) for place_id, is_open in db.session.execute(*_select_open_cycle_flags())}
 
 
 @built_once
-def _begun() -> Select[int, int]:
+def _select_open_cycle_flags() -> Select[int, int]:
     """Build the query for (community id, has an open cycle)."""
     query = select(SubjectRow.place_id, func.max(case((Cycle.state == "open", 1), else_=0)))
     query = query.join(Cycle, Cycle.id == SubjectRow.id).where(SubjectRow.kind == Cycle.KIND)
@@ -91,23 +91,23 @@ def _begun() -> Select[int, int]:
 
 def cycles_of(place_id: int) -> list[Year]:
     """Return a community's cycles with their phases, newest first."""
-    return _years(*_all_years(place_id))
+    return _load_cycles_with_phases(*_select_community_cycles(place_id))
 
 
 @built_once
-def _all_years(place_id: int) -> Select[Cycle, Phase]:
+def _select_community_cycles(place_id: int) -> Select[Cycle, Phase]:
     """Build the query for a community's cycles joined to their phases."""
-    return _with_phases().where(SubjectRow.place_id == place_id)
+    return _select_cycles_with_phases().where(SubjectRow.place_id == place_id)
 
 
-def _with_phases() -> Select[Cycle, Phase]:
+def _select_cycles_with_phases() -> Select[Cycle, Phase]:
     """Build the base query for cycles joined to their phases, newest first."""
     query = select(Cycle, Phase).join(SubjectRow, SubjectRow.id == Cycle.id)
     query = query.where(SubjectRow.kind == Cycle.KIND).options(contains_eager(Cycle.subject))
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.ordinal.desc(), Cycle.id)
 
 
-def _years(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
+def _load_cycles_with_phases(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
     """Execute a (cycle, phase) query with parameters `params` and group the phases by cycle."""
     years: dict[int, Year] = {}
     for cycle, phase in db.session.execute(query, params):
@@ -116,40 +116,40 @@ def _years(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
     return list(years.values())
 
 
-class Shown(NamedTuple):
+class NoticeListItem(NamedTuple):
     """A notice with its counts of released subjects and open objections."""
 
     notice: Notice
-    posted: Posted
+    posted: NoticeSummary
 
 
-def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
+def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[NoticeListItem]:
     """Return, oldest first, these cycles' notices of rules, proposals, deliberation and results, plus the 20
     running notices under the area `path` that end soonest. Each comes with its subject and objection counts.
     """
-    summaries: dict[int, Shown] = {}
-    for notice, outage, *counts in db.session.execute(*_notices(cycle_ids, path, now)):
-        posted = Posted(notice.kind, notice.posted_at, notice.ends_at, *counts)
+    summaries: dict[int, NoticeListItem] = {}
+    for notice, outage, *counts in db.session.execute(*_select_notices(cycle_ids, path, now)):
+        posted = NoticeSummary(notice.kind, notice.posted_at, notice.ends_at, *counts)
         posted = replace(posted, box_checked=notice.letter_box_at is not None)
         if outage and not posted.passed and seems_over_after(notice, [outage], now):
-            summaries[notice.id] = Shown(notice, replace(posted, days_owed=True))
-        summaries.setdefault(notice.id, Shown(notice, posted))
+            summaries[notice.id] = NoticeListItem(notice, replace(posted, days_owed=True))
+        summaries.setdefault(notice.id, NoticeListItem(notice, posted))
     return list(summaries.values())
 
 
 @built_once
-def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
+def _select_notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for these cycles' main notices and the soonest-ending running notices under the area `path`.
 
     Rows are the notice, any outage it has not been extended for, and counts of subjects, released subjects, open
     objections, upheld procedural objections, proposals on the ballot and projects.
     """
     subjects, released = (
-        _of_notice(aggregate, NoticeSubject.notice_id)
+        _select_per_notice(aggregate, NoticeSubject.notice_id)
         for aggregate in (func.count(), func.count(NoticeSubject.released_at))
     )
-    objections = _of_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
-    upheld = _of_notice(func.count(), Objection.notice_id).where(
+    objections = _select_per_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
+    upheld = _select_per_notice(func.count(), Objection.notice_id).where(
         Objection.state == "upheld", Objection.subject_id.is_(None)
     )
     on_ballot = select(func.coalesce(func.max(ProposalCount.proposals), 0)).where(
@@ -169,7 +169,7 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tupl
     return query.where(Notice.id.in_(notice_ids)).order_by(Notice.id)
 
 
-def _of_notice(aggregate: Any, notice_column: Any) -> Select[int]:
+def _select_per_notice(aggregate: Any, notice_column: Any) -> Select[int]:
     """Build a subquery computing `aggregate` over rows whose column `notice_column` is the outer notice's id, so only listed
     notices are counted.
     """
@@ -183,29 +183,35 @@ def meetings(
 
     With `cycle_ids`, rounds are limited to those cycles plus any open round in community `open_in`.
     """
-    statement = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids, open_in)
+    statement = (
+        _select_area_meetings(path) if cycle_ids is None else _select_cycle_meetings(path, cycle_ids, open_in)
+    )
     rows: Sequence[Any] = db.session.execute(*statement).all()
     return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
 
 
 @built_once
-def _meetings(path: str) -> Select[CouncilSession, Round]:
+def _select_area_meetings(path: str) -> Select[CouncilSession, Round]:
     """Build the query for upcoming or running council sessions and all non-void voting rounds under the area
     `path`.
     """
-    return _met(path, SubjectRow.place_id.in_(places.ids_below(path)))
+    return _select_sessions_and_rounds(path, SubjectRow.place_id.in_(places.ids_below(path)))
 
 
 @built_once
-def _meetings_of(path: str, cycle_ids: Sequence[int], open_in: int) -> Select[CouncilSession, Round]:
+def _select_cycle_meetings(
+    path: str, cycle_ids: Sequence[int], open_in: int
+) -> Select[CouncilSession, Round]:
     """Build the query for upcoming or running council sessions, these cycles' voting rounds and the open rounds in
     community `open_in`, under the area `path`.
     """
     running = and_(SubjectRow.place_id == open_in, Round.state == "open")
-    return _met(path, SubjectRow.cycle_id.in_(cycle_ids), running)
+    return _select_sessions_and_rounds(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
 
-def _met(path: str, *round_filters: ColumnElement[bool]) -> Select[CouncilSession, Round]:
+def _select_sessions_and_rounds(
+    path: str, *round_filters: ColumnElement[bool]
+) -> Select[CouncilSession, Round]:
     """Build the query for upcoming or running council sessions, and non-void voting rounds that match any
     `counting` condition, under the area `path`.
 
@@ -232,7 +238,7 @@ def _met(path: str, *round_filters: ColumnElement[bool]) -> Select[CouncilSessio
 
 
 @unpacks_until("matters")
-class AtHand(NamedTuple):
+class CommunityCounts(NamedTuple):
     """The headline counts for a community's page."""
 
     proposals: dict[str, int]
@@ -250,18 +256,18 @@ class AtHand(NamedTuple):
     """How many cycles have a project under way."""
 
 
-def at_hand(cycle_id: int, place_id: int) -> AtHand:
+def load_community_counts(cycle_id: int, place_id: int) -> CommunityCounts:
     """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
-    totals = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
+    totals = {row[0]: row[1] for row in db.session.execute(*_select_community_counts(cycle_id, place_id))}
     names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
     for name in (".running_year", ".project_year"):
         totals[name] = totals[name] and ordinal_to_slug(totals[name])
     others = [totals.pop(f".{name}", 0) or 0 for name in names]
-    return AtHand(totals, *others)
+    return CommunityCounts(totals, *others)
 
 
 @built_once
-def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
+def _select_community_counts(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     """Build the union query of (name, number) rows for a community page's headline figures.
 
     A name is a proposal state with its count in the cycle, or starts with a dot: roll size, unfinished projects,
@@ -274,8 +280,8 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     projects = select(literal(".projects"), func.count(Project.id)).join(
         SubjectRow, SubjectRow.id == Project.id
     )
-    service_requests = select(literal(".matters"), func.count(Matter.id)).join(
-        SubjectRow, SubjectRow.id == Matter.id
+    service_requests = select(literal(".matters"), func.count(ServiceRequest.id)).join(
+        SubjectRow, SubjectRow.id == ServiceRequest.id
     )
     running = Project.state.not_in(PROJECT.finals)
     newest = func.max(Cycle.ordinal)
@@ -290,7 +296,9 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
         select_counts(cycle_id),
         roll,
         projects.where(in_place, SubjectRow.kind == Project.KIND, running),
-        service_requests.where(in_place, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
+        service_requests.where(
+            in_place, SubjectRow.kind == ServiceRequest.KIND, ServiceRequest.state.in_(HOLDING)
+        ),
         select_years(".running_year", newest).where(running),
         select_years(".project_year", newest),
         select_years(".running_years", func.count(Cycle.id.distinct())).where(running),
@@ -299,15 +307,15 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
 
 def by_state(cycle_id: int) -> dict[str, int]:
     """Count a cycle's submitted proposals by state."""
-    return {row[0]: row[1] for row in db.session.execute(*_by_state(cycle_id))}
+    return {row[0]: row[1] for row in db.session.execute(*_select_counts_by_state(cycle_id))}
 
 
-_by_state = built_once(select_counts)
+_select_counts_by_state = built_once(select_counts)
 
 
 def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:
     """Return the cycle's submitted proposals counted by state, and the size of the community's roll."""
-    totals = at_hand(cycle_id, place_id)
+    totals = load_community_counts(cycle_id, place_id)
     return totals.proposals, totals.roll
 
 

@@ -14,7 +14,7 @@ from micro_projects.cycles.station_rules import (
     DELIBERATE,
     EXECUTE,
     PROPOSE,
-    Standing,
+    CycleProgress,
 )
 from micro_projects.kernel.refusal import N_
 
@@ -149,16 +149,16 @@ _STARTING = {"pack": (READ_RULES,), "held": (READ_RULES,)}
 _NOTICE_OVER = ("letter_box", "box_checked", "notice_owed")
 
 
-def offers(who: Visitor, standing: Standing | None, pages: Collection[str]) -> list[Offer]:
+def offers(who: Visitor, standing: CycleProgress | None, pages: Collection[str]) -> list[Offer]:
     """Return the actions to suggest to the visitor, most urgent first, limited to those whose page is in `pages`."""
     candidates = (
         VOTE if candidate is CAST and CAST.page not in pages else candidate
-        for candidate in _wanted(who, standing)
+        for candidate in _list_candidate_offers(who, standing)
     )
     return [offer for offer in candidates if offer.page in pages]
 
 
-def _wanted(visitor: Visitor, stage: Standing | None) -> list[Offer]:
+def _list_candidate_offers(visitor: Visitor, stage: CycleProgress | None) -> list[Offer]:
     """Return the actions that suit the visitor's roles and the cycle's stage, most urgent first."""
     if stage is None:
         return [PLAN] if visitor.roles & {"moderator", "worker"} else []
@@ -176,7 +176,7 @@ def _wanted(visitor: Visitor, stage: Standing | None) -> list[Offer]:
     if "council_member" in visitor.roles:
         role_offers.append(SESSION)
     if stage.why == "voting" and visitor.voted:
-        return [*role_offers, _received(visitor)]
+        return [*role_offers, _build_voted_offer(visitor)]
     if stage.why == "voting" and not visitor.on_web:
         return [*role_offers, AT_COUNTER]
     if stage.why == "screening":
@@ -192,7 +192,7 @@ def _wanted(visitor: Visitor, stage: Standing | None) -> list[Offer]:
     ]
 
 
-def _received(visitor: Visitor) -> Offer:
+def _build_voted_offer(visitor: Visitor) -> Offer:
     """Return the "ballot received" message, adjusted for household and offline voting."""
     offer = HOUSEHOLD_VOTED if visitor.household else VOTED
     return offer if visitor.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)

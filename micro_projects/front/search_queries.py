@@ -28,7 +28,7 @@ def search_any(
         return []
     subqueries = []
     for terms in ways:  # limit each alternative separately: a common word matches thousands
-        query = _holding(terms).join(SearchEntry, SearchEntry.id == SearchTerm.entry_id)
+        query = _select_entries_with_terms(terms).join(SearchEntry, SearchEntry.id == SearchTerm.entry_id)
         if kinds:
             query = query.where(SearchEntry.kind.in_(kinds))
         if path:
@@ -54,7 +54,7 @@ def search_closest(terms: Sequence[str], kinds: Collection[str], limit: int) -> 
     return db.session.scalars(query.limit(limit)).all() if terms else []
 
 
-def _holding(terms: Sequence[str]) -> Select[int]:
+def _select_entries_with_terms(terms: Sequence[str]) -> Select[int]:
     """Build the query for the ids of search index entries that contain all the terms, driven by the longest
     (probably rarest).
     """
@@ -70,10 +70,10 @@ def _holding(terms: Sequence[str]) -> Select[int]:
 
 def entry(kind: str, code: str) -> SearchEntry | None:
     """Return an item's search entry, or None."""
-    return db.session.scalars(*_entry(kind, code)).first()
+    return db.session.scalars(*_select_entry(kind, code)).first()
 
 
 @built_once
-def _entry(kind: str, code: str) -> Select[SearchEntry]:
+def _select_entry(kind: str, code: str) -> Select[SearchEntry]:
     """Build the query for an item's search entry."""
     return select(SearchEntry).where(SearchEntry.kind == kind, SearchEntry.code == code)

@@ -60,7 +60,7 @@ SHORTEST = 3
 """The minimum query length for tolerating one wrong character."""
 
 
-def ways(typed: str) -> list[list[str]]:
+def expand_query(typed: str) -> list[list[str]]:
     """Return the term lists for a query and its other spellings and synonyms. An entry must match one of them."""
     plain = to_simplified(normalize_width(typed))
     # As typed too: earlier releases indexed traditional characters unconverted.
@@ -74,7 +74,7 @@ def ways(typed: str) -> list[list[str]]:
                 for other in synonyms
                 if other != matched_word
             ]
-    return [terms for question in dict.fromkeys(questions) if (terms := asked(question))][:MOST_WAYS]
+    return [terms for question in dict.fromkeys(questions) if (terms := tokenize_query(question))][:MOST_WAYS]
 
 
 def extract_topic(typed: str) -> str:
@@ -83,16 +83,16 @@ def extract_topic(typed: str) -> str:
     return _FILLER.sub(" ", topic).strip() if questions else ""
 
 
-def nearly(typed: str) -> list[list[str]]:
+def list_typo_variants(typed: str) -> list[list[str]]:
     """Return term lists for a Chinese query with each character left out in turn, to tolerate one typo."""
     plain = "".join(to_simplified(typed).split())[:MOST_ASKED]
     if len(plain) < SHORTEST or any(character.isascii() for character in plain):
         return []  # dropping a digit would give a different number
-    variants = [asked(f"{plain[:index]} {plain[index + 1 :]}") for index in range(len(plain))]
+    variants = [tokenize_query(f"{plain[:index]} {plain[index + 1 :]}") for index in range(len(plain))]
     return [terms for terms in variants if any(len(term) > 1 for term in terms)]
 
 
-def asked(typed: str) -> list[str]:
+def tokenize_query(typed: str) -> list[str]:
     """Split a search query into at most eight distinct terms (character bigrams and words), all of which a result
     must contain.
     """

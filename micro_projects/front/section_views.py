@@ -20,7 +20,7 @@ from micro_projects.web.context import now
 def open_proposals(place: str) -> ResponseReturnValue:
     """Redirect to the proposals of the community's open or latest cycle."""
     community = places.community(place)
-    cycle = cycles.binding(community.id)
+    cycle = cycles.find_in_force(community.id)
     if cycle is None:
         return render_template("front/no_proposals.html", place=community)
     return redirect(url_for("proposals.listing", place=place, year=cycle.slug))

@@ -66,7 +66,7 @@ def cycle_proof(place: str, year: Slug) -> Any:
 @allow("front.desk")
 def desk() -> Any:
     """Show the current user's task list."""
-    return render_template("front/desk.html", **desks.desk(get_actor(), now()))
+    return render_template("front/desk.html", **desks.build_page_context(get_actor(), now()))
 
 
 @bp.app_template_global()

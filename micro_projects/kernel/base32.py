@@ -16,7 +16,7 @@ _READ_AS = str.maketrans("ILO", "110")
 _HYPHENS = str.maketrans("", "", "-‐‑–—－_.·")  # separators that keyboards and printed pages produce
 
 
-def written(number: int, length: int) -> str:
+def encode(number: int, length: int) -> str:
     """Encode the low bits of `number` as exactly `length` base32 characters."""
     return "".join(ALPHABET[number >> (5 * position) & 31] for position in reversed(range(length)))
 
@@ -51,7 +51,7 @@ def of_secret(secret: bytes, length: int) -> str:
     """Derive from `secret` a deterministic code of `length` characters, including the check character."""
     while True:
         secret = hashlib.sha256(secret).digest()
-        code = written(int.from_bytes(secret), length - 1)
+        code = encode(int.from_bytes(secret), length - 1)
         if (check := check_of(code)) in ALPHABET:
             return code + check
 

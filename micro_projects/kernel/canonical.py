@@ -32,14 +32,14 @@ class NotCanonical(ValueError):  # noqa: N818 - reads as what it says
 
 def dump(value: Value) -> bytes:
     """Encode `value` as canonical UTF-8 JSON. Raises `NotCanonical` rather than normalising anything."""
-    _check(value, "$", 0)
+    _check_value(value, "$", 0)
     return _JSON.encode(value).encode()
 
 
 def load(data: bytes) -> Value:
     """Decode canonical JSON. Raises `NotCanonical` unless `data` is byte for byte the canonical encoding."""
     try:
-        value: Value = json.loads(data.decode(), object_pairs_hook=_distinct)
+        value: Value = json.loads(data.decode(), object_pairs_hook=_reject_duplicate_keys)
     except NotCanonical:
         raise
     except (ValueError, RecursionError) as error:
@@ -52,7 +52,7 @@ def load(data: bytes) -> Value:
 def dump_entry(value: Value) -> bytes:
     """Encode a public log entry as canonical JSON. Raises `NotCanonical` if it cannot be, or exceeds 65,535 bytes."""
     data = dump(value)
-    _fits(data)
+    _check_entry_size(data)
     return data
 
 
@@ -61,7 +61,7 @@ def load_entry(data: bytes) -> Value:
 
     Raises `NotCanonical` if it exceeds 65,535 bytes or is not byte for byte canonical JSON.
     """
-    _fits(data)
+    _check_entry_size(data)
     return load(data)
 
 
@@ -70,13 +70,13 @@ def sha256_of(value: Value) -> bytes:
     return sha256(dump(value)).digest()
 
 
-def _fits(data: bytes) -> None:
+def _check_entry_size(data: bytes) -> None:
     """Raise `NotCanonical` if the data is too long for a log entry."""
     if len(data) > ENTRY_BYTES:
         raise NotCanonical(f"an entry of {len(data)} bytes; at most {ENTRY_BYTES}")
 
 
-def _check(value: object, path: str, depth: int) -> None:
+def _check_value(value: object, path: str, depth: int) -> None:
     """Raise `NotCanonical`, naming the path `path`, unless `value` can be canonical JSON: no floats, huge
     integers, non-NFC text, non-ASCII keys or deep nesting.
     """
@@ -89,15 +89,15 @@ def _check(value: object, path: str, depth: int) -> None:
             return
         for index, item in enumerate(value):
             if not _is_ascii(item):
-                _check(item, f"{path}[{index}]", depth + 1)
+                _check_value(item, f"{path}[{index}]", depth + 1)
     elif isinstance(value, dict):
         for key, item in value.items():
             if not (isinstance(key, str) and key.isascii()):
                 raise NotCanonical(f"{path}: a key that is not an ASCII string")
             if not _is_ascii(item):
-                _check(item, f"{path}.{key}", depth + 1)
+                _check_value(item, f"{path}.{key}", depth + 1)
     else:
-        _check_plain(value, path)
+        _check_scalar(value, path)
 
 
 def _is_ascii(value: object) -> bool:
@@ -105,7 +105,7 @@ def _is_ascii(value: object) -> bool:
     return isinstance(value, str) and value.isascii()
 
 
-def _check_plain(value: object, path: str) -> None:
+def _check_scalar(value: object, path: str) -> None:
     """Raise `NotCanonical` unless a scalar is allowed in canonical JSON: an NFC string, an integer of at most 53
     bits, a boolean or None.
     """
@@ -128,7 +128,7 @@ def _check_string(value: str, path: str) -> None:
         raise NotCanonical(f"{path}: a string that is not NFC")
 
 
-def _distinct(pairs: Iterable[tuple[str, Value]]) -> dict[str, Value]:
+def _reject_duplicate_keys(pairs: Iterable[tuple[str, Value]]) -> dict[str, Value]:
     """Build a JSON object's dict, raising `NotCanonical` for a duplicate key."""
     result: dict[str, Value] = {}
     for key, value in pairs:

@@ -26,12 +26,12 @@ def to_simplified(text: str) -> str:
 
 def list_numeral_spellings(text: str) -> list[str]:
     """Return the text, then with the numbers of buildings and the like in digits and in Chinese numerals."""
-    digits = _NUMBERED.sub(lambda match: _spell(match[1], in_digits=True), text)
-    numerals = _NUMBERED.sub(lambda match: _spell(match[1], in_digits=False), text)
+    digits = _NUMBERED.sub(lambda match: _spell_number(match[1], in_digits=True), text)
+    numerals = _NUMBERED.sub(lambda match: _spell_number(match[1], in_digits=False), text)
     return list(dict.fromkeys((text, digits, numerals)))
 
 
-def _spell(number: str, *, in_digits: bool) -> str:
+def _spell_number(number: str, *, in_digits: bool) -> str:
     """Write a number in digits or in Chinese numerals; return it unchanged if it is not one number."""
     import cn2an  # slow to import, and rarely needed
 

@@ -43,7 +43,7 @@ class ManualClock:
 
     def __init__(self, at: datetime) -> None:
         """Create a clock that stays at `at` until it is advanced, for tests and the demo."""
-        self.at = _utc(at)
+        self.at = _to_utc(at)
 
     def now(self) -> datetime:
         """Return the time the clock is set to."""
@@ -51,7 +51,7 @@ class ManualClock:
 
     def move_to(self, at: datetime) -> None:
         """Advance the clock to `at`; an earlier time is ignored."""
-        self.at = max(self.at, _utc(at))
+        self.at = max(self.at, _to_utc(at))
 
     def forward(self, by: timedelta) -> None:
         """Advance the clock by `by`. Raises `ValueError` if it is negative."""
@@ -60,7 +60,7 @@ class ManualClock:
         self.at += by
 
 
-class KeptClock:
+class StoredOffsetClock:
     """The system clock shifted by an offset stored in a file, so that all demo processes agree on the time.
 
     Without the file, the offset is zero.
@@ -92,7 +92,7 @@ class KeptClock:
 
     def set(self, at: datetime) -> None:
         """Set the clock to `at`, earlier or later, by storing a new offset; used when loading or resuming a demo."""
-        self.set_offset(_utc(at) - datetime.now(UTC))
+        self.set_offset(_to_utc(at) - datetime.now(UTC))
 
     def set_offset(self, offset: timedelta) -> None:
         """Store the offset from the system clock."""
@@ -114,7 +114,7 @@ class RehearsalClock(SystemClock):
     def __init__(self, file: Path) -> None:
         """Create a clock that follows `file`, which need not exist yet."""
         super().__init__()
-        self.kept = KeptClock(file)
+        self.kept = StoredOffsetClock(file)
 
     def now(self) -> datetime:
         """Return the system time plus the rehearsal's offset, in UTC."""
@@ -137,7 +137,7 @@ def read_unmoved_time(clock: Clock) -> datetime:
 
 def real_time(clock: Clock) -> datetime:
     """Return the real time, ignoring `clock`'s offset. A manual clock's time is returned as is."""
-    return datetime.now(UTC) if isinstance(clock, SystemClock | KeptClock) else clock.now()
+    return datetime.now(UTC) if isinstance(clock, SystemClock | StoredOffsetClock) else clock.now()
 
 
 # Five digits of days are 273 years; more could overflow the date range.
@@ -155,10 +155,10 @@ def clock_from(setting: str) -> Clock:
     if match := _OFFSET.fullmatch(setting):
         offset = timedelta(**{_UNIT[match[3]]: int(match[2])})
         return SystemClock(-offset if match[1] == "-" else offset)
-    return SystemClock(_utc(datetime.fromisoformat(setting)) - datetime.now(UTC))
+    return SystemClock(_to_utc(datetime.fromisoformat(setting)) - datetime.now(UTC))
 
 
-def _utc(at: datetime) -> datetime:
+def _to_utc(at: datetime) -> datetime:
     """Convert `at` to UTC. Raises `ValueError` if it is naive."""
     if at.tzinfo is None:
         raise ValueError("an instant needs its zone, as in 2026-03-02T09:00+08:00")

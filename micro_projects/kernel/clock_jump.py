@@ -17,12 +17,12 @@ from typing import NamedTuple
 MOST = timedelta(minutes=5)
 """Largest tolerated difference; normal corrections are seconds, and periods end at midnight."""
 _BOOT = Path("/proc/sys/kernel/random/boot_id")
-_COUNTS = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+_MONOTONIC_CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 """A monotonic clock that keeps running during suspend (on macOS, CLOCK_MONOTONIC does)."""
 _NOT_SYNCHRONISED = 5
 
 
-class Noted(NamedTuple):
+class ClockReading(NamedTuple):
     """Simultaneous readings of the wall clock and the monotonic clock, with the boot id."""
 
     at: float
@@ -30,12 +30,12 @@ class Noted(NamedTuple):
     boot: str
 
 
-def counted() -> float:
+def read_monotonic_seconds() -> float:
     """Return the monotonic seconds since boot."""
-    return time.clock_gettime(_COUNTS)
+    return time.clock_gettime(_MONOTONIC_CLOCK)
 
 
-def leap(before: Noted, now: Noted) -> timedelta:
+def measure_jump(before: ClockReading, now: ClockReading) -> timedelta:
     """Return how far the wall clock jumped between two readings.
 
     Across a reboot, only backward jumps are detected.
@@ -54,7 +54,7 @@ def is_synchronised() -> bool:
         return False  # not Linux
 
 
-class Steady:
+class ClockJumpDetector:
     """Clock jump detector; its last reading is in a file shared by all processes of an installation."""
 
     def __init__(self, file: Path, synchronised: Callable[[], bool] = is_synchronised) -> None:
@@ -71,7 +71,7 @@ class Steady:
         before = self._read()
         if before is None:
             return None
-        jump = leap(before, _noted(now))
+        jump = measure_jump(before, _take_reading(now))
         return jump if abs(jump) > MOST and not self._synchronised() else None
 
     def note(self, now: datetime) -> None:
@@ -79,19 +79,19 @@ class Steady:
         scheduler pass, or when an operator confirms the time.
         """
         temp_file = self._file.with_name(f"{self._file.name}.{os.getpid()}")
-        temp_file.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
+        temp_file.write_text(" ".join(map(str, _take_reading(now))), encoding="utf-8")
         temp_file.replace(self._file)
 
-    def _read(self) -> Noted | None:
+    def _read(self) -> ClockReading | None:
         """Return the last recorded readings, or None if there are none."""
         try:
             at, count, boot = self._file.read_text(encoding="utf-8").split()
-            return Noted(float(at), float(count), boot)
+            return ClockReading(float(at), float(count), boot)
         except (OSError, ValueError):
             return None  # no reading before the scheduler's first pass
 
 
-def _noted(now: datetime) -> Noted:
+def _take_reading(now: datetime) -> ClockReading:
     """Return the current clock readings, with `now` as the wall time."""
     boot = _BOOT.read_text(encoding="utf-8").strip() if _BOOT.exists() else "-"
-    return Noted(now.timestamp(), counted(), boot)
+    return ClockReading(now.timestamp(), read_monotonic_seconds(), boot)

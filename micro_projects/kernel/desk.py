@@ -12,7 +12,7 @@ MOST = 100
 
 
 @dataclass(frozen=True, slots=True)
-class DeskItem:
+class TaskItem:
     """A task: `what` is a Chinese message id filled with `facts`; `endpoint` and `args` give its URL."""
 
     what: str

@@ -6,14 +6,14 @@ from collections.abc import Callable
 from urllib.parse import urlsplit, urlunsplit
 
 
-def exchanged(address: str) -> str:
+def to_ascii_url(address: str) -> str:
     """Return the URL with its host in IDNA (ASCII) form. Raises `ValueError` if the host is invalid."""
-    return _renamed(address, lambda name: name.encode("idna").decode("ascii"))
+    return _replace_host(address, lambda name: name.encode("idna").decode("ascii"))
 
 
 def readable(address: str) -> str:
     """Return the URL with an IDNA host decoded to Unicode."""
-    return _renamed(address, _decoded)
+    return _replace_host(address, _decode_idna)
 
 
 def host_of(asked: str) -> str:
@@ -24,7 +24,7 @@ def host_of(asked: str) -> str:
         return ""
 
 
-def _decoded(name: str) -> str:
+def _decode_idna(name: str) -> str:
     """Decode an IDNA host name, returning it unchanged if that fails."""
     try:
         return name.encode("ascii").decode("idna")
@@ -32,7 +32,7 @@ def _decoded(name: str) -> str:
         return name
 
 
-def _renamed(address: str, rename: Callable[[str], str]) -> str:
+def _replace_host(address: str, rename: Callable[[str], str]) -> str:
     """Return the URL with `rename` applied to its host; IPv6 addresses are left alone."""
     parts = urlsplit(address)
     name = parts.hostname

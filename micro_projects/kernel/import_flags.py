@@ -26,7 +26,7 @@ def add_import_flags(command: Command) -> Command:
     """Add the shared flags to a command. It receives ``--column`` as `columns`; `get_flag` returns the others."""
     for flag, metavar, text in reversed(_FLAGS):
         option = click.option(
-            flag, multiple=True, metavar=metavar, help=text, expose_value=False, callback=_store
+            flag, multiple=True, metavar=metavar, help=text, expose_value=False, callback=_store_flag
         )
         command = option(command)
     return click.option(
@@ -38,7 +38,7 @@ def add_import_flags(command: Command) -> Command:
     )(command)
 
 
-def _store(context: click.Context, option: click.Parameter, values: tuple[str, ...]) -> None:
+def _store_flag(context: click.Context, option: click.Parameter, values: tuple[str, ...]) -> None:
     """Store a flag's values in the context."""
     context.meta[f"{__name__}{option.opts[0]}"] = values
 

@@ -22,7 +22,7 @@ _FORM = re.compile(
     r"(?:\u00a5\s*)?([0-9]{1,3}(?:([, ])[0-9]{3}(?:\2[0-9]{3}){0,2})?|[0-9]{1,12})"
     r"(?:\.([0-9]{1,6}))?\s*([万千]?)(?:\s*元)?"
 )
-_TIMES = {"": 1, "千": 1_000, "万": 10_000}
+_MULTIPLIERS = {"": 1, "千": 1_000, "万": 10_000}
 _HALF_WIDTH = {0xFF01 + n: 0x21 + n for n in range(94)} | {0xFFE5: 0xA5}
 """Chinese keyboards type digits, comma, point and the yuan sign full-width."""
 
@@ -48,7 +48,7 @@ class Money:
         if not match:
             raise Refused(NOT_MONEY, typed=typed[:40])
         integer_part, _, decimals, unit = match.groups(default="")
-        fen = Fraction(f"{re.sub('[, ]', '', integer_part)}.{decimals or 0}") * 100 * _TIMES[unit]
+        fen = Fraction(f"{re.sub('[, ]', '', integer_part)}.{decimals or 0}") * 100 * _MULTIPLIERS[unit]
         if fen.denominator != 1 or fen >= 10**14:
             raise Refused(NOT_MONEY, typed=typed[:40])
         return cls(fen.numerator)

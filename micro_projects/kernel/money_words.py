@@ -13,7 +13,7 @@ def in_words(amount: Money) -> str:
     """Return an amount in Chinese financial numerals, such as ``壹万贰仟元伍角整``."""
     yuan, fen = divmod(amount.fen, 100)
     jiao, rest = divmod(fen, 10)
-    text = f"{_whole(yuan)}元" if yuan else ""  # zh only
+    text = f"{_spell_yuan(yuan)}元" if yuan else ""  # zh only
     if jiao:
         text += f"{_DIGITS[jiao]}角"  # zh only
     elif rest and yuan:
@@ -23,7 +23,7 @@ def in_words(amount: Money) -> str:
     return f"{text or '零元'}整"  # zh only
 
 
-def _whole(number: int) -> str:
+def _spell_yuan(number: int) -> str:
     """Return a number of yuan in Chinese financial numerals."""
     groups = []
     while number:
@@ -36,11 +36,11 @@ def _whole(number: int) -> str:
             continue
         if text and (group < 1000 or not groups[place + 1]):
             text += _DIGITS[0]
-        text += _group(group) + _GROUPS[place]
+        text += _spell_group(group) + _GROUPS[place]
     return text
 
 
-def _group(number: int) -> str:
+def _spell_group(number: int) -> str:
     """Return a number below 10,000 in Chinese financial numerals."""
     text, skipped = "", False
     for place in range(3, -1, -1):

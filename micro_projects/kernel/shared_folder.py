@@ -11,7 +11,7 @@ from pathlib import Path
 
 def mounted(shared: str, home: Path) -> Path:
     """Return the shared directory. Raises `OSError` if the keys this server saw there earlier are missing."""
-    if not Path(shared, "keys").is_dir() and (mark := _mark(shared, home)).exists():
+    if not Path(shared, "keys").is_dir() and (mark := _get_marker_path(shared, home)).exists():
         raise OSError(
             errno.EIO,
             f"MICRO_PROJECTS_SHARED has no folder keys any more; mount it. If they are lost for good, remove {mark}",
@@ -43,10 +43,10 @@ def note_seen(shared: str, home: Path) -> None:
     """Record in HOME that the shared directory had keys. An unwritable HOME is ignored."""
     with suppress(OSError):
         home.mkdir(parents=True, exist_ok=True)
-        _mark(shared, home).touch()
+        _get_marker_path(shared, home).touch()
 
 
-def _mark(shared: str, home: Path) -> Path:
+def _get_marker_path(shared: str, home: Path) -> Path:
     """Return the path of the file in `home` whose presence records that this server has seen keys in the cluster's
     shared directory.
     """

@@ -79,8 +79,10 @@ class Machine:
         return {
             "stuck": self.states - self.finals - sources,
             "finals nothing leads to": self.finals - self.states,
-            "never reached": self.states - _reached({self.start}, forward),
-            "going round for ever": self.states - _reached(self.finals, backward) if self.finals else set(),
+            "never reached": self.states - _find_reachable({self.start}, forward),
+            "going round for ever": self.states - _find_reachable(self.finals, backward)
+            if self.finals
+            else set(),
             "steps that nobody takes": {
                 f"{transition.source} {transition.act}" for transition in self.steps if not transition.by
             },
@@ -104,7 +106,7 @@ class Machine:
         return iter(sorted({(transition.source, transition.target) for transition in self.steps}))
 
 
-def _reached(starts: AbstractSet[str], edges: AbstractSet[tuple[str, str]]) -> set[str]:
+def _find_reachable(starts: AbstractSet[str], edges: AbstractSet[tuple[str, str]]) -> set[str]:
     """Return the states reachable from `starts` along `edges`, including `starts`."""
     reached: set[str] = set()
     frontier = set(starts)

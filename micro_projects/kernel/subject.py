@@ -12,7 +12,7 @@ class Subject(NamedTuple):
     id: int
 
 
-class Described(NamedTuple):
+class SubjectLink(NamedTuple):
     """A subject's title and URL, for display by other packages."""
 
     title: str

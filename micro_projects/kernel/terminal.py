@@ -8,14 +8,14 @@ import json
 import sys
 
 
-def write_anything() -> None:
+def escape_unencodable_output() -> None:
     """Make stdout write unencodable characters as JSON escapes instead of raising an error."""
-    codecs.register_error("as_json", _as_json)
+    codecs.register_error("as_json", _escape_as_json)
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.errors == "strict":
         sys.stdout.reconfigure(errors="as_json")
 
 
-def _as_json(error: UnicodeError) -> tuple[str, int]:
+def _escape_as_json(error: UnicodeError) -> tuple[str, int]:
     """Replace unencodable characters with JSON escapes; a codec error handler."""
     assert isinstance(error, UnicodeEncodeError)
     return json.dumps(error.object[error.start : error.end])[1:-1], error.end

@@ -44,7 +44,7 @@ def clean_line(typed: str) -> str:
     """Return the text as one NFC line with collapsed whitespace and no control, bidi or zero-width characters."""
     if _ORDINARY.fullmatch(typed):
         return " ".join(typed.split())  # fast path: imports can have millions of plain cells
-    return normalize("NFC", " ".join(_visible(typed).split()))
+    return normalize("NFC", " ".join(_strip_invisible(typed).split()))
 
 
 def clean_paragraphs(typed: str) -> str:
@@ -60,15 +60,15 @@ def adds_nothing(typed: str | None, *alike: str) -> bool:
     """Return whether the text is empty, a filler such as 无 or "n/a", or equal to one of `alike`, ignoring
     punctuation.
     """
-    return _bare(typed or "") in _NOTHING.union(map(_bare, alike))
+    return _fold_alphanumerics(typed or "") in _NOTHING.union(map(_fold_alphanumerics, alike))
 
 
-def _bare(typed: str) -> str:
+def _fold_alphanumerics(typed: str) -> str:
     """Return only the text's letters and digits, case- and width-folded."""
     return "".join(char for char in clean_line(normalize_width(typed)).casefold() if char.isalnum())
 
 
-def _visible(text: str) -> str:
+def _strip_invisible(text: str) -> str:
     """Remove invisible and reordering characters, preserving whitespace."""
     visible: list[str] = []
     for index, char in enumerate(text):
@@ -76,7 +76,7 @@ def _visible(text: str) -> str:
             visible.append(char)
         elif char == _JOINER:
             # Keep the joiner only within emoji; elsewhere it would hide a difference.
-            if _is_picture(text[index - 1 : index]) and _is_picture(text[index + 1 : index + 2]):
+            if _is_emoji(text[index - 1 : index]) and _is_emoji(text[index + 1 : index + 2]):
                 visible.append(char)
         elif _SELECTORS.match(char):
             # One selector picks a glyph variant; a run of them can smuggle hidden text.
@@ -87,7 +87,7 @@ def _visible(text: str) -> str:
     return "".join(visible)
 
 
-def _is_picture(char: str) -> bool:
+def _is_emoji(char: str) -> bool:
     """Return whether a character is an emoji, symbol or emoji selector."""
     return char != "" and (category(char) in ("So", "Sk") or char == "\ufe0f")
 
@@ -124,7 +124,7 @@ def is_masked(name: str) -> bool:
     return name.endswith("**")
 
 
-def told_apart(names: Sequence[str], marks: Sequence[str]) -> list[str]:
+def disambiguate_names(names: Sequence[str], marks: Sequence[str]) -> list[str]:
     """Return the names, appending the corresponding mark to any that occur more than once: ``王伟（第3席）``."""
     counts = Counter(names)
     return [

@@ -36,7 +36,7 @@ _TOKEN = re.compile(
 _NUMERAL = re.compile("([零〇一二三四五六七八九十百千万亿]{2,}元?)")  # zh only
 _STEPS = 120_000
 """Step budget for one comparison: about a tenth of a second."""
-_ALIKE = 0.3
+_MIN_SIMILARITY = 0.3
 """Sentences sharing less than this fraction of their words are shown as replaced entirely."""
 _ISLAND = 2
 """Unchanged spans of up to this many characters between two larger changes are merged into them."""
@@ -47,7 +47,7 @@ def changes(old: str, new: str) -> list[Change]:
 
     Joining the `same` and `gone` spans gives `old`; joining `same` and `new` gives `new`.
     """
-    sentence_pairs = list(_compared(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
+    sentence_pairs = list(_diff_tokens(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
     size = 1 + sum(
         len(old_span) + len(new_span) for old_span, new_span in sentence_pairs if old_span != new_span
     )
@@ -56,9 +56,9 @@ def changes(old: str, new: str) -> list[Change]:
         pairs += (
             [(old_span, new_span)]
             if old_span == new_span
-            else _within(old_span, new_span, _STEPS * (len(old_span) + len(new_span)) // size)
+            else _diff_words(old_span, new_span, _STEPS * (len(old_span) + len(new_span)) // size)
         )
-    return list(_told(pairs))
+    return list(_to_changes(pairs))
 
 
 def words(text: str) -> list[str]:
@@ -76,18 +76,18 @@ def words(text: str) -> list[str]:
     return tokens
 
 
-def _told(pairs: Iterable[_Pair]) -> Iterator[Change]:
+def _to_changes(pairs: Iterable[_Pair]) -> Iterator[Change]:
     """Convert a text diff's (old, new) span pairs to unchanged, deleted and inserted spans, merging neighbours and
     dropping empty ones.
     """
-    for old_span, new_span in _stretches(pairs):
+    for old_span, new_span in _merge_adjacent(pairs):
         spans: list[tuple[Kind, str]] = (
             [("same", old_span)] if old_span == new_span else [("gone", old_span), ("new", new_span)]
         )
         yield from (Change(kind, text) for kind, text in spans if text)
 
 
-def _stretches(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
+def _merge_adjacent(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
     """Yield a text diff's (old, new) span pairs, with adjacent unchanged pairs merged, and adjacent changed ones
     too.
     """
@@ -98,20 +98,24 @@ def _stretches(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
         yield "".join(old_span for old_span, _ in stretch), "".join(new_span for _, new_span in stretch)
 
 
-def _within(old: str, new: str, steps: int) -> list[_Pair]:
+def _diff_words(old: str, new: str, steps: int) -> list[_Pair]:
     """Diff a changed span by word, or return it as one replacement if too little is shared."""
     if not old or not new:
         return [(old, new)]
     pieces = words(old), words(new)
-    pairs = list(_compared(*pieces, steps))
+    pairs = list(_diff_tokens(*pieces, steps))
     shared_count = sum(len(words(old_span)) for old_span, new_span in pairs if old_span == new_span)
-    return _drawn_together(pairs) if shared_count >= _ALIKE * min(map(len, pieces)) else [(old, new)]
+    return (
+        _absorb_small_matches(pairs)
+        if shared_count >= _MIN_SIMILARITY * min(map(len, pieces))
+        else [(old, new)]
+    )
 
 
-def _drawn_together(pairs: Iterable[_Pair]) -> list[_Pair]:
+def _absorb_small_matches(pairs: Iterable[_Pair]) -> list[_Pair]:
     """Merge tiny unchanged spans into the changes around them; pure insertions or deletions stay separate."""
     folded: list[_Pair] = []
-    for old_span, new_span in _stretches(pairs):
+    for old_span, new_span in _merge_adjacent(pairs):
         if len(folded) > 1 and old_span != new_span and folded[-1][0] == folded[-1][1]:
             (before_a, before_b), (island, _) = folded[-2], folded[-1]
             sides = min(max(len(before_a), len(before_b)), max(len(old_span), len(new_span)))
@@ -128,7 +132,7 @@ def _drawn_together(pairs: Iterable[_Pair]) -> list[_Pair]:
     return folded
 
 
-def _compared(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
+def _diff_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
     """Diff two token sequences and yield (old, new) spans, trimming the common prefix and suffix first."""
     start, ends = 0, (len(old), len(new))
     while start < min(ends) and old[start] == new[start]:
@@ -137,14 +141,14 @@ def _compared(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_P
     while tail < min(ends) - start and old[-1 - tail] == new[-1 - tail]:
         tail += 1
     yield "".join(old[:start]), "".join(new[:start])
-    yield from _middle(old[start : len(old) - tail], new[start : len(new) - tail], steps)
+    yield from _diff_trimmed_tokens(old[start : len(old) - tail], new[start : len(new) - tail], steps)
     yield "".join(old[len(old) - tail :]), "".join(new[len(new) - tail :])
 
 
-def _middle(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
+def _diff_trimmed_tokens(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
     """Yield (old, new) spans for two token sequences whose common ends were trimmed."""
     old_index = new_index = 0
-    for x, y in [*_kept(old, new, steps), (len(old), len(new))]:
+    for x, y in [*_find_common_subsequence(old, new, steps), (len(old), len(new))]:
         if (x, y) != (old_index, new_index):
             yield "".join(old[old_index:x]), "".join(new[new_index:y])
         if x < len(old) and y < len(new):
@@ -152,7 +156,7 @@ def _middle(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pai
         old_index, new_index = x + 1, y + 1
 
 
-def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int, int]]:
+def _find_common_subsequence(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int, int]]:
     """Return the index pairs of a longest common subsequence (Myers' algorithm), or [] if it exceeds `steps`."""
     reach = {1: 0}
     trail: list[dict[int, int]] = []
@@ -165,14 +169,14 @@ def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int,
             steps -= 1 + x - start
             reach[k] = x
             if x >= len(old) and x - k >= len(new):
-                return _back(trail, (x, k))
+                return _backtrack(trail, (x, k))
             if steps < 0:
                 return []
         trail.append({k: reach[k] for k in range(-depth, depth + 1, 2)})
     return []
 
 
-def _back(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, int]]:
+def _backtrack(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, int]]:
     """Backtrack through the `trail` of a Myers diff search from `end`, and return the (old index, new index) pairs
     of the matching tokens in order.
     """

@@ -9,28 +9,32 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 
 CHECK = "9 three people"
 
 
 def solved_by_reporter() -> Iterator[Finding]:
     """Yield a finding for each solved service request that no reporter confirmed after its last answer."""
-    answer, other = aliased(MatterTurn), aliased(Matter)
+    answer, other = aliased(ServiceRequestEvent), aliased(ServiceRequest)
     answered_later = exists().where(
-        answer.matter_id == Matter.id, answer.act == "answer", answer.id > MatterTurn.id
+        answer.matter_id == ServiceRequest.id, answer.act == "answer", answer.id > ServiceRequestEvent.id
     )
     by_reporter = exists().where(
-        (other.id == Matter.id) | (other.joined_id == Matter.id), other.reporter_id == MatterTurn.by_id
+        (other.id == ServiceRequest.id) | (other.joined_id == ServiceRequest.id),
+        other.reporter_id == ServiceRequestEvent.by_id,
     )
     answered_later, by_reporter = (
-        answered_later.correlate(Matter, MatterTurn),
-        by_reporter.correlate(Matter, MatterTurn),
+        answered_later.correlate(ServiceRequest, ServiceRequestEvent),
+        by_reporter.correlate(ServiceRequest, ServiceRequestEvent),
     )
     confirmed = exists().where(
-        MatterTurn.matter_id == Matter.id, MatterTurn.act == "confirm", by_reporter, ~answered_later
+        ServiceRequestEvent.matter_id == ServiceRequest.id,
+        ServiceRequestEvent.act == "confirm",
+        by_reporter,
+        ~answered_later,
     )
-    query = select(Matter).where(Matter.state.in_(("solved", "closed")), ~confirmed)
+    query = select(ServiceRequest).where(ServiceRequest.state.in_(("solved", "closed")), ~confirmed)
     for service_request in db.session.scalars(query):
         yield Finding(
             CHECK, f"matter {service_request.code}: counts as solved, but who reported it did not say so"

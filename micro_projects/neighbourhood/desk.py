@@ -11,13 +11,13 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.exchange import desk as exchange
 from micro_projects.neighbourhood.mediation import desk as mediation
 from micro_projects.neighbourhood.mediation import sealing
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 
 LOOK = N_("“%(title)s”：没有登录的人反映了问题，看一眼能不能公开")
 ANSWER = {
@@ -36,7 +36,7 @@ LINES = {
 """Task kind to (message, endpoint, URL argument name)."""
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's neighbourhood task list items."""
     if actor.person_id is None:
         return []
@@ -45,9 +45,9 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         (ANSWER[service_request.kind], service_request, service_request.due_at)
         for service_request in queries.to_answer(actor.id, offices, MOST)
     ]
-    rows += [(LOOK, service_request, None) for service_request in queries.to_look(offices, MOST)]
+    rows += [(LOOK, service_request, None) for service_request in queries.list_awaiting_review(offices, MOST)]
     request_tasks = [
-        DeskItem(
+        TaskItem(
             label,
             "neighbourhood.matter",
             {"code": service_request.code},
@@ -56,39 +56,49 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         )
         for label, service_request, due in rows
     ]
-    return [*request_tasks, *_others(actor)]
+    return [*request_tasks, *_list_other_tasks(actor)]
 
 
-def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
+def _select_awaiting_confirmation(actor: Actor) -> Select[*tuple[Any, ...]]:
     """Build a query for answered service requests that await the actor's confirmation.
 
     Selects task kind, code, title and deadline.
     """
     own_answer = exists().where(
-        MatterTurn.matter_id == Matter.id, MatterTurn.act == "answer", MatterTurn.by_id == actor.id
+        ServiceRequestEvent.matter_id == ServiceRequest.id,
+        ServiceRequestEvent.act == "answer",
+        ServiceRequestEvent.by_id == actor.id,
     )
     return (
-        select(literal("confirm"), SubjectRow.code, Matter.about_title, Matter.due_at)
-        .join(SubjectRow, SubjectRow.id == Matter.id)
-        .where(Matter.id.in_(queries.reported_by(actor.id)), Matter.state == "answered", ~own_answer)
+        select(literal("confirm"), SubjectRow.code, ServiceRequest.about_title, ServiceRequest.due_at)
+        .join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+        .where(
+            ServiceRequest.id.in_(queries.reported_by(actor.id)),
+            ServiceRequest.state == "answered",
+            ~own_answer,
+        )
     )
 
 
-def _others(actor: Actor) -> list[DeskItem]:
+def _list_other_tasks(actor: Actor) -> list[TaskItem]:
     """Return the actor's tasks for their own reports, the exchange and confidential cases."""
-    rows = db.session.execute(*_waits(actor, sealing.hash_person_id(actor.id)))
+    rows = db.session.execute(*_select_tasks(actor, sealing.hash_person_id(actor.id)))
     items = []
     for kind, code, title, due in rows:
         label, endpoint, name = LINES[kind]
-        items.append(DeskItem(label, endpoint, {name: code}, due, {"title": title} if title else {}))
+        items.append(TaskItem(label, endpoint, {name: code}, due, {"title": title} if title else {}))
     return items
 
 
 @built_once
-def _waits(actor: Actor, own: bytes) -> Executable:
+def _select_tasks(actor: Actor, own: bytes) -> Executable:
     """Build the query for the actor's confirmation, exchange and mediation tasks, earliest deadline first.
 
     `own` is the keyed hash of the actor's id, by which confidential cases are found.
     """
-    query = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
+    query = union_all(
+        _select_awaiting_confirmation(actor),
+        *exchange.select_tasks(actor),
+        *mediation.select_tasks(actor, own),
+    )
     return query.order_by(query.selected_columns[3].nulls_last()).limit(MOST)

@@ -18,13 +18,13 @@ from micro_projects.execution.hookspecs import Defect
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.subject import Described
-from micro_projects.neighbourhood.desk import desk
+from micro_projects.kernel.subject import SubjectLink
+from micro_projects.neighbourhood.desk import list_tasks
 from micro_projects.neighbourhood.exchange import hooks as exchange
 from micro_projects.neighbourhood.mediation.queries import has_any
 from micro_projects.neighbourhood.service_requests import defect_queries, page_queries, queries, rules
 from micro_projects.neighbourhood.service_requests.actions import open_unsolved
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.troubles.phone import phone_tasks
 from micro_projects.neighbourhood.troubles.proposing_actions import proposal_moved
 from micro_projects.neighbourhood.troubles.urgent_actions import gate_opened
@@ -34,11 +34,11 @@ from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.web import hookspecs as web_hooks
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return a label and URL for each service request, by id."""
-    rows = db.session.scalars(select(Matter).where(Matter.id.in_(ids)))
+    rows = db.session.scalars(select(ServiceRequest).where(ServiceRequest.id.in_(ids)))
     return {
-        service_request.id: Described(
+        service_request.id: SubjectLink(
             _("居民反映的%(code)s", code=service_request.code), f"/matters/{service_request.code}"
         )
         for service_request in rows
@@ -62,7 +62,7 @@ def project_defects(project_id: int) -> list[Defect]:
             service_request.id,
             _("居民反映的%(code)s", code=service_request.code),
             f"/matters/{service_request.code}",
-            rules.to_mend_since(service_request.topic, service_request.state_since, passed),
+            rules.get_repair_start(service_request.topic, service_request.state_since, passed),
             service_request.state == "answered" and service_request.office == "contractor",
             service_request.reported_at,
         )
@@ -79,12 +79,12 @@ BINDINGS = (
     *exchange.BINDINGS,
     oversight_hooks.get_service_request_url.bind(turn_address),
     letter_hooks.describe_subjects.bind("matter", describe),
-    conduct_hooks.get_contributions.bind("matter", queries.said),
+    conduct_hooks.get_contributions.bind("matter", queries.load_contribution_texts),
     file_hooks.select_sole_file_reader.bind("matter", queries.photo_only_for),
     conduct_hooks.get_contribution_photo.bind("matter", queries.photo_of),
     conduct_hooks.find_confidants.bind("matter", page_queries.confided_to),
-    project_hooks.count_contractor_defects.bind(defect_queries.firm_defects),
-    web_hooks.list_desk_items.bind("neighbourhood", desk),
+    project_hooks.count_contractor_defects.bind(defect_queries.count_contractor_defects),
+    web_hooks.list_desk_items.bind("neighbourhood", list_tasks),
     project_hooks.collect_open_findings.bind(defect_queries.open_defects),
     project_hooks.collect_project_defects.bind(project_defects),
     project_hooks.collect_project_links.bind(project_links),

@@ -13,7 +13,7 @@ from micro_projects.neighbourhood.exchange import jobs as exchange
 from micro_projects.neighbourhood.indicators import jobs as indicators
 from micro_projects.neighbourhood.mediation import jobs as mediation
 from micro_projects.neighbourhood.service_requests import clock_actions, forgetting, queries
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.troubles import proposing_actions, signals
 
 TOGETHER = 15
@@ -23,46 +23,49 @@ TOGETHER = 15
 def late(now: datetime) -> Iterator[Due]:
     """Yield one job item per group of similar overdue service requests."""
     first = {
-        queries.alike(service_request): service_request for service_request in reversed(queries.late(now))
+        queries.get_escalation_key(service_request): service_request
+        for service_request in reversed(queries.late(now))
     }
-    return _due(
+    return _to_due_items(
         sorted(first.values(), key=lambda service_request: (service_request.due_at, service_request.id))
     )
 
 
 def note_late(due: Due, now: datetime) -> None:
     """Publish and escalate the overdue service request of `due` and those like it."""
-    clock_actions.note_all_overdue(CLOCK_ACTOR, queries.late_like(_matter(due), now, TOGETHER), now)
+    clock_actions.note_all_overdue(
+        CLOCK_ACTOR, queries.late_like(_load_service_request(due), now, TOGETHER), now
+    )
 
 
 def to_ask(now: datetime) -> Iterator[Due]:
     """Yield job items for service requests whose reporters are due a follow-up question."""
-    return _due(queries.to_ask(now))
+    return _to_due_items(queries.to_ask(now))
 
 
 def ask(due: Due, now: datetime) -> None:
     """Send the follow-up question for the service request of `due`."""
-    clock_actions.ask_again(CLOCK_ACTOR, _matter(due), now)
+    clock_actions.ask_again(CLOCK_ACTOR, _load_service_request(due), now)
 
 
-def to_rest(now: datetime) -> Iterator[Due]:
+def find_unanswered_follow_ups(now: datetime) -> Iterator[Due]:
     """Yield job items for service requests whose follow-up question went unanswered."""
-    return _due(queries.to_rest(now))
+    return _to_due_items(queries.list_unanswered_follow_ups(now))
 
 
-def rest(due: Due, now: datetime) -> None:
+def close_unanswered(due: Due, now: datetime) -> None:
     """Close the service request of `due` after its unanswered follow-up."""
-    clock_actions.rest(CLOCK_ACTOR, _matter(due), now)
+    clock_actions.close_unanswered(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def to_expire(now: datetime) -> Iterator[Due]:
     """Yield job items for service requests that need funding and were not made proposals in time."""
-    return _due(queries.to_expire(now))
+    return _to_due_items(queries.to_expire(now))
 
 
 def expire(due: Due, now: datetime) -> None:
     """Escalate the service request of `due`, which nobody turned into a proposal."""
-    proposing_actions.expire(CLOCK_ACTOR, _matter(due), now)
+    proposing_actions.expire(CLOCK_ACTOR, _load_service_request(due), now)
 
 
 def left_behind(now: datetime) -> Iterator[Due]:
@@ -75,17 +78,17 @@ def left_behind(now: datetime) -> Iterator[Due]:
 
 def gather(due: Due, now: datetime) -> None:
     """Add the related service requests to the cluster of the request named by `due`."""
-    signals.gather(CLOCK_ACTOR, _matter(due), now)
+    signals.gather(CLOCK_ACTOR, _load_service_request(due), now)
 
 
-def _due(service_requests: Sequence[Matter]) -> Iterator[Due]:
+def _to_due_items(service_requests: Sequence[ServiceRequest]) -> Iterator[Due]:
     """Yield a job item for each service request, keyed by id and deadline."""
     for service_request in service_requests:
         assert service_request.due_at is not None
         yield Due(f"{service_request.id}:{service_request.due_at.isoformat()}", service_request.due_at)
 
 
-def _matter(due: Due) -> Matter:
+def _load_service_request(due: Due) -> ServiceRequest:
     """Load the service request that a job item refers to."""
     return queries.by_id(int(due.key.partition(":")[0]))
 
@@ -93,10 +96,15 @@ def _matter(due: Due) -> Matter:
 JOBS = (
     indicators.JOB,
     Job("matter.gather", left_behind, gather, among=any_of(signals.select_left_behind())),
-    Job("matter.overdue", late, note_late, among=Matter.state == "dispatched"),
-    Job("matter.expire", to_expire, expire, among=Matter.state == "costly"),
-    Job("matter.ask_again", to_ask, ask, among=Matter.state.in_(("answered", "solved"))),
-    Job("matter.rest", to_rest, rest, among=Matter.state.in_(("answered", "solved"))),
+    Job("matter.overdue", late, note_late, among=ServiceRequest.state == "dispatched"),
+    Job("matter.expire", to_expire, expire, among=ServiceRequest.state == "costly"),
+    Job("matter.ask_again", to_ask, ask, among=ServiceRequest.state.in_(("answered", "solved"))),
+    Job(
+        "matter.rest",
+        find_unanswered_follow_ups,
+        close_unanswered,
+        among=ServiceRequest.state.in_(("answered", "solved")),
+    ),
     forgetting.JOB,
     *exchange.JOBS,
     *mediation.JOBS,

@@ -21,7 +21,7 @@ def whole_days(now: datetime, days: timedelta) -> datetime:
     return midnight((now + days).astimezone(ZONE).date(), ZONE, later=1)
 
 
-def at_limit(
+def build_deadline_job(
     name: str,
     model: Any,
     step: Callable[[Actor, Any, datetime], None],

@@ -26,7 +26,7 @@ from sqlalchemy.orm import Session
 from micro_projects.community.files import copying, queries, storage
 from micro_projects.community.files.models import File
 from micro_projects.community.files.stores import Folder, Store
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.disclosure.checks import log_findings
 from micro_projects.disclosure.log.models import Log
 from micro_projects.disclosure.periods.uptime_models import Heartbeat
@@ -82,7 +82,7 @@ def back_up(app: Flask, folder: Path) -> None:
     unfinished.unlink(missing_ok=True)
     try:
         if engine.dialect.name == "sqlite":
-            with closing(_open(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
+            with closing(_open_sqlite(engine)) as source, closing(sqlite3.connect(unfinished)) as target:
                 source.backup(target)
                 target.execute("PRAGMA journal_mode=DELETE")  # a single file, readable on any medium
         else:
@@ -116,21 +116,21 @@ def restore(app: Flask, folder: Path) -> Log | None:
     else:
         _restore_postgres(engine, backup_file)
     needs_rebuild = startup.upgrade()
-    since = _made_at()
+    since = _get_backup_time()
     rehearsal.resume(app)
-    successor_log = _go_on(app)
-    redaction_keeping.carry_out(app.extensions["settings"].common)
+    successor_log = _start_successor_log(app)
+    redaction_keeping.reapply_all(app.extensions["settings"].common)
     if needs_rebuild:
-        startup.derive()
+        startup.rebuild_derived_data()
     if since is not None:
         with begin_write() as now:
             web_hooks.backup_restored.emit(since, now)
     return successor_log
 
 
-def _made_at() -> datetime | None:
+def _get_backup_time() -> datetime | None:
     """Return the time of the database's latest audit entry or heartbeat, or None."""
-    times = [db.session.scalar(select(func.max(column))) for column in (JournalEntry.at, Heartbeat.seen_at)]
+    times = [db.session.scalar(select(func.max(column))) for column in (AuditEntry.at, Heartbeat.seen_at)]
     db.session.rollback()
     return max(filter(None, times), default=None)
 
@@ -161,7 +161,7 @@ def say_lost() -> bool:
 
 def say_newer(folder: Path) -> None:
     """Warn about stored files unknown to the backup in `folder`, which the scheduler would delete."""
-    if newer := queries.unnamed() - set(Folder(folder / "files").tokens()):
+    if newer := queries.find_orphaned_tokens() - set(Folder(folder / "files").tokens()):
         click.echo(
             f"{len(newer)} stored files are not in this back-up, and the clock will remove them. Before you serve: "
             "is there a newer back-up, or is MICRO_PROJECTS_STORAGE_URL that of a running district? "
@@ -172,7 +172,7 @@ def say_newer(folder: Path) -> None:
 
 def say_damaged(store: Store) -> None:
     """Print a warning for each file in `store` whose hash is wrong, while an older backup may still have it intact."""
-    for token, part, expected_hash in queries.named():
+    for token, part, expected_hash in queries.list_recorded_files():
         with suppress(FileNotFoundError):  # lost, or uploaded after the copy
             if sha256(store.read(token, part)).digest() != expected_hash:
                 click.echo(
@@ -183,7 +183,7 @@ def say_damaged(store: Store) -> None:
 def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     """Copy stored files without their permissions (the source may be read-only), never overwriting an intact copy."""
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
-        copying.copy(source, target, partial(_whole, engine))
+        copying.copy(source, target, partial(_choose_intact_copy, engine))
         return
     pending = [Path()]
     while pending:
@@ -195,7 +195,7 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
                 pending += [path / child.name for child in source_path.iterdir()]
             elif target_path.exists() and filecmp.cmp(source_path, target_path, shallow=False):
                 continue
-            elif not target_path.exists() or _mends(
+            elif not target_path.exists() or _should_replace_copy(
                 engine, target_path.parent.name, source_path.read_bytes(), target_path.read_bytes()
             ):
                 shutil.copyfile(source_path, target_path)
@@ -205,11 +205,11 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
                 )
 
 
-def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
+def _choose_intact_copy(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
     """Return which of two copies of a file to store: `new` if it repairs `old`, else `old`, with a warning if they
     differ.
     """
-    if new == old or _mends(engine, token, new, old):
+    if new == old or _should_replace_copy(engine, token, new, old):
         return new
     click.echo(
         f"{token}/{name} may be damaged: it differs from the one that is there, which is kept", err=True
@@ -217,7 +217,7 @@ def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> byt
     return old
 
 
-def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
+def _should_replace_copy(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
     """Return whether the copy `new` of an uploaded file should replace `old`: `old` fails the hash in the database,
     and `new` matches it or extends `old`.
     """
@@ -233,7 +233,7 @@ def _restore_files(backup_file: Path, engine: Engine) -> None:
     _copy_files(Folder(backup_file.with_name("files")), storage.store(), engine)
 
 
-def _go_on(app: Flask) -> Log | None:
+def _start_successor_log(app: Flask) -> Log | None:
     """After a restore, start and return a successor public log if the restored one is shorter than what was already
     signed; else return None.
     """
@@ -243,7 +243,7 @@ def _go_on(app: Flask) -> Log | None:
     return log_succession.after_restore(settings.keys, settings.base_url)
 
 
-def _open(engine: Engine) -> sqlite3.Connection:
+def _open_sqlite(engine: Engine) -> sqlite3.Connection:
     """Open a plain `sqlite3` connection to the engine's database file."""
     return sqlite3.connect(str(engine.url.database))
 
@@ -264,7 +264,7 @@ def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
         raise Refused(UNREADABLE, what=str(error.orig)) from error
     finally:
         copy.dispose()
-    with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open(engine)) as target:
+    with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open_sqlite(engine)) as target:
         source.backup(target)
 
 

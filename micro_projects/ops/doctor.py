@@ -17,7 +17,7 @@ from flask import Flask
 from micro_projects import registry
 from micro_projects.community.files import checks as file_checks
 from micro_projects.db import sqlite
-from micro_projects.db.transactions import read_one_moment
+from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import migrations, rehearsal, schema
@@ -35,16 +35,16 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
 
     With `files`, also verify every stored file's hash.
     """
-    findings = list(_place(app))
+    findings = list(_check_installation(app))
     if any(finding.check == "schema" for finding in findings):
         return findings
     sole_community.load()
     checks = [check for module in registry.modules("checks") for check in module.CHECKS]
     if files:
-        checks.append(file_checks.whole)
+        checks.append(file_checks.check_file_hashes)
     for check in checks:
         try:
-            read_one_moment()
+            begin_snapshot()
             findings += check()
         except Exception as error:
             if is_unavailable(error):
@@ -55,14 +55,14 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
     return findings
 
 
-def _place(app: Flask) -> Iterator[Finding]:
+def _check_installation(app: Flask) -> Iterator[Finding]:
     """Yield findings about the installation: settings, database, schema, disks, clock and key permissions."""
     settings = app.extensions["settings"]
     yield from (Finding("settings", message) for message in misspelt(os.environ))
     for fault in schema.faults(db.engine):
         yield Finding("database", fault)
     if settings.production and db.engine.dialect.name == "postgresql":
-        yield from _server()
+        yield from _check_durability()
     if not schema.is_newest(db.engine):
         yield Finding("schema", "the database is not at the newest migration; run micro-projects init")
         return
@@ -70,8 +70,10 @@ def _place(app: Flask) -> Iterator[Finding]:
         for difference in migrations.differences(connection):
             yield Finding("schema", f"the database differs from the models: {difference}")
         if connection.dialect.name == "sqlite":
-            yield from (Finding("references", fault) for fault in sqlite.dangling(connection))
-    yield from _disks(settings)
+            yield from (
+                Finding("references", fault) for fault in sqlite.list_foreign_key_violations(connection)
+            )
+    yield from _check_disks(settings)
     if conflict := rehearsal.find_conflict(settings, db.engine):
         yield Finding("clock", conflict)
     if (
@@ -90,7 +92,7 @@ def _place(app: Flask) -> Iterator[Finding]:
             yield Finding("keys", f"others may read {Path(key).name}; it should be 0600")
 
 
-def _disks(settings: Settings) -> Iterator[Finding]:
+def _check_disks(settings: Settings) -> Iterator[Finding]:
     """Yield a finding for each data location (or its nearest existing parent) that is unwritable or low on space."""
     locations = [settings.home, settings.common]
     if not settings.storage_url.startswith("s3://"):
@@ -107,7 +109,7 @@ def _disks(settings: Settings) -> Iterator[Finding]:
             yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {location}")
 
 
-def _server() -> Iterator[Finding]:
+def _check_durability() -> Iterator[Finding]:
     """Yield a finding if PostgreSQL's durability settings are off."""
     from micro_projects.db import postgresql
 

@@ -19,7 +19,7 @@ from sqlalchemy.exc import OperationalError
 
 from micro_projects import registry
 from micro_projects.db import sqlite
-from micro_projects.db.advisory_locks import ACTS, turn
+from micro_projects.db.advisory_locks import ACTS, hold_lock
 from micro_projects.db.engine import configure_engine
 from micro_projects.db.triggers import TRIGGERS, Trigger
 from micro_projects.db.types import MoneyType, UtcDateTime
@@ -45,12 +45,12 @@ def upgrade(engine: Engine, to: str = "head") -> None:
     It waits only briefly for a table lock, since readers would queue behind it, and then rolls back and retries.
     """
     configure_engine(engine)
-    with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else turn(engine, ACTS):
+    with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else hold_lock(engine, ACTS):
         for tries_left in reversed(range(TRIES)):
             try:
                 return _upgrade(engine, to)
             except OperationalError as error:
-                if not (tries_left and isinstance(error.orig, _in_use())):
+                if not (tries_left and isinstance(error.orig, _get_lock_timeout_error())):
                     raise
 
 
@@ -58,17 +58,17 @@ def _upgrade(engine: Engine, to: str) -> None:
     """Run the migrations once, with a short lock timeout on PostgreSQL."""
     with engine.connect() as connection:
         if engine.dialect.name != "sqlite":
-            event.listen(connection, "begin", _impatiently)
+            event.listen(connection, "begin", _set_short_lock_timeout)
         command.upgrade(config(connection), to)
         connection.commit()
 
 
-def _impatiently(connection: Connection) -> None:
+def _set_short_lock_timeout(connection: Connection) -> None:
     """Set a 500 ms lock timeout for the current transaction."""
     connection.exec_driver_sql("SET LOCAL lock_timeout = '500ms'")
 
 
-def _in_use() -> type[Exception]:
+def _get_lock_timeout_error() -> type[Exception]:
     """Return psycopg's lock timeout exception class."""
     from psycopg.errors import LockNotAvailable  # psycopg is not loaded for SQLite
 
@@ -98,11 +98,11 @@ def differences(connection: Connection) -> list[Any]:
     context = MigrationContext.configure(connection, opts=_OPTIONS)
     schema_diffs: list[Any] = list(api.compare_metadata(context, Base.metadata))
     missing = set(TRIGGERS) - triggers_in(connection)
-    wrong = missing | {trigger.name for trigger in _changed(connection)}
+    wrong = missing | {trigger.name for trigger in _list_changed_triggers(connection)}
     return schema_diffs + [("trigger", name) for name in sorted(wrong)]
 
 
-def _changed(connection: Connection) -> list[Trigger]:
+def _list_changed_triggers(connection: Connection) -> list[Trigger]:
     """Return the triggers whose SQL in the database differs from the current definition; always empty on
     PostgreSQL.
     """
@@ -117,7 +117,7 @@ def _changed(connection: Connection) -> list[Trigger]:
     ]
 
 
-def _before(name: str) -> Trigger:
+def _load_previous_trigger(name: str) -> Trigger:
     """Return a trigger as defined by the latest migration that creates it. Raises `LookupError` if none does."""
     for path in sorted((FOLDER / "versions").glob("[0-9]*.py"), reverse=True):
         migration = runpy.run_path(str(path))
@@ -141,14 +141,14 @@ def write(connection: Connection, slug: str) -> Path:
     context = MigrationContext.configure(connection, opts=_OPTIONS)
     script = api.produce_migrations(context, Base.metadata)
     present = triggers_in(connection)
-    changed = _changed(connection)
+    changed = _list_changed_triggers(connection)
     assert script.upgrade_ops is not None
     assert script.downgrade_ops is not None
     recreated = _find_recreated_tables(script.upgrade_ops)
     changed += [
         existing
         for existing in TRIGGERS.values()
-        if existing.name in present and existing not in changed and _speaks(existing, recreated)
+        if existing.name in present and existing not in changed and _mentions_any_table(existing, recreated)
     ]
     new = [trigger for name, trigger in TRIGGERS.items() if name not in present]
     folder = FOLDER / "versions"
@@ -159,7 +159,7 @@ def write(connection: Connection, slug: str) -> Path:
         title=slug.replace("_", " ").capitalize(),
         revision=number,
         before=f'"{revisions[-1][:4]}"' if revisions else "None",
-        triggers=_guards(new, changed) if new or changed else "",
+        triggers=_render_trigger_constants(new, changed) if new or changed else "",
         circular_keys=circular_keys,
         upgrade=_render_operations(script.upgrade_ops, recreated, context),
         downgrade=_render_operations(script.downgrade_ops, recreated, context),
@@ -185,7 +185,7 @@ def _works_in_place(operation: ops.MigrateOperation) -> bool:
     return isinstance(operation, ops.CreateIndexOp | ops.DropIndexOp)
 
 
-def _speaks(trigger: Trigger, tables: set[str]) -> bool:
+def _mentions_any_table(trigger: Trigger, tables: set[str]) -> bool:
     """Return whether the trigger mentions a recreated table, and so must be dropped and recreated with it."""
     return any(re.search(rf"\b{table}\b", statement) for table in tables for statement in trigger.sqlite)
 
@@ -200,7 +200,7 @@ def _render_operations(
             ops.UpgradeOps([operation]),
             render_as_batch=isinstance(operation, ops.ModifyTableOps) and operation.table_name in recreated,
             migration_context=context,
-            render_item=_render,
+            render_item=_render_custom_type,
         )
         lines += [line for line in source.splitlines() if not line.lstrip().startswith("# ###")]
     return lines
@@ -218,18 +218,18 @@ def _render_circular_keys(operations: ops.UpgradeOps) -> list[str]:
     ]
 
 
-def _guards(new: list[Trigger], changed: list[Trigger]) -> str:
+def _render_trigger_constants(new: list[Trigger], changed: list[Trigger]) -> str:
     """Render a migration's trigger constants: GUARDS, GUARDED, REPLACED and BEFORE."""
     parts = (
-        ("GUARDS", _statements([*new, *changed])),
-        ("GUARDED", _named(new)),
-        ("REPLACED", _named(changed)),
-        ("BEFORE", _statements([_before(trigger.name) for trigger in changed])),
+        ("GUARDS", _render_trigger_sql([*new, *changed])),
+        ("GUARDED", _render_trigger_names(new)),
+        ("REPLACED", _render_trigger_names(changed)),
+        ("BEFORE", _render_trigger_sql([_load_previous_trigger(trigger.name) for trigger in changed])),
     )
     return "\n".join(f"{name} = {text}" for name, text in parts)
 
 
-def _statements(triggers: list[Trigger]) -> str:
+def _render_trigger_sql(triggers: list[Trigger]) -> str:
     """Render the triggers' SQL as a dict literal by dialect."""
     lines = []
     for dialect in ("sqlite", "postgresql"):
@@ -241,12 +241,12 @@ def _statements(triggers: list[Trigger]) -> str:
     return "{\n" + "\n".join(lines) + "\n}"
 
 
-def _named(triggers: list[Trigger]) -> str:
+def _render_trigger_names(triggers: list[Trigger]) -> str:
     """Render the triggers as a list literal of (name, table)."""
     return "[\n" + "\n".join(f'    ("{trigger.name}", "{trigger.table}"),' for trigger in triggers) + "\n]"
 
 
-def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
+def _render_custom_type(kind: str, item: Any, context: Any) -> str | Literal[False]:
     """Render the custom column types as plain SQLAlchemy ones; False selects Alembic's default."""
     if kind == "type" and isinstance(item, UtcDateTime):
         return "sa.DateTime(timezone=True)"
@@ -255,7 +255,7 @@ def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
     return False
 
 
-def _same_type(
+def _compare_types(
     context: Any, inspected: Any, column: Any, inspected_type: Any, column_type: Any
 ) -> bool | None:
     """Compare column types for Alembic: False means unchanged, None selects its default comparison."""
@@ -264,9 +264,9 @@ def _same_type(
 
 
 _OPTIONS = {
-    "compare_type": _same_type,
+    "compare_type": _compare_types,
     "render_as_batch": True,
-    "render_item": _render,
+    "render_item": _render_custom_type,
     "user_module_prefix": None,
     "target_metadata": Base.metadata,
 }

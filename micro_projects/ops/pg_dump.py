@@ -23,7 +23,7 @@ ANYBODY = ("--no-owner", "--no-privileges")
 
 def dump(engine: Engine, file: Path) -> None:
     """Write a consistent dump of the live database to `file`. Raises `Refused` if `pg_dump` is missing or fails."""
-    _run("pg_dump", engine, [*ANYBODY, "--format=custom", f"--file={file}"])
+    _run_client("pg_dump", engine, [*ANYBODY, "--format=custom", f"--file={file}"])
 
 
 def restore(engine: Engine, file: Path) -> None:
@@ -31,18 +31,22 @@ def restore(engine: Engine, file: Path) -> None:
 
     Raises `Refused` if `pg_restore` is missing or fails.
     """
-    options = {"PGOPTIONS": "-c default_transaction_read_only=off"} if _reads_only(engine) else {}
-    _run("pg_restore", engine, [*ANYBODY, "--exit-on-error", "--single-transaction", str(file)], options)
+    options = {"PGOPTIONS": "-c default_transaction_read_only=off"} if _is_read_only(engine) else {}
+    _run_client(
+        "pg_restore", engine, [*ANYBODY, "--exit-on-error", "--single-transaction", str(file)], options
+    )
 
 
-def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, str] | None = None) -> None:
+def _run_client(
+    program: str, engine: Engine, arguments: list[str], options: dict[str, str] | None = None
+) -> None:
     """Run a PostgreSQL client program against the engine's database. Raises `Refused` if it is missing or fails."""
     from psycopg.conninfo import make_conninfo
 
     connect_args = engine.dialect.create_connect_args(engine.url)[1]
     params: dict[str, Any] = {
         name: value for name, value in connect_args.items() if isinstance(value, str | int)
-    } | _server(engine)
+    } | _get_server_address(engine)
     environment = os.environ | {"PGCLIENTENCODING": "UTF8"} | (options or {})
     if password := params.pop("password", None):
         environment["PGPASSWORD"] = str(password)  # other users of the host can read a command line
@@ -65,7 +69,7 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
         raise Refused(FAILED, program=program, what=lines[0] if lines else str(failed.returncode)) from failed
 
 
-def _server(engine: Engine) -> dict[str, Any]:
+def _get_server_address(engine: Engine) -> dict[str, Any]:
     """Return the host and port in use.
 
     Given several hosts, `pg_dump` would take the first, even a lagging standby.
@@ -76,7 +80,7 @@ def _server(engine: Engine) -> dict[str, Any]:
         return {"host": driver.info.host, "hostaddr": driver.info.hostaddr, "port": driver.info.port}
 
 
-def _reads_only(engine: Engine) -> bool:
+def _is_read_only(engine: Engine) -> bool:
     """Return whether transactions default to read-only.
 
     Poolers reject PGOPTIONS, so it is overridden only if needed.

@@ -21,15 +21,15 @@ def is_newest(engine: Engine) -> bool:
 
     A later one is accepted so that old servers can restart during a rolling upgrade.
     """
-    return _revision(engine) >= newest()
+    return _read_revision(engine) >= newest()
 
 
 def is_later(engine: Engine) -> bool:
     """Return whether a newer release has migrated the database."""
-    return _revision(engine) > newest()
+    return _read_revision(engine) > newest()
 
 
-def _revision(engine: Engine) -> str:
+def _read_revision(engine: Engine) -> str:
     """Return the database's Alembic revision, or "" if it has none."""
     if not inspect(engine).has_table("alembic_version"):
         return ""
@@ -45,7 +45,7 @@ def newest() -> str:
 def faults(engine: Engine) -> list[str]:
     """Return the reasons why the database cannot be used or migrated; empty if it can."""
     if engine.dialect.name == "sqlite":
-        return list(_moved(engine.url.database))
+        return list(_check_not_moved(engine.url.database))
     from micro_projects.db import postgresql
 
     needs_migration = not is_newest(engine)
@@ -53,7 +53,7 @@ def faults(engine: Engine) -> list[str]:
         return list(postgresql.faults(connection, making=needs_migration))
 
 
-def _moved(database: str | None) -> Iterator[str]:
+def _check_not_moved(database: str | None) -> Iterator[str]:
     """Yield an error message if this SQLite database is being, or was, moved to PostgreSQL."""
     if sqlite.is_closed(database):
         yield (

@@ -1,7 +1,7 @@
 """Move a live district from SQLite to PostgreSQL, atomically and with verification.
 
 Schema, rows and verification share one PostgreSQL transaction. Meanwhile SQLite serves reads and refuses writes;
-afterwards it refuses writes permanently (`sqlite.leaving`).
+afterwards it refuses writes permanently (`sqlite.lock_for_move`).
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ LONG = 256
 """Binary values longer than this are hashed directly; their `repr` would take ten times as long."""
 
 
-class Proved(NamedTuple):
+class VerifiedItem(NamedTuple):
     """A verified item that is equal in both databases: its name, count, and checksum or total."""
 
     what: str
@@ -72,7 +72,7 @@ class Proved(NamedTuple):
     value: str
 
 
-def move(source: Engine, url: str) -> list[Proved]:
+def move(source: Engine, url: str) -> list[VerifiedItem]:
     """Move the `source` database into the empty one at `url` and return the verified items.
 
     Raises `Refused` on failure, leaving both unchanged.
@@ -84,11 +84,11 @@ def move(source: Engine, url: str) -> list[Proved]:
     require(schema.is_newest(source), NOT_NEWEST)
     require(not schema.is_later(source), NEWER_RELEASE)
     with source.connect() as source_connection:
-        for fault in sqlite.dangling(
+        for fault in sqlite.list_foreign_key_violations(
             source_connection
         ):  # PostgreSQL would report this only after the full copy
             require(False, NOT_MOVED, what=fault)
-    target = _target(url)
+    target = _create_target_engine(url)
     try:
         for fault in schema.faults(target):
             require(False, NOT_THERE, what=fault)
@@ -96,9 +96,9 @@ def move(source: Engine, url: str) -> list[Proved]:
         with target.connect() as target_connection:
             target_connection.begin()  # so that Alembic commits nothing
             command.upgrade(migrations.config(target_connection), "head")
-            with sqlite.leaving(str(database)):
+            with sqlite.lock_for_move(str(database)):
                 with source.connect().execution_options(write=True) as source_connection:
-                    verified = _copied(source_connection, target_connection)
+                    verified = _copy_and_verify(source_connection, target_connection)
                 target_connection.commit()
             return verified
     except (DBAPIError, psycopg.Error) as error:
@@ -107,7 +107,7 @@ def move(source: Engine, url: str) -> list[Proved]:
         target.dispose()
 
 
-def _target(url: str) -> Engine:
+def _create_target_engine(url: str) -> Engine:
     """Create the engine for the destination. Raises `Refused` if `url` is not a valid PostgreSQL URL."""
     if url.startswith("postgresql+psycopg://"):
         with suppress(ArgumentError, ValueError):
@@ -115,7 +115,7 @@ def _target(url: str) -> Engine:
     raise Refused(NOT_THERE, what="postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME")
 
 
-def _copied(source: Connection, target: Connection) -> list[Proved]:
+def _copy_and_verify(source: Connection, target: Connection) -> list[VerifiedItem]:
     """Copy all tables from SQLite (`source`) to PostgreSQL (`target`) and return the table checksums, ledger totals and
     log roots; raises `Refused` if they differ.
 
@@ -123,18 +123,26 @@ def _copied(source: Connection, target: Connection) -> list[Proved]:
     """
     tables = [table for _, table in sorted(Base.metadata.tables.items())]
     keys = target.exec_driver_sql(_KEYS).all()
-    _each(target, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
-    _each(target, "ALTER TABLE {} DISABLE TRIGGER USER", [(_quoted(target, table),) for table in tables])
-    before = [_copy(source, target, table) for table in tables]
-    _each(target, "ALTER TABLE {} ADD CONSTRAINT {} {}", keys)
-    _each(target, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quoted(target, table),) for table in tables])
+    _execute_for_each(target, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
+    _execute_for_each(
+        target, "ALTER TABLE {} DISABLE TRIGGER USER", [(_quote_table(target, table),) for table in tables]
+    )
+    before = [_copy_table(source, target, table) for table in tables]
+    _execute_for_each(target, "ALTER TABLE {} ADD CONSTRAINT {} {}", keys)
+    _execute_for_each(
+        target, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quote_table(target, table),) for table in tables]
+    )
     for table in tables:
-        _count_on(target, table)
-    before += [*_ledger(source), *_logs(source)]
-    after = [*(_read(target, table) for table in tables), *_ledger(target), *_logs(target)]
+        _advance_sequence(target, table)
+    before += [*_iter_ledger_totals(source), *_iter_log_roots(source)]
+    after = [
+        *(_checksum_table(target, table) for table in tables),
+        *_iter_ledger_totals(target),
+        *_iter_log_roots(target),
+    ]
     for expected, actual in zip(before, after, strict=True):
         require(expected == actual, NOT_MOVED, what=f"{expected.what} ≠ {actual.what}")
-    target.exec_driver_sql(f"ANALYZE {', '.join(_quoted(target, table) for table in tables)}")
+    target.exec_driver_sql(f"ANALYZE {', '.join(_quote_table(target, table) for table in tables)}")
     return after
 
 
@@ -148,45 +156,45 @@ They are dropped for the copy because some are circular; recreating them checks 
 """
 
 
-def _each(target: Connection, statement: str, name_rows: Sequence[Sequence[str]]) -> None:
+def _execute_for_each(target: Connection, statement: str, name_rows: Sequence[Sequence[str]]) -> None:
     """Execute a statement template once for each sequence of names."""
     for names in name_rows:
         target.exec_driver_sql(statement.format(*names))
 
 
-def _quoted(target: Connection, table: sa.Table) -> str:
+def _quote_table(target: Connection, table: sa.Table) -> str:
     """Return the table's quoted name for raw SQL."""
     return target.dialect.identifier_preparer.format_table(table)
 
 
-def _copy(source: Connection, target: Connection, table: sa.Table) -> Proved:
+def _copy_table(source: Connection, target: Connection, table: sa.Table) -> VerifiedItem:
     """Copy one table to PostgreSQL and return the checksum of the source rows."""
     columns = ", ".join(target.dialect.identifier_preparer.format_column(column) for column in table.columns)
     driver = target.connection.driver_connection
     assert driver is not None
-    checksum = _Seen(table.name)
-    with driver.cursor().copy(f"COPY {_quoted(target, table)} ({columns}) FROM STDIN") as copy:
-        for row in _rows(source, table):
+    checksum = _TableChecksum(table.name)
+    with driver.cursor().copy(f"COPY {_quote_table(target, table)} ({columns}) FROM STDIN") as copy:
+        for row in _iter_rows(source, table):
             checksum.add(row)
             copy.write_row(row)
     return checksum.proved()
 
 
-def _read(connection: Connection, table: sa.Table) -> Proved:
+def _checksum_table(connection: Connection, table: sa.Table) -> VerifiedItem:
     """Read one table and return its checksum."""
-    checksum = _Seen(table.name)
-    for row in _rows(connection, table):
+    checksum = _TableChecksum(table.name)
+    for row in _iter_rows(connection, table):
         checksum.add(row)
     return checksum.proved()
 
 
-def _rows(connection: Connection, table: sa.Table) -> Iterator[list[Any]]:
+def _iter_rows(connection: Connection, table: sa.Table) -> Iterator[list[Any]]:
     """Yield a table's rows as plain values that are identical for both databases."""
     for row in connection.execute(sa.select(table), execution_options={"yield_per": AT_ONCE}):
         yield [value.fen if isinstance(value, Money) else value for value in row]
 
 
-class _Seen:
+class _TableChecksum:
     """An order-independent table checksum: the row count and the sum of the row hashes."""
 
     def __init__(self, name: str) -> None:
@@ -202,31 +210,31 @@ class _Seen:
         ]
         self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
 
-    def proved(self) -> Proved:
+    def proved(self) -> VerifiedItem:
         """Return the table's name, row count and checksum."""
-        return Proved(self.name, self.count, f"{self.sum % 2**256:064x}")
+        return VerifiedItem(self.name, self.count, f"{self.sum % 2**256:064x}")
 
 
-def _count_on(target: Connection, table: sa.Table) -> None:
+def _advance_sequence(target: Connection, table: sa.Table) -> None:
     """Advance the table's id sequence past the copied rows."""
     key = table.autoincrement_column
     if key is not None:
-        sequence = sa.func.pg_get_serial_sequence(_quoted(target, table), key.name)
+        sequence = sa.func.pg_get_serial_sequence(_quote_table(target, table), key.name)
         target.execute(sa.select(sa.func.setval(sequence, sa.func.max(key))))
 
 
-def _ledger(connection: Connection) -> Iterator[Proved]:
+def _iter_ledger_totals(connection: Connection) -> Iterator[VerifiedItem]:
     """Yield the total of all ledger entries and the balance of each account kind, for comparison."""
     moved, fen = connection.execute(sa.select(sa.func.count(), sa.func.sum(Posting.amount))).one()
-    yield Proved("ledger: moved", moved, str(fen or Money(0)))
+    yield VerifiedItem("ledger: moved", moved, str(fen or Money(0)))
     query = sa.select(LedgerAccount.kind, sa.func.count(), sa.func.sum(LedgerAccount.balance))
     for kind, count, balance in sorted(connection.execute(query.group_by(LedgerAccount.kind)).all()):
-        yield Proved(f"ledger: {kind}", count, str(balance))
+        yield VerifiedItem(f"ledger: {kind}", count, str(balance))
 
 
-def _logs(connection: Connection) -> Iterator[Proved]:
+def _iter_log_roots(connection: Connection) -> Iterator[VerifiedItem]:
     """Yield each log's Merkle root, recomputed from its entries, for comparison."""
     for key, code in connection.execute(sa.select(Log.id, Log.code).order_by(Log.id)).all():
         entries = sa.select(LogEntry.entry).where(LogEntry.log_id == key).order_by(LogEntry.index)
         leaves = [merkle.leaf_hash(entry) for entry in connection.execute(entries).scalars()]
-        yield Proved(f"log {code}: root", len(leaves), merkle.root_of(leaves).hex())
+        yield VerifiedItem(f"log {code}: root", len(leaves), merkle.root_of(leaves).hex())

@@ -21,7 +21,7 @@ SERVED = "district_served"
 def migrate() -> None:
     """Check the database and migrate it to this release, resuming an interrupted upgrade."""
     check_database()
-    _bring_up()
+    _upgrade_and_rebuild()
 
 
 def migrate_to_serve() -> None:
@@ -30,23 +30,23 @@ def migrate_to_serve() -> None:
 
     check_database()  # before a row is read
     require_own_key()
-    _bring_up()
+    _upgrade_and_rebuild()
     note_served()
 
 
-def _bring_up() -> None:
+def _upgrade_and_rebuild() -> None:
     """Apply pending migrations, and rebuild the derived data if needed."""
     needs_rebuild = upgrade()
     rehearsal.resume(current_app)
-    if needs_rebuild or _is_renewed():
-        derive()
+    if needs_rebuild or _is_first_start_of_release():
+        rebuild_derived_data()
 
 
 def upgrade() -> bool:
     """Apply pending migrations and return whether the derived data (search indexes, missing drafts) still has to be
     rebuilt.
     """
-    mark, is_outdated = _underived(), not schema.is_newest(db.engine)
+    mark, is_outdated = _get_upgrade_marker(), not schema.is_newest(db.engine)
     with suppress(OSError):  # a migration-only account may have no writable data directory
         mark.parent.mkdir(parents=True, exist_ok=True)
         if is_outdated:
@@ -58,7 +58,7 @@ def upgrade() -> bool:
     return is_outdated or os.path.exists(mark)  # Path.exists raises on a permission error
 
 
-def _underived() -> Path:
+def _get_upgrade_marker() -> Path:
     """Return the path of the marker file that exists from the start of an upgrade until the derived data (such as
     search indexes) is rebuilt.
     """
@@ -66,23 +66,23 @@ def _underived() -> Path:
     return home / "upgrade_begun"
 
 
-def _is_renewed() -> bool:
+def _is_first_start_of_release() -> bool:
     """Return whether a cluster server is starting this release for the first time; old servers may have written
     since the migration.
     """
     if not current_app.extensions["settings"].shared:
         return False
     try:
-        return _derived().read_text(encoding="utf-8") != schema.newest()
+        return _get_rebuild_marker().read_text(encoding="utf-8") != schema.newest()
     except OSError:
         return True
 
 
-def _derived() -> Path:
+def _get_rebuild_marker() -> Path:
     """Return the path of the file that records the schema version for which this server last rebuilt the derived
     data, such as search indexes.
     """
-    return _underived().with_name("derived")
+    return _get_upgrade_marker().with_name("derived")
 
 
 def note_served() -> None:
@@ -90,7 +90,7 @@ def note_served() -> None:
     keys alone. Write errors are ignored.
     """
     with suppress(OSError):
-        _underived().with_name(SERVED).touch()
+        _get_upgrade_marker().with_name(SERVED).touch()
 
 
 def check_database() -> None:
@@ -104,7 +104,7 @@ def check_storage(app: Flask) -> None:
     from micro_projects.community.files import stores
 
     settings = app.extensions["settings"]
-    if fault := stores.at(settings.storage_url, settings).fault():
+    if fault := stores.open_store(settings.storage_url, settings).fault():
         raise WrongSetting(f"MICRO_PROJECTS_STORAGE_URL: {fault}")
 
 
@@ -164,7 +164,7 @@ def guard_pages(app: Flask) -> None:
                 abort(Response(str(error), 503, mimetype="text/plain"))
 
 
-def invite(app: Flask) -> None:
+def print_setup_instructions(app: Flask) -> None:
     """Print the instructions for initial setup in the browser if the database has no district yet."""
     from micro_projects.founding import opening, queries
 
@@ -173,7 +173,7 @@ def invite(app: Flask) -> None:
             click.echo(opening.invitation(app.extensions["settings"].base_url))
 
 
-def derive() -> None:
+def rebuild_derived_data() -> None:
     """Rebuild the derived data that migrations cannot compute, such as search indexes and missing drafts."""
     from micro_projects.deliberation.council.live import now as live
     from micro_projects.execution.firms import actions as firm_actions
@@ -189,11 +189,11 @@ def derive() -> None:
         similar_actions.index_all()
         indexing.forget_withheld(now)
         live.write_missing(now)
-        firm_actions.mark_missing(now)
+        firm_actions.backfill_match_hashes(now)
         settlement_actions.draft_missing(now)
         library_actions.enter_missing(now)
         closing_actions.close_past_years(CLOCK_ACTOR, now)
     with suppress(OSError):
-        _underived().unlink(missing_ok=True)
+        _get_upgrade_marker().unlink(missing_ok=True)
         if current_app.extensions["settings"].shared:
-            _derived().write_text(schema.newest(), encoding="utf-8")
+            _get_rebuild_marker().write_text(schema.newest(), encoding="utf-8")

@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import redirect, render_template, request, url_for
 
-from micro_projects.community.files.preparing import taken
+from micro_projects.community.files.preparing import discard_on_failure
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
@@ -39,7 +39,7 @@ from micro_projects.web.transactions import begin_create, begin_write
 
 
 @bp.before_app_request
-def only_its_authors() -> None:
+def restrict_draft_access() -> None:
     """Refuse (404) staff access to any page of an unsubmitted draft, except for its author and community workers."""
     code = str((request.view_args or {}).get("code", ""))
     actor = get_actor_or_none() if code.startswith("draft-") else None
@@ -48,7 +48,7 @@ def only_its_authors() -> None:
 
 
 @bp.before_request
-def submitted_meanwhile() -> Any:
+def redirect_submitted_draft() -> Any:
     """Redirect the old URL of a submitted draft to its receipt, and refuse further edits there."""
     code, actor = (request.view_args or {}).get("code", ""), get_actor_or_none()
     if not code.startswith("draft-") or actor is None or actor.person_id is None:
@@ -76,7 +76,7 @@ def new(place: str, year: Slug) -> Any:
         require(not earlier.is_public, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
         form.organisation.data, form.survey_answers.data = earlier.organisation, earlier.survey_answers
-    return _draft_page(form, place, year)
+    return _render_draft_page(form, place, year)
 
 
 @bp.post("/c/<place>/<cycle:year>/proposals/new")
@@ -87,38 +87,38 @@ def new_post(place: str, year: Slug) -> Any:
     form = ProposalForm(cycle.place_id)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
-        return _draft_page(form, place, year, price_guidance=_prices(form, cycle.path))
+        return _render_draft_page(form, place, year, price_guidance=_render_price_guidance(form, cycle.path))
     if not form.sound():
-        return _draft_page(form, place, year), 422
+        return _render_draft_page(form, place, year), 422
 
     return handle_form(
         None,
-        lambda at: finish_draft(get_actor(), _draft(form, cycle, at), form, at),
-        lambda refused: _draft_page(form, place, year, format_refusal_lines(refused)),
+        lambda at: finish_draft(get_actor(), _create_draft(form, cycle, at), form, at),
+        lambda refused: _render_draft_page(form, place, year, format_refusal_lines(refused)),
         str,
         within=begin_create,
     )
 
 
-def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
+def _create_draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
     """Create and return a draft proposal from the form's values."""
     return actions.draft(
         get_actor(),
         cycle,
         form.words(),
         at,
-        entry=_resident(form.resident.data, cycle.place_id),
+        entry=_find_roll_entry(form.resident.data, cycle.place_id),
         organisation=form.organisation.data or "",
         survey_answers=form.survey_answers.data,
     )
 
 
-def _resident(text: str | None, place_id: int) -> RollEntry | None:
+def _find_roll_entry(text: str | None, place_id: int) -> RollEntry | None:
     """Return the roll entry identified by the typed text, or None if nothing was typed."""
     return queries.entry_typed(text, place_id) if text else None
 
 
-def _prices(form: DraftForm, path: str) -> Any:
+def _render_price_guidance(form: DraftForm, path: str) -> Any:
     """Render the costs of past projects similar to the draft, as a fallback without JavaScript."""
     if not proposal_hooks.render_price_guidance.is_implemented():
         return ""
@@ -127,7 +127,7 @@ def _prices(form: DraftForm, path: str) -> Any:
     )
 
 
-def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
+def _render_draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
     """Render the new draft form with error lines `extra` and price guidance `price_guidance`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     return render_template(
@@ -148,12 +148,12 @@ def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidan
 @allow("proposal.edit")
 def edit(code: str) -> Any:
     """Show the edit form for the user's draft."""
-    proposal = _own_draft(code)
+    proposal = _require_own_draft(code)
     form = ProposalForm(
         proposal.place_id, organisation=proposal.organisation, survey_answers=proposal.survey_answers
     )
     fill_from(form, queries.text_of(queries.draft(proposal.id)))
-    return _edit_page(form, proposal)
+    return _render_edit_page(form, proposal)
 
 
 @bp.post("/proposals/<code>/edit")
@@ -168,9 +168,9 @@ def edit_post(code: str) -> Any:
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
-        return _edit_page(form, proposal, price_guidance=_prices(form, proposal.path))
+        return _render_edit_page(form, proposal, price_guidance=_render_price_guidance(form, proposal.path))
     if not form.sound():
-        return _edit_page(form, proposal), 422
+        return _render_edit_page(form, proposal), 422
 
     def save_draft(at: datetime) -> str:
         """Save the draft and return the next URL."""
@@ -183,12 +183,12 @@ def edit_post(code: str) -> Any:
     return handle_form(
         None,
         save_draft,
-        lambda refused: _edit_page(form, proposal, format_refusal_lines(refused)),
+        lambda refused: _render_edit_page(form, proposal, format_refusal_lines(refused)),
         str,
     )
 
 
-def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), price_guidance: Any = "") -> str:
+def _render_edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), price_guidance: Any = "") -> str:
     """Render the draft edit form with error lines `extra` and price guidance `price_guidance`."""
     details = page_queries.load_proposal_page(proposal.code)
     return render_template(
@@ -203,15 +203,17 @@ def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), price_guida
         p=proposal,
         told=price_guidance,
         copied_from=details.copied_from,
-        photos=[file for _number, file in photo_queries.of(proposal.id)] if details.has_photos else [],
+        photos=[file for _number, file in photo_queries.list_photos(proposal.id)]
+        if details.has_photos
+        else [],
     )
 
 
-def _own_draft(code: str) -> Proposal:
+def _require_own_draft(code: str) -> Proposal:
     """Return the current user's draft by code. Redirects if it expired; raises `Refused` if it is not their draft."""
     proposal = queries.by_code(code)
     require_author(get_actor(), proposal)
-    late.leave(proposal, now())
+    late.redirect_if_expired(proposal, now())
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     return proposal
 
@@ -220,7 +222,7 @@ def _own_draft(code: str) -> Proposal:
 @allow("proposal.submit")
 def submitting(code: str) -> Any:
     """Show similar proposals and a preview of what submitting will publish (P2)."""
-    return _submit_page(_own_draft(code))
+    return _render_submit_page(_require_own_draft(code))
 
 
 @bp.post("/proposals/<code>/submit")
@@ -228,12 +230,12 @@ def submitting(code: str) -> Any:
 def submit(code: str) -> Any:
     """Submit a draft proposal and redirect to its receipt (P2)."""
     proposal = queries.by_code(code)
-    late.leave(proposal, now())
+    late.redirect_if_expired(proposal, now())
 
     def render_page(refused: Refused | None) -> str:
         """Re-render the submission page with the error."""
         require(proposal.state == "draft" and get_actor().person_id is not None, rules.NO_PROPOSAL)
-        return _submit_page(_own_draft(code), format_refusal_lines(refused))
+        return _render_submit_page(_require_own_draft(code), format_refusal_lines(refused))
 
     def submit_if_unchanged(at: datetime) -> None:
         """Submit the draft unless its text changed since the preview."""
@@ -250,7 +252,7 @@ def submit(code: str) -> Any:
     )
 
 
-def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
+def _render_submit_page(proposal: Proposal, extra: Any = ()) -> str:
     """Render the submission preview with similar proposals and photos."""
     details = page_queries.load_proposal_page(proposal.code)
     draft = require_found(details.draft, rules.NO_PROPOSAL)
@@ -267,7 +269,9 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
         text=draft,
         similar=similar_showing.lines(similar, get_actor()),
         marks={address(code): hash_version(version) for code, version in to_second.items()},
-        photos=[file for _number, file in photo_queries.of(proposal.id)] if details.has_photos else [],
+        photos=[file for _number, file in photo_queries.list_photos(proposal.id)]
+        if details.has_photos
+        else [],
         form=PlainForm(),
         extra=list(extra),
         **WORDS,
@@ -305,7 +309,7 @@ def second(code: str) -> Any:
 @allow("proposal.second")
 def second_for(code: str) -> Any:
     """Show the form in which a worker seconds a proposal on a resident's behalf."""
-    return _second_page(SecondForm(), code)
+    return _render_second_page(SecondForm(), code)
 
 
 @bp.post("/proposals/<code>/second-for")
@@ -323,13 +327,13 @@ def second_for_post(code: str) -> Any:
     return handle_form(
         form,
         second_if_unchanged,
-        lambda refused: _second_page(form, code, format_refusal_lines(refused)),
+        lambda refused: _render_second_page(form, code, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
     )
 
 
-def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
+def _render_second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
     """Render the assisted seconding form. Raises `Refused` unless the user is a community worker there."""
     details = page_queries.load_proposal_page(code)
     require(is_worker(get_actor(), details.proposal.path), rules.NOT_AUTHOR)
@@ -363,7 +367,7 @@ def withdraw(code: str) -> Any:
 @allow("proposal.appeal")
 def appealing(code: str) -> Any:
     """Show the form for the author's single appeal against screening (P4)."""
-    return _appeal_page(AppealForm(), code)
+    return _render_appeal_page(AppealForm(), code)
 
 
 @bp.post("/proposals/<code>/appeal")
@@ -374,13 +378,13 @@ def appeal(code: str) -> Any:
     return handle_form(
         form,
         lambda at: screening_actions.appeal(get_actor(), proposal, form.text.data, at),
-        lambda refused: _appeal_page(form, code, format_refusal_lines(refused)),
+        lambda refused: _render_appeal_page(form, code, format_refusal_lines(refused)),
         address(code),
         within=publish,
     )
 
 
-def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
+def _render_appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
     """Render the appeal form for the proposal's author."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
@@ -403,6 +407,6 @@ def carry(code: str) -> Any:
     next_cycle = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).slug)
     cycle = require_found(next_cycle, rules.NO_NEXT_CYCLE)
     photos = photo_actions.copies(get_actor(), proposal)
-    with taken(*(photo for photo, _caption in photos)), publish() as at:
+    with discard_on_failure(*(photo for photo, _caption in photos)), publish() as at:
         carried = actions.carry(get_actor(), proposal, cycle, at, photos=photos)
     return redirect(address(carried.code), 303)

@@ -55,7 +55,7 @@ def gates() -> Iterator[Finding]:
     """Yield a data check finding for each proposal step taken before the public notice it waits for (D1 proposals,
     D2 deliberation, D3 result) had ended.
     """
-    yield from disclosure_checks.behind(BEHIND, votes=VOTES, reviews=("reconsidering",))
+    yield from disclosure_checks.check_actions_during_holds(BEHIND, votes=VOTES, reviews=("reconsidering",))
 
 
 def versions() -> Iterator[Finding]:
@@ -107,7 +107,7 @@ def disclosed() -> Iterator[Finding]:
         )
     }
     kinds = ("notice.D1", "notice.D2", "notice.D3")
-    for code, facts in _facts(*kinds):
+    for code, facts in _iter_log_facts(*kinds):
         for item in (*facts.get("proposals", ()), *facts.get("projects", ())):
             proposal = item.get("proposal") or item.get("code")
             stored_hash = disclosed_hashes.get((code, proposal))
@@ -124,12 +124,12 @@ def disclosed() -> Iterator[Finding]:
             )
         )
     }
-    for code, facts in _facts("proposal.approved"):
+    for code, facts in _iter_log_facts("proposal.approved"):
         if code not in current_hashes or facts["text_hash"] != current_hashes[code].hex():
             yield Finding(TEXT, f"proposal {code}: another text was approved")
 
 
-def _facts(*kinds: str) -> Iterator[tuple[str, Any]]:
+def _iter_log_facts(*kinds: str) -> Iterator[tuple[str, Any]]:
     """Yield (subject code, facts) for log entries of these kinds, skipping destroyed or unreadable ones."""
     query = (
         select(LogEntry.subject_code, ContentPart.body)
@@ -144,7 +144,7 @@ def _facts(*kinds: str) -> Iterator[tuple[str, Any]]:
             continue  # the check of invariant 12 reports corrupt content
 
 
-def silence() -> Iterator[Finding]:
+def check_explicit_decisions() -> Iterator[Finding]:
     """Yield a finding for each approved or refused proposal that lacks a decision with a meeting number."""
     for state, approved in (("approved", True), ("refused", False), ("refused_finally", False)):
         decided = exists().where(
@@ -189,4 +189,4 @@ def listed() -> Iterator[Finding]:
         yield Finding(LISTED, f"cycle {code}: its list of proposals is not what was submitted")
 
 
-CHECKS = (seconds, gates, versions, texts, disclosed, silence, similar_terms, listed)
+CHECKS = (seconds, gates, versions, texts, disclosed, check_explicit_decisions, similar_terms, listed)

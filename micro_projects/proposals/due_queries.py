@@ -20,7 +20,7 @@ from sqlalchemy import (
     select,
 )
 
-from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, DueWork, SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle, Phase
 from micro_projects.db.query_cache import get_alias
@@ -31,16 +31,16 @@ from micro_projects.proposals.listing.models import SOME, ProposalCount, Proposa
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.models import Proposal, Rerun, ScreeningAppeal
 from micro_projects.proposals.told_queries import approval_key as approval_key
-from micro_projects.proposals.told_queries import d3_let_go as d3_let_go
-from micro_projects.proposals.told_queries import is_told as is_told
-from micro_projects.proposals.told_queries import let_go as let_go
-from micro_projects.proposals.told_queries import told as told
+from micro_projects.proposals.told_queries import get_result_release_time as get_result_release_time
+from micro_projects.proposals.told_queries import has_full_notice as has_full_notice
+from micro_projects.proposals.told_queries import select_result_release_time as select_result_release_time
+from micro_projects.proposals.told_queries import was_notice_posted as was_notice_posted
 
 Simplified = bool | SQLColumnExpression[bool]
 """Which procedure is meant. A cycle votes separately on its simplified and its standard proposals."""
 
 
-class Waiting(NamedTuple):
+class WaitingProposal(NamedTuple):
     """A waiting proposal, with the start of its wait and the cycle whose rules set the deadline."""
 
     id: int
@@ -48,7 +48,7 @@ class Waiting(NamedTuple):
     cycle: Cycle
 
 
-def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
+def past_window(states: Sequence[str], now: datetime) -> list[WaitingProposal]:
     """Return the proposals in `states` whose proposal period has ended; `since` is that end."""
     query = (
         select(Proposal.id, Phase.ends_at, Cycle)
@@ -58,7 +58,7 @@ def past_window(states: Sequence[str], now: datetime) -> list[Waiting]:
         .where(Proposal.state.in_(states), Phase.ends_at <= now)
         .order_by(Proposal.id)
     )
-    return [Waiting(row[0], row[1], row[2]) for row in db.session.execute(query) if row[1]]
+    return [WaitingProposal(row[0], row[1], row[2]) for row in db.session.execute(query) if row[1]]
 
 
 def list_drafts_before(limit: datetime) -> list[tuple[int, datetime, datetime]]:
@@ -69,19 +69,19 @@ def list_drafts_before(limit: datetime) -> list[tuple[int, datetime, datetime]]:
         .join(Phase, (Phase.cycle_id == SubjectRow.cycle_id) & (Phase.name == "proposing"))
         .where(Proposal.state == "draft", Proposal.state_since <= limit, Phase.ends_at <= limit)
     )
-    return [(row[0], _later(row[1]), row[2]) for row in db.session.execute(query.order_by(Proposal.id))]
+    return [(row[0], _get_latest(row[1]), row[2]) for row in db.session.execute(query.order_by(Proposal.id))]
 
 
 def short_of_seconds(now: datetime) -> list[tuple[Cycle, datetime]]:
     """Return (cycle, end of proposal period) for ended periods that still have proposals seeking seconds."""
     query = select_closed_windows(now).join(Cycle, Cycle.id == Phase.cycle_id)
     rows = db.session.execute(query.with_only_columns(Cycle, Phase.ends_at))
-    return [(row[0], _later(row[1])) for row in rows]
+    return [(row[0], _get_latest(row[1])) for row in rows]
 
 
 def select_closed_windows(now: Moment) -> Select[Phase]:
     """Build a query for ended proposal periods that still have proposals seeking seconds."""
-    return _phases_with("proposing", "submitted").where(Phase.ends_at <= now)
+    return _select_phases_with_proposals("proposing", "submitted").where(Phase.ends_at <= now)
 
 
 def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
@@ -91,13 +91,13 @@ def of_cycles(cycle_ids: Collection[int], state: str) -> list[tuple[int, int]]:
     return [(row[0], row[1] or 0) for row in db.session.execute(query.order_by(Proposal.id))]
 
 
-def _some(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
+def _has_proposals_in(cycle_id: SQLColumnExpression[int], states: Sequence[str]) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has submitted proposals in one of `states`."""
     count = ProposalCount
     return exists().where(count.cycle_id == cycle_id, count.in_state.in_(states), SOME)
 
 
-def _some_under(
+def _has_procedure_proposals_in(
     cycle_id: SQLColumnExpression[int], states: Sequence[str], simplified: Simplified
 ) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has proposals of one procedure in one of `states`."""
@@ -109,10 +109,10 @@ def _some_under(
     has_match = exists().where(
         listed.cycle_id == cycle_id, matches.correlate_except(proposal).scalar_subquery()
     )
-    return _some(cycle_id, states) & has_match.correlate_except(listed)
+    return _has_proposals_in(cycle_id, states) & has_match.correlate_except(listed)
 
 
-def _phases_with(name: str, state: str) -> Select[Phase]:
+def _select_phases_with_proposals(name: str, state: str) -> Select[Phase]:
     """Build a query for the phase `name` of cycles that have proposals in `state`.
 
     Uses a join, because an EXISTS would scan every cycle.
@@ -121,7 +121,7 @@ def _phases_with(name: str, state: str) -> Select[Phase]:
     return query.where(Phase.name == name, ProposalCount.in_state == state, SOME)
 
 
-def in_state(state: str) -> list[Waiting]:
+def in_state(state: str) -> list[WaitingProposal]:
     """Return all proposals in `state`, longest waiting first."""
     query = (
         select(Proposal.id, Proposal.state_since, Cycle)
@@ -130,10 +130,10 @@ def in_state(state: str) -> list[Waiting]:
         .where(Proposal.state == state)
         .order_by(Proposal.state_since, Proposal.id)
     )
-    return [Waiting(*row) for row in db.session.execute(query)]
+    return [WaitingProposal(*row) for row in db.session.execute(query)]
 
 
-def appeals() -> list[Waiting]:
+def appeals() -> list[WaitingProposal]:
     """Return (proposal id, time of appeal, cycle) for the undecided appeals against screening, oldest first."""
     query = (
         select(Proposal.id, ScreeningAppeal.at, Cycle)
@@ -143,7 +143,7 @@ def appeals() -> list[Waiting]:
         .where(ScreeningAppeal.decided_at.is_(None), Proposal.state == "screened_out")
         .order_by(ScreeningAppeal.at, Proposal.id)
     )
-    return [Waiting(*row) for row in db.session.execute(query)]
+    return [WaitingProposal(*row) for row in db.session.execute(query)]
 
 
 def office_limit() -> ScalarSelect[datetime | None]:
@@ -154,19 +154,19 @@ def office_limit() -> ScalarSelect[datetime | None]:
     return query.scalar_subquery()
 
 
-def with_office(ids: Collection[int]) -> dict[int, datetime]:
+def get_office_appeal_deadlines(ids: Collection[int]) -> dict[int, datetime]:
     """Return, by proposal id, the deadlines of those appeals that the sub-district decides in the council's place."""
     query = select(Proposal.id, office_limit()).where(Proposal.id.in_(ids))
     return {proposal_id: until for proposal_id, until in db.session.execute(query) if until} if ids else {}
 
 
-def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
+def get_office_referral_deadlines(ids: Collection[int]) -> dict[int, datetime]:
     """Return, by proposal id, the sub-district's deadlines for deciding whether to refer a refusal to the district."""
-    query = select(Proposal.id, asking_limit()).where(Proposal.id.in_(ids))
+    query = select(Proposal.id, select_referral_deadline()).where(Proposal.id.in_(ids))
     return {proposal_id: until for proposal_id, until in db.session.execute(query) if until} if ids else {}
 
 
-def asking_limit() -> ColumnElement[datetime | None]:
+def select_referral_deadline() -> ColumnElement[datetime | None]:
     """Build a SQL expression for the sub-district's deadline to refer a `Proposal`'s refusal to the district, or
     NULL.
     """
@@ -174,7 +174,7 @@ def asking_limit() -> ColumnElement[datetime | None]:
         "proposal.ask_district", Proposal.id
     )
     was_declined = exists().where(
-        JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
+        AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.not_ask_district"
     )
     return case((~was_declined.correlate(Proposal), limit.scalar_subquery()))
 
@@ -183,9 +183,14 @@ def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = Fals
     """Build the SQL condition that a cycle's voting is finished: it has a result or decided proposals, and none
     awaits a vote. Mirrors `rules.round_over`.
     """
-    repeated = _some_under(cycle_id, rules.UNDER_WAY, simplified) & _void(cycle_id, simplified)
-    to_come = _some_under(cycle_id, ("on_ballot",), simplified) | repeated
-    return (_result(cycle_id, simplified) | _some_under(cycle_id, rules.AFTER_BALLOT, simplified)) & ~to_come
+    repeated = _has_procedure_proposals_in(cycle_id, rules.UNDER_WAY, simplified) & _is_last_round_void(
+        cycle_id, simplified
+    )
+    to_come = _has_procedure_proposals_in(cycle_id, ("on_ballot",), simplified) | repeated
+    return (
+        _has_result_notice(cycle_id, simplified)
+        | _has_procedure_proposals_in(cycle_id, rules.AFTER_BALLOT, simplified)
+    ) & ~to_come
 
 
 def is_counted(cycle_id: int, simplified: bool = False) -> bool:
@@ -195,15 +200,15 @@ def is_counted(cycle_id: int, simplified: bool = False) -> bool:
 
 def has_result(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle has published the result of a round that is not void."""
-    return bool(db.session.scalar(select(_result(literal(cycle_id), simplified))))
+    return bool(db.session.scalar(select(_has_result_notice(literal(cycle_id), simplified))))
 
 
-def _result(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
+def _has_result_notice(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has a result notice (D3) for a round that is not void."""
     void = exists().where(
         NoticeSubject.notice_id == Notice.id,
-        JournalEntry.subject_id == NoticeSubject.subject_id,
-        JournalEntry.act == "round.void",
+        AuditEntry.subject_id == NoticeSubject.subject_id,
+        AuditEntry.act == "round.void",
     )
     posted = exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D3", Notice.simplified == simplified)
     return posted.where(~void.correlate(Notice)).correlate_except(Notice)
@@ -211,26 +216,28 @@ def _result(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> Colum
 
 def is_void(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle's latest voting round was declared void."""
-    return bool(db.session.scalar(select(_void(literal(cycle_id), simplified))))
+    return bool(db.session.scalar(select(_is_last_round_void(literal(cycle_id), simplified))))
 
 
-def _void(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
+def _is_last_round_void(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle's latest round is void."""
     round_subject = get_alias(SubjectRow, "last round")
     last = select(func.max(round_subject.id)).where(
         round_subject.cycle_id == cycle_id, round_subject.kind == "round"
     )
     last = last.where(proposal_hooks.select_round_simplified(round_subject.id) == simplified)
-    is_last_round = JournalEntry.subject_id == last.correlate_except(round_subject).scalar_subquery()
-    return exists().where(is_last_round, JournalEntry.act == "round.void").correlate_except(JournalEntry)
+    is_last_round = AuditEntry.subject_id == last.correlate_except(round_subject).scalar_subquery()
+    return exists().where(is_last_round, AuditEntry.act == "round.void").correlate_except(AuditEntry)
 
 
 def has_deferred(cycle_id: int, simplified: bool = False) -> bool:
     """Return whether the cycle has a deferred proposal that was not carried into a later cycle."""
-    return bool(db.session.scalar(select(_not_carried(literal(cycle_id), simplified))))
+    return bool(db.session.scalar(select(_has_uncarried_deferral(literal(cycle_id), simplified))))
 
 
-def _not_carried(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
+def _has_uncarried_deferral(
+    cycle_id: SQLColumnExpression[int], simplified: Simplified
+) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has a deferred proposal not carried over. Scans only that cycle's list."""
     proposal_id = ProposalNumber.proposal_id
     of_procedure = select(Proposal.state).where(Proposal.id == proposal_id, Proposal.simplified == simplified)
@@ -243,22 +250,24 @@ def _not_carried(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> 
 def _awaits_vote(cycle_id: SQLColumnExpression[int], simplified: bool) -> ColumnElement[bool]:
     """Build the SQL condition that proposals of one procedure may still reach a cycle's ballot."""
     others = [state for state in rules.BEFORE_BALLOT if state != "deferred"]
-    deferred = _some(cycle_id, ("deferred",)) & _not_carried(cycle_id, simplified)
-    return (_some_under(cycle_id, others, simplified) | deferred) & ~round_over(cycle_id, simplified)
+    deferred = _has_proposals_in(cycle_id, ("deferred",)) & _has_uncarried_deferral(cycle_id, simplified)
+    return (_has_procedure_proposals_in(cycle_id, others, simplified) | deferred) & ~round_over(
+        cycle_id, simplified
+    )
 
 
 def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """Build the SQL condition that unfinished proposals stop a cycle from ending, mirroring `rules.unfinished`."""
     before = _awaits_vote(cycle_id, simplified=False) | _awaits_vote(cycle_id, simplified=True)
     undisclosed = ~exists().where(Notice.cycle_id == cycle_id, Notice.kind == "D1")
-    return undisclosed | _some(cycle_id, rules.UNFINISHED) | before
+    return undisclosed | _has_proposals_in(cycle_id, rules.UNFINISHED) | before
 
 
 def without_d1(now: datetime) -> list[tuple[int, datetime]]:
     """Return (cycle id, ready since) for open cycles that have finished screening and have not yet posted their
     notice of proposals (D1).
     """
-    return [(row[0], _later(row[1], row[2])) for row in db.session.execute(select_without_d1(now))]
+    return [(row[0], _get_latest(row[1], row[2])) for row in db.session.execute(select_without_d1(now))]
 
 
 def select_without_d1(now: Moment) -> Select[int, datetime | None, datetime]:
@@ -287,7 +296,7 @@ def d1_over(now: datetime) -> list[tuple[int, datetime]]:
     """Return (cycle id, end time) for open cycles whose first notice of proposals (D1) has ended but whose
     screening appeals are not closed yet.
     """
-    return [(row[0], _later(row[1])) for row in db.session.execute(select_d1_over(now))]
+    return [(row[0], _get_latest(row[1])) for row in db.session.execute(select_d1_over(now))]
 
 
 def select_d1_over(now: Moment) -> Select[int, datetime | None]:
@@ -296,9 +305,11 @@ def select_d1_over(now: Moment) -> Select[int, datetime | None]:
 
     A notice that waits only for appeals runs until its latest possible release.
     """
-    ends_at = case((_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
+    ends_at = case((_has_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
     return (
-        _first_d1().with_only_columns(Notice.cycle_id, ends_at).where(Notice.ends_at <= now, ends_at <= now)
+        _select_first_proposal_notices()
+        .with_only_columns(Notice.cycle_id, ends_at)
+        .where(Notice.ends_at <= now, ends_at <= now)
     )
 
 
@@ -306,10 +317,10 @@ def select_appealable() -> Select[int]:
     """Build a query for the ids of first notices of proposals (D1) that list no eligible proposal, under which
     authors rejected at screening can still appeal.
     """
-    return _first_d1().where(_only_appeals())
+    return _select_first_proposal_notices().where(_has_only_appeals())
 
 
-def _first_d1() -> Select[int]:
+def _select_first_proposal_notices() -> Select[int]:
     """Build a query for the id of the first notice of proposals (D1) of each open cycle whose screening appeals are
     not closed.
     """
@@ -321,10 +332,10 @@ def _first_d1() -> Select[int]:
     )
 
 
-def _only_appeals() -> ColumnElement[bool]:
+def _has_only_appeals() -> ColumnElement[bool]:
     """Build the SQL condition that a `Notice` lists no subjects and its cycle has proposals rejected at screening."""
     has_subjects = exists().where(NoticeSubject.notice_id == Notice.id).correlate(Notice)
-    return ~has_subjects & _some(Notice.cycle_id, ("screened_out",))
+    return ~has_subjects & _has_proposals_in(Notice.cycle_id, ("screened_out",))
 
 
 def may_appeal(notice: Notice) -> set[int]:
@@ -338,7 +349,7 @@ def may_appeal(notice: Notice) -> set[int]:
     return set(db.session.scalars(query.where(~exists().where(ScreeningAppeal.proposal_id == Proposal.id))))
 
 
-def owed_last() -> ColumnElement[bool]:
+def is_latest_open_rerun() -> ColumnElement[bool]:
     """Build the SQL condition that a demand for a new proposal text (`Rerun`) is unmet and is its proposal's
     newest, whose deadline applies.
     """
@@ -347,24 +358,24 @@ def owed_last() -> ColumnElement[bool]:
     return Rerun.settled_at.is_(None) & ~newer
 
 
-def owing() -> list[Rerun]:
+def list_open_reruns() -> list[Rerun]:
     """Return the outstanding demands for a new text version that still block a proposal, oldest first."""
     query = (
         select(Rerun)
         .join(Proposal, Proposal.id == Rerun.proposal_id)
-        .where(owed_last(), Proposal.state.in_(("screened_in", "deliberating")))
+        .where(is_latest_open_rerun(), Proposal.state.in_(("screened_in", "deliberating")))
     )
     return list(db.session.scalars(query.order_by(Rerun.at, Rerun.id)))
 
 
 def select_not_begun(now: Moment) -> Select[Phase]:
     """Build a query for started deliberation phases whose cycles still have proposals in ``screened_in``."""
-    return _phases_with("deliberating", "screened_in").where(Phase.starts_at <= now)
+    return _select_phases_with_proposals("deliberating", "screened_in").where(Phase.starts_at <= now)
 
 
 def may_begin(now: datetime) -> list[tuple[int, datetime]]:
     """Return (proposal id, ready since) for eligible proposals that can now enter deliberation."""
-    return [(row[0], _later(row[1], row[2])) for row in db.session.execute(select_may_begin(now))]
+    return [(row[0], _get_latest(row[1], row[2])) for row in db.session.execute(select_may_begin(now))]
 
 
 def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
@@ -390,11 +401,11 @@ def select_may_begin(now: Moment) -> Select[int, datetime | None, datetime]:
     )
 
 
-def approvals() -> dict[str, Waiting]:
+def approvals() -> dict[str, WaitingProposal]:
     """Return the proposals that won the vote and await the sub-district's approval after the result notice (D3),
     keyed by their overdue-approval job key.
     """
-    released = d3_let_go()
+    released = select_result_release_time()
     query = (
         select(Proposal.id, released, Cycle, approval_key())
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -402,9 +413,9 @@ def approvals() -> dict[str, Waiting]:
         .where(Proposal.state == "selected", released.is_not(None))
         .order_by(Proposal.id)
     )
-    return {row[3]: Waiting(row[0], _later(row[1]), row[2]) for row in db.session.execute(query)}
+    return {row[3]: WaitingProposal(row[0], _get_latest(row[1]), row[2]) for row in db.session.execute(query)}
 
 
-def _later(*instants: datetime | None) -> datetime:
+def _get_latest(*instants: datetime | None) -> datetime:
     """Return the latest of the instants that are not None."""
     return max(at for at in instants if at is not None)

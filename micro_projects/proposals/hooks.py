@@ -17,7 +17,7 @@ from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.proposals import desk_queries, due_queries, postponing, told_queries
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.listing import queries as listed
@@ -49,9 +49,9 @@ LAPSE_AT_ONCE = 3
 WAIT_FOR = {"D1": ("screened_in", "deliberating"), "D2": ("advanced",), "D3": ("selected", "reconsidering")}
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each proposal, by id."""
-    return {key: Described(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
+    return {key: SubjectLink(title, f"/proposals/{code}") for key, code, title in listed.names(ids)}
 
 
 def titles(codes: Sequence[str]) -> dict[str, str]:
@@ -64,10 +64,10 @@ def interested(subject_id: int) -> set[int]:
     return page_queries.authors(subject_id)
 
 
-def goes_on_in(subject_id: int) -> Subject:
+def find_merge_target(subject_id: int) -> Subject:
     """Return the proposal that this one was ultimately merged into, or itself."""
     proposal = queries.by_id(subject_id)
-    return goes_on_in(proposal.merged_into_id) if proposal.merged_into_id else proposal.ref
+    return find_merge_target(proposal.merged_into_id) if proposal.merged_into_id else proposal.ref
 
 
 def site(subject_id: int) -> tuple[int, int] | None:
@@ -103,8 +103,8 @@ def readmission_decided(subject_id: int, choice: str, by: Actor, now: datetime) 
 def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return council agenda items for refused proposals that can still be referred to the district (P14)."""
     waiting = page_queries.refused(place_id)
-    until = decision_actions.ask_untils(waiting)
-    passed_on = due_queries.asking_with_office(
+    until = decision_actions.get_referral_deadlines(waiting)
+    passed_on = due_queries.get_office_referral_deadlines(
         [proposal.id for proposal in waiting if now >= until[proposal.id]]
     )
     texts = queries.versions([proposal.id for proposal in waiting])
@@ -124,7 +124,7 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
 
 def refusal_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the council's decision on whether to refer a refusal to the district."""
-    decision_actions.asked(subject_id, choice == "carry", by, now)
+    decision_actions.record_referral_vote(subject_id, choice == "carry", by, now)
 
 
 def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -165,7 +165,7 @@ def waits_for(subject_id: int, notice: Notice) -> bool:
         return not counted and not queries.carried_to(subject_id)
     if state not in WAIT_FOR[notice.kind]:
         return False
-    return state not in ("advanced", "selected") or told_queries.is_told(subject_id, notice.kind)
+    return state not in ("advanced", "selected") or told_queries.was_notice_posted(subject_id, notice.kind)
 
 
 def gate_opened(subject_id: int, notice_kind: str, by: Actor, now: datetime) -> None:
@@ -221,20 +221,20 @@ def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 BINDINGS = (
     # Bound here because the notifications package is lower and cannot import these events.
-    proposal_hooks.proposal_transitioned.bind(followers.moved),
-    proposal_hooks.render_proposal_sections.bind(followers.follow_part),
+    proposal_hooks.proposal_transitioned.bind(followers.notify_of_transition),
+    proposal_hooks.render_proposal_sections.bind(followers.render_follow_button),
     letter_hooks.describe_subjects.bind("proposal", describe),
     disclosure_hooks.get_proposal_titles.bind(titles),
     journal_hooks.find_interested_people.bind("proposal", interested),
     journal_hooks.find_interested_people_in_bulk.bind("proposal", page_queries.authors_of),
     disclosure_hooks.select_has_interest.bind("proposal", author_queries.has_written),
-    disclosure_hooks.find_merge_target.bind("proposal", goes_on_in),
+    disclosure_hooks.find_merge_target.bind("proposal", find_merge_target),
     disclosure_hooks.check_waits_for_notice.bind("proposal", waits_for),
     disclosure_hooks.select_appealable_notices.bind(due_queries.select_appealable),
     disclosure_hooks.find_possible_appellants.bind(due_queries.may_appeal),
     proposal_hooks.get_location.bind("proposal", site),
     file_hooks.check_file_owner.bind("proposal", photo_queries.is_authors),
-    file_hooks.select_sole_file_reader.bind("proposal", photo_queries.only_for),
+    file_hooks.select_sole_file_reader.bind("proposal", photo_queries.select_sole_viewer),
     cycle_hooks.list_due_motions.bind("proposal.readmit", readmissions),
     cycle_hooks.apply_motion_decision.bind("proposal.readmit", readmission_decided),
     cycle_hooks.list_due_motions.bind("proposal.ask_district", refusals),
@@ -245,8 +245,8 @@ BINDINGS = (
     disclosure_hooks.apply_upheld_objection_in_bulk.bind(
         "proposal", disclosure_actions.objection_upheld_each
     ),
-    cycle_hooks.select_rule_pack_released.bind(postponing.pack_passed),
-    web_hooks.list_desk_items.bind("proposals", desk_queries.desk),
+    cycle_hooks.select_rule_pack_released.bind(postponing.is_ruleset_in_effect),
+    web_hooks.list_desk_items.bind("proposals", desk_queries.list_tasks),
     web_hooks.list_desk_items.bind("proposals.pool", pool_desk.list_tasks),
     disclosure_hooks.notice_posted.bind(disclosure_actions.note_texts),
     disclosure_hooks.notice_released.bind("proposal", gate_opened),

@@ -14,7 +14,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.kernel.money import Money
-from micro_projects.proposals.conditions.rules import Standing
+from micro_projects.proposals.conditions.rules import ConditionRecord
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
 from micro_projects.web.i18n.messages import AgendaDue, Sentence
 
@@ -87,7 +87,7 @@ def get_estimated_price(proposal_id: int, /) -> Money | None:
 
 
 @Hook
-def get_legality_opinions(proposal_ids: Sequence[int], /) -> dict[int, Standing]:
+def get_legality_opinions(proposal_ids: Sequence[int], /) -> dict[int, ConditionRecord]:
     """Return each proposal's newest legality opinion. Only external programs call this."""
 
 

@@ -9,7 +9,7 @@ from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.cycles import queries as cycles
-from micro_projects.disclosure.periods.queries import unsettled
+from micro_projects.disclosure.periods.queries import has_uncompensated_outage
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.proposals import due_queries, postponing, told_queries
@@ -100,7 +100,7 @@ def close_appeals(due: Due, now: datetime) -> None:
     cycle, notice = cycles.by_id(int(due.key)), queries.first_notice(int(due.key), "D1")
     require_due(notice and due.due_at in (notice.ends_at, notice.gate_unconfirmed_at))
     assert notice is not None
-    require_due(cycle.state == "open" and not unsettled(notice, now))
+    require_due(cycle.state == "open" and not has_uncompensated_outage(notice, now))
     disclosure_actions.close_appeals(CLOCK_ACTOR, cycle, now)
 
 
@@ -122,7 +122,7 @@ def version_owed(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each proposal whose author has three working days or fewer left to write the
     new text demanded by an upheld objection.
     """
-    owed = due_queries.owing()
+    owed = due_queries.list_open_reruns()
     sent = queries.done_keys("proposal.remind_version") if owed else set()
     working_days = calendar()
     for row in owed:
@@ -144,9 +144,9 @@ def versions_late(now: datetime) -> Iterator[Due]:
 
     The key includes the deadline, which can be extended.
     """
-    owed, working_days = due_queries.owing(), calendar()
+    owed, working_days = due_queries.list_open_reruns(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
-    extensions = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
+    extensions = lost_days.load_extended_deadlines([row.proposal_id for row in owed if ends[row] <= now])
     for row, original_deadline in ends.items():
         due = max(original_deadline, extensions.get(row.proposal_id, original_deadline))
         if due <= now:
@@ -171,7 +171,7 @@ def approval_late(now: datetime) -> Iterator[Due]:
 def note_approval(due: Due, now: datetime) -> None:
     """Publish that the approval of the proposal named by `due` is overdue."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
-    require_due(proposal.state == "selected" and told_queries.let_go(proposal.id))
+    require_due(proposal.state == "selected" and told_queries.get_result_release_time(proposal.id))
     overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "approval", due.due_at, now)
 
 
@@ -180,13 +180,13 @@ def refusals_over(now: datetime) -> Iterator[Due]:
     to the district for review in time (P14).
     """
     working_days, refused = calendar(), due_queries.in_state("refused")
-    passed_on = due_queries.asking_with_office([refusal.id for refusal in refused])
+    passed_on = due_queries.get_office_referral_deadlines([refusal.id for refusal in refused])
     done_keys = queries.done_keys("proposal.refusal_stands") if passed_on else set()
     ends = {
         refusal.id: add_working_days(refusal.since, refusal.cycle.pack.refusal_days, working_days)
         for refusal in refused
     }
-    extensions = lost_days.made_up(
+    extensions = lost_days.load_extended_deadlines(
         [proposal_id for proposal_id, original_deadline in ends.items() if original_deadline <= now]
     )
     for waiting in refused:
@@ -205,7 +205,7 @@ def refusal_stands(due: Due, now: datetime) -> None:
     proposal_id, _, occasion = due.key.partition(":")
     proposal = queries.by_id(int(proposal_id))
     if occasion == "office":
-        require_due(bool(due_queries.asking_with_office([proposal.id])))
+        require_due(bool(due_queries.get_office_referral_deadlines([proposal.id])))
         overdue_actions.note_overdue(CLOCK_ACTOR, proposal, "ask_district", due.due_at, now)
     else:
         decision_actions.refusal_stands(CLOCK_ACTOR, proposal, now)

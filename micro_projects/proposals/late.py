@@ -11,7 +11,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
 from micro_projects.kernel.batch import Slug
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.text_fields import SAID, Text
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
 
 def over(cycle: Cycle, now: datetime) -> bool:
@@ -25,15 +25,15 @@ def unsent(proposal: Proposal, now: datetime) -> bool:
     return proposal.state == "lapsed" and not proposal.is_public
 
 
-def leave(proposal: Proposal, now: datetime) -> None:
+def redirect_if_expired(proposal: Proposal, now: datetime) -> None:
     """Abort with a redirect to the proposal's page if it is a draft that can no longer be submitted."""
     if unsent(proposal, now):
         abort(redirect(url_for("proposals.proposal", code=proposal.code), 303))
 
 
-def again(proposal: Proposal, year: Slug, now: datetime) -> Cycle | None:
+def find_cycle_for_reuse(proposal: Proposal, year: Slug, now: datetime) -> Cycle | None:
     """Return the cycle in which the text of an expired draft can be used again."""
-    return cycles.asking(proposal.place_id, now)
+    return cycles.find_for_new_proposal(proposal.place_id, now)
 
 
 def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None) -> tuple[str, int]:
@@ -41,7 +41,7 @@ def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None)
 
     `kept` is the stored draft, if any.
     """
-    sections = [(_(field.label), getattr(words, name)) for name, field in SAID.items()]
+    sections = [(_(field.label), getattr(words, name)) for name, field in FIELD_SPECS.items()]
     if words.estimate:
         sections.append((_("估算"), str(words.estimate)))
     html = render_template(

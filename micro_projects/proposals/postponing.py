@@ -21,12 +21,12 @@ from micro_projects.kernel.jobs import Due, Job
 from micro_projects.proposals.listing.models import SOME, ProposalCount
 from micro_projects.web.formatting import ZONE
 
-_PACK = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
+_IS_RULESET_NOTICE = (Notice.cycle_id == Cycle.id) & (Notice.kind == "C1")
 _NOT_BY_RESIDENTS = ("urgent", "ratified", "not_ratified", "withdrawn")
 """States of urgent orders, which do not wait for C1; a stopped one is ``withdrawn``."""
 
 
-def pack_passed() -> ColumnElement[bool]:
+def is_ruleset_in_effect() -> ColumnElement[bool]:
     """Build the SQL condition that the public notice of a cycle's rules has ended and released it, which allows
     proposals.
     """
@@ -34,7 +34,7 @@ def pack_passed() -> ColumnElement[bool]:
     return exists().where(NoticeSubject.subject_id == Cycle.id, is_released).correlate(Cycle)
 
 
-def _untouched() -> ColumnElement[bool]:
+def _has_no_submissions() -> ColumnElement[bool]:
     """Build the SQL condition that no resident has submitted a proposal in the cycle."""
     submitted = exists().where(
         ProposalCount.cycle_id == Phase.cycle_id,
@@ -44,33 +44,42 @@ def _untouched() -> ColumnElement[bool]:
     return ~submitted.correlate(Phase)
 
 
-def _before_d1() -> ColumnElement[bool]:
+def _is_before_proposals_notice() -> ColumnElement[bool]:
     """Build the SQL condition that a cycle is open and has not yet posted its notice of proposals (D1)."""
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1").correlate(Cycle)
     return (Cycle.state == "open") & ~disclosed
 
 
-def _shut() -> ColumnElement[bool]:
+def _is_proposing_blocked() -> ColumnElement[bool]:
     """Build the SQL condition that the public notice of a cycle's rules (C1) still blocks proposals, or blocks them
     again after a late-found objection.
     """
-    too_late = exists().where(Objection.notice_id == Notice.id, _PACK, Objection.entered_at >= Phase.ends_at)
+    too_late = exists().where(
+        Objection.notice_id == Notice.id, _IS_RULESET_NOTICE, Objection.entered_at >= Phase.ends_at
+    )
     blocked_again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
-    return (_untouched() & ~pack_passed()) | blocked_again
+    return (_has_no_submissions() & ~is_ruleset_in_effect()) | blocked_again
 
 
-def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
+def _select_expiring_periods(now: Moment) -> Select[Phase, datetime | None, bool]:
     """Build a query for proposal periods about to end while the notice of the cycle's rules blocks them.
 
     Selects the phase, the notice's earliest release time and whether the period was open before.
     """
-    opens = select(func.max(Notice.gate_confirmed_at)).where(_PACK).correlate(Cycle).scalar_subquery()
+    opens = (
+        select(func.max(Notice.gate_confirmed_at))
+        .where(_IS_RULESET_NOTICE)
+        .correlate(Cycle)
+        .scalar_subquery()
+    )
     return (
-        select(Phase, opens, pack_passed())
+        select(Phase, opens, is_ruleset_in_effect())
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Phase.name == "proposing", Phase.starts_at <= now)
         .where(Phase.ends_at < now + LEAST_LEFT, Cycle.state == "open")
-        .where(case((_before_d1(), _shut()), else_=false()))  # in this order, or PostgreSQL reads all notices
+        .where(
+            case((_is_before_proposals_notice(), _is_proposing_blocked()), else_=false())
+        )  # in this order, or PostgreSQL reads all notices
     )
 
 
@@ -78,7 +87,7 @@ def running_out(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each proposal period that must be postponed because the notice of the cycle's
     rules still blocks it. Items fall due before the period ends, so its end is never acted on.
     """
-    for window, opens, _again in db.session.execute(_running_out(now)):
+    for window, opens, _again in db.session.execute(_select_expiring_periods(now)):
         if window.ends_at and days_late(window.starts_at, max(now, opens or now), ZONE):
             since = max(window.starts_at, window.ends_at - LEAST_LEFT)
             yield Due(f"{window.cycle_id}:{window.ends_at.isoformat()}", since)
@@ -89,7 +98,9 @@ def postpone(due: Due, now: datetime) -> None:
     A period that was open before gets only twice the minimum time left (`LEAST_LEFT`).
     """
     cycle = cycles.by_id(int(due.key.partition(":")[0]))
-    for window, opens, was_open in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
+    for window, opens, was_open in db.session.execute(
+        _select_expiring_periods(now).where(Cycle.id == cycle.id)
+    ).all():
         begins = max(now, opens or now)
         if was_open and window.ends_at:
             begins -= max(window.ends_at - window.starts_at - 2 * LEAST_LEFT, timedelta())
@@ -100,16 +111,19 @@ def gate_opened(cycle_id: int, notice_kind: str, by: Actor, now: datetime) -> No
     """When the notice of a cycle's rules (C1) ends, restart its proposal period in full if there was an objection
     or little time remains. Does nothing once a resident has submitted a proposal.
     """
-    objected = exists().where(Objection.notice_id == Notice.id, _PACK).correlate(Cycle)
+    objected = exists().where(Objection.notice_id == Notice.id, _IS_RULESET_NOTICE).correlate(Cycle)
     shortened = (
         select(Cycle)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
         .where(
-            Cycle.id == cycle_id, objected | (Phase.ends_at < now + LEAST_LEFT), _untouched(), _before_d1()
+            Cycle.id == cycle_id,
+            objected | (Phase.ends_at < now + LEAST_LEFT),
+            _has_no_submissions(),
+            _is_before_proposals_notice(),
         )
     )
     if notice_kind == "C1" and (cycle := db.session.scalar(shortened)):
         cycle_actions.postpone(by, cycle, now, now)
 
 
-JOB = Job("cycle.postpone", running_out, postpone, among=any_of(_running_out(NOW)))
+JOB = Job("cycle.postpone", running_out, postpone, among=any_of(_select_expiring_periods(NOW)))

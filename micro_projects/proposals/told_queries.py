@@ -17,36 +17,38 @@ from sqlalchemy import (
     select,
 )
 
-from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.community.journal.models import AuditEntry, DueWork
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.log.queries import told_in_full
+from micro_projects.disclosure.log.queries import select_full_notice_times
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def told(kind: str) -> ColumnElement[bool]:
+def has_full_notice(kind: str) -> ColumnElement[bool]:
     """Build the SQL condition that a full public notice of `kind` was posted since a `Proposal` entered its current
     state.
     """
-    return told_in_full(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
+    return (
+        select_full_notice_times(kind, Proposal.id).where(Notice.posted_at >= Proposal.state_since).exists()
+    )
 
 
-def is_told(proposal_id: int, kind: str) -> bool:
+def was_notice_posted(proposal_id: int, kind: str) -> bool:
     """Return whether a full notice of `kind` was posted since the proposal entered its current state."""
-    return bool(db.session.scalar(*_select_is_told(proposal_id, kind=kind)))
+    return bool(db.session.scalar(*_select_notice_posted(proposal_id, kind=kind)))
 
 
 @built_once
-def _select_is_told(proposal_id: int, *, kind: str) -> Select[bool]:
+def _select_notice_posted(proposal_id: int, *, kind: str) -> Select[bool]:
     """Build the query for whether a full public notice of `kind` was posted since the proposal entered its current
     state.
     """
-    return select(told(kind)).select_from(Proposal).filter_by(id=proposal_id)
+    return select(has_full_notice(kind)).select_from(Proposal).filter_by(id=proposal_id)
 
 
-def d3_let_go() -> ScalarSelect[datetime | None]:
+def select_result_release_time() -> ScalarSelect[datetime | None]:
     """Build a subquery for when the result notice (D3) ended for a `Proposal`, which starts the approval deadline
     (P14); NULL until then.
 
@@ -79,7 +81,7 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
         .select_from(NoticeSubject)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D3")
-        .where(told("D3"))  # not that of a void round
+        .where(has_full_notice("D3"))  # not that of a void round
         .order_by(Notice.id.desc())
         .limit(1)
         .correlate(Proposal)
@@ -87,21 +89,21 @@ def d3_let_go() -> ScalarSelect[datetime | None]:
     )
 
 
-def let_go(proposal_id: int) -> datetime | None:
+def get_result_release_time(proposal_id: int) -> datetime | None:
     """Return when the result notice (D3) ended for the proposal, which starts its approval deadline; None if it has
     not.
     """
-    return db.session.scalar(*_select_let_go(proposal_id))
+    return db.session.scalar(*_select_release_time_by_id(proposal_id))
 
 
 @built_once
-def _select_let_go(proposal_id: int) -> Select[datetime | None]:
+def _select_release_time_by_id(proposal_id: int) -> Select[datetime | None]:
     """Build the query for when the result notice (D3) ended for one proposal, which starts its approval deadline."""
-    return select(d3_let_go()).select_from(Proposal).filter_by(id=proposal_id)
+    return select(select_result_release_time()).select_from(Proposal).filter_by(id=proposal_id)
 
 
 def approval_key() -> ColumnElement[str]:
     """Build a SQL expression for a `Proposal`'s overdue-approval job key, which changes after each voided vote."""
-    void = select(func.max(JournalEntry.id)).correlate(Proposal)
-    void = void.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.void")
+    void = select(func.max(AuditEntry.id)).correlate(Proposal)
+    void = void.where(AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.void")
     return cast(Proposal.id, Text) + func.coalesce(":" + cast(void.scalar_subquery(), Text), "")

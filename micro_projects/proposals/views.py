@@ -54,7 +54,7 @@ def listing(place: str, year: Slug) -> Any:
     return render_proposals(places.place(place), cycles.cycle(place, year))
 
 
-def _lacking(details: page_queries.ProposalPage, reason: str) -> list[str]:
+def _list_unmet_conditions(details: page_queries.ProposalPage, reason: str) -> list[str]:
     """Return the names of a deferred proposal's unmet ballot conditions; empty if meeting them cannot lead to a
     vote.
     """
@@ -78,13 +78,15 @@ def proposal(code: str) -> Any:
     )
     require(record.is_public or can_read_draft, rules.NO_PROPOSAL)
     until = showing.deadline(details)
-    open_acts = showing.open_acts(details, actor, until, at)
-    timeline = showing.life(record)
+    open_acts = showing.list_available_actions(details, actor, until, at)
+    timeline = showing.build_timeline(record)
     point = point_queries.newest(record.id)
-    held = holds.Held((), ()) if record.state in FREE else holds.of_subject(record.id)
-    deferred = deferring.why(details)
+    held = holds.SubjectHolds((), ()) if record.state in FREE else holds.of_subject(record.id)
+    deferred = deferring.explain_deferral(details)
     text, screening_reason = (
-        withheld.told_with_reason(details.version, details.screening) if details.version else (None, None)
+        withheld.redact_version_and_reason(details.version, details.screening)
+        if details.version
+        else (None, None)
     )
     record_version(record.version)
     return render_template(
@@ -94,25 +96,27 @@ def proposal(code: str) -> Any:
         text=text or details.draft,
         screened_because=screening_reason,
         until=until,
-        state=showing.state_words(details.proposal, timeline),
+        state=showing.get_state_label(details.proposal, timeline),
         first=showing.held_sentence(details, held) or showing.first_sentence(details, until, at, timeline),
-        told=showing.told(timeline),
+        told=showing.find_status_entry(timeline),
         open_acts=open_acts,
         supported_states=rules.OPEN_TO_SUPPORT,
         authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
-        again=late.again(record, details.cycle.slug, at)
+        again=late.find_cycle_for_reuse(record, details.cycle.slug, at)
         if open_acts.own and showing.unsent(details, at)
         else None,
         life=timeline,
         appeal_until=queries.appeal_until(record) if details.appeal else None,
-        office_until=due_queries.with_office([record.id]).get(record.id) if details.appeal else None,
+        office_until=due_queries.get_office_appeal_deadlines([record.id]).get(record.id)
+        if details.appeal
+        else None,
         at=at,
         parts=proposal_hooks.render_proposal_sections.emit(record, actor, at),
         point=point,
-        held=holds.shown(held.objections),
-        deferred=showing.said(deferred) if deferred else "",
-        lacking=_lacking(details, deferred.msgid) if deferred else [],
-        photos=[file for _number, file in photo_queries.of(record.id)] if details.has_photos else [],
+        held=holds.render_holds(held.objections),
+        deferred=showing.translate_sentence(deferred) if deferred else "",
+        lacking=_list_unmet_conditions(details, deferred.msgid) if deferred else [],
+        photos=[file for _number, file in photo_queries.list_photos(record.id)] if details.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
         form=PlainForm(),
         **WORDS,

@@ -72,7 +72,7 @@ def draft_year_audit_report(place: str, year: int) -> Response:
 def draft_audit_report(code: str) -> Response:
     """Send a draft of an audit's report to those who may read its working papers."""
     audit = audits.audit(code)
-    require(audits.audits(get_actor(), audit), NOT_ALLOWED)
+    require(audits.is_independent_auditor(get_actor(), audit), NOT_ALLOWED)
     place = audits.place_of(audit)
     if place.level == "grid" and place.parent_id:  # budgets belong to the grid's community
         place = places.by_id(place.parent_id)

@@ -10,17 +10,17 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import aliased, undefer
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import Moved, OfProject, add_up
+from micro_projects.execution.funds.statement.adding_up import FlowTotal, ProjectTotals, add_up
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.project.evaluation_models import Evaluation
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.proposals.proposal.models import ProposalVersion
@@ -46,10 +46,10 @@ def list_projects(scope: Scope, at: datetime) -> list[ProjectRow]:
 def _select_projects(scope: Scope, at: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for projects with their contract, acceptance and first evaluation at the time `at`."""
     next_transition = (
-        select(JournalEntry.facts)
-        .where(JournalEntry.subject_id == Project.id, JournalEntry.subject_kind == "project")
-        .where(JournalEntry.at > at, JournalEntry.facts.contains('"from":"'))
-        .order_by(JournalEntry.id)
+        select(AuditEntry.facts)
+        .where(AuditEntry.subject_id == Project.id, AuditEntry.subject_kind == "project")
+        .where(AuditEntry.at > at, AuditEntry.facts.contains('"from":"'))
+        .order_by(AuditEntry.id)
         .limit(1)
     )
     accepted = select(func.max(Acceptance.confirmed_at)).where(
@@ -133,7 +133,7 @@ def list_imported(scope: Scope, at: datetime) -> list[ProjectRow]:
     ]
 
 
-def load_project_accounts(scope: Scope, at: datetime) -> dict[str, OfProject]:
+def load_project_accounts(scope: Scope, at: datetime) -> dict[str, ProjectTotals]:
     """Return each project's money at the time `at`, by code, added up as in the public statement."""
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     keys = (SubjectRow.code, Posting.act, credit.kind, debit.kind)
@@ -146,14 +146,14 @@ def load_project_accounts(scope: Scope, at: datetime) -> dict[str, OfProject]:
         .group_by(*keys)
     )
     statement = add_up(
-        Moved(f"project:{code}", act, source, target, amount.fen)
+        FlowTotal(f"project:{code}", act, source, target, amount.fen)
         for code, act, source, target, amount in db.session.execute(query)
     )
     return {account.code: account for account in statement.projects}
 
 
 class LateTask(NamedTuple):
-    """An overdue task of a project. `what`, `detail` and `holder` are those of its `Wait`."""
+    """An overdue task of a project. `what`, `detail` and `holder` are those of its `ProjectTask`."""
 
     code: str
     title: str
@@ -166,14 +166,21 @@ class LateTask(NamedTuple):
 
 
 def list_late_tasks(condition: ColumnElement[bool], now: datetime) -> list[LateTask]:
-    """Return the overdue tasks that meet a condition on `Wait` or the project's `SubjectRow`, oldest first."""
+    """Return the overdue tasks that meet a condition on `ProjectTask` or the project's `SubjectRow`, oldest first."""
     query = (
         select(SubjectRow.code, Project.title, SubjectRow.place_id)
-        .add_columns(Wait.what, Wait.title, Wait.holder, Wait.due_at, Project.purchase)
-        .join_from(Wait, Project, Project.id == Wait.project_id)
+        .add_columns(
+            ProjectTask.what, ProjectTask.title, ProjectTask.holder, ProjectTask.due_at, Project.purchase
+        )
+        .join_from(ProjectTask, Project, Project.id == ProjectTask.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(Wait.met_at.is_(None), Wait.due_at <= now, Wait.holder != "residents", condition)
-        .order_by(Wait.due_at, Wait.id)
+        .where(
+            ProjectTask.met_at.is_(None),
+            ProjectTask.due_at <= now,
+            ProjectTask.holder != "residents",
+            condition,
+        )
+        .order_by(ProjectTask.due_at, ProjectTask.id)
     )
     return [LateTask(*row) for row in db.session.execute(query)]
 

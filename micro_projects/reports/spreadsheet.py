@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from micro_projects.kernel.money import Money
 from micro_projects.reports.rules import clean_text
-from micro_projects.tables.saving import saved
+from micro_projects.tables.saving import to_xlsx_bytes
 
 HEADING_ROW = 3
 A4_WIDTH = 200
@@ -60,7 +60,7 @@ def write_workbook(sheets: Sequence[Sheet]) -> bytes:
             for column, value in enumerate(row.values, 1):
                 _fill_cell(page.cell(number, column), value, "highlighted" if row.highlighted else "plain")
         _set_up_page(page, [width for _heading, width in sheet.columns])
-    return saved(book)
+    return to_xlsx_bytes(book)
 
 
 def _add_styles(book: Any) -> None:

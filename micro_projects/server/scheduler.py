@@ -31,7 +31,7 @@ from micro_projects.disclosure.signing import succession
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import read_unmoved_time
-from micro_projects.kernel.clock_jump import Steady
+from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.kernel.jobs import Due, Job, meanwhile
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.context import now
@@ -68,7 +68,7 @@ Read = dict[Callable[[datetime], object], object]
 """Cache of `Job.turns_on` results within one round, for jobs that share the function."""
 
 
-class Unasked(Exception):  # noqa: N818 - reads as what happened
+class JobListingError(Exception):  # noqa: N818 - reads as what happened
     """A job failed to list its due items; all other jobs were run."""
 
 
@@ -77,7 +77,7 @@ def jobs() -> list[Job]:
     return [job for module in registry.modules("jobs") for job in module.JOBS]
 
 
-class Beat:
+class ClockCheckedWork:
     """A callable that runs `work` unless the system clock has jumped, which it logs once."""
 
     def __init__(self, app: Flask, work: Callable[[], None]) -> None:
@@ -89,7 +89,7 @@ class Beat:
 
         Exceptions are logged, and the next call retries.
         """
-        detector: Steady | None = self.app.extensions.get("steady")
+        detector: ClockJumpDetector | None = self.app.extensions.get("steady")
         jump = measure_clock_jump(self.app)
         if jump is not None and not self.stopped:
             log.error(LEAPT, round(jump.total_seconds()))
@@ -136,32 +136,32 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
     """Run all due items, including those that become due as a result, and return how many were done.
 
     About every `pace` seconds, `alive` is called and a slow item may pause for other jobs. Raises `Refused` (503)
-    after a clock jump, and `Unasked` at the end if a job failed to list its items.
+    after a clock jump, and `JobListingError` at the end if a job failed to list its items.
     """
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)
-    tick_state = _Going(app, alive, pace)
-    done = _tick(tick_state)
+    tick_state = _TickState(app, alive, pace)
+    done = _run_due_items(tick_state)
     for name, error in tick_state.unasked.items():
-        raise Unasked(name) from error
+        raise JobListingError(name) from error
     return done
 
 
-def by_hand(app: Flask) -> int:
+def tick_from_cli(app: Flask) -> int:
     """Run one scheduler pass from the CLI and return the number of work items done.
 
     If uptime is in doubt, first probe the server and record any outage.
     """
     with app.app_context():
-        in_doubt = uptime_actions.in_doubt(now())
+        in_doubt = uptime_actions.may_be_down(now())
     if in_doubt:
         served = uptime_watch.is_served(app.extensions["settings"].port)
         with app.app_context(), begin_write() as at:
-            uptime_actions.glance(CLOCK_ACTOR, served, at)
+            uptime_actions.record_probe(CLOCK_ACTOR, served, at)
     return tick(app)
 
 
 @dataclass(slots=True)
-class _Going:
+class _TickState:
     """The state of a running pass. A pass nested in a pause skips the paused job, named by `without`."""
 
     app: Flask
@@ -188,14 +188,16 @@ class _Going:
         interval has passed.
         """
         if self.show_life() and not self.without and measure_clock_jump(self.app) is None:
-            self.done += _tick(_Going(self.app, self.alive, self.pace, job.name, unasked=self.unasked))
+            self.done += _run_due_items(
+                _TickState(self.app, self.alive, self.pace, job.name, unasked=self.unasked)
+            )
             self.seen = time.monotonic()
 
 
-_going: ContextVar[_Going] = ContextVar("tick")
+_current_tick: ContextVar[_TickState] = ContextVar("tick")
 
 
-def _tick(tick_state: _Going) -> int:
+def _run_due_items(tick_state: _TickState) -> int:
     """Run due items in rounds, oldest first, until none is left; return how many were done."""
     skipped: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
     until: dict[str, datetime] = {}  # an item due "now" could return with a new key in every round
@@ -204,21 +206,25 @@ def _tick(tick_state: _Going) -> int:
         """Return the items that this pass should still try, of the named jobs or of all."""
         return [
             (due, job)
-            for due, job in _due(tick_state, at, names)
+            for due, job in _list_due_items(tick_state, at, names)
             if (job.name, due) not in skipped
             and job.name != tick_state.without
             and due.due_at <= until.get(job.name, due.due_at)
         ]
 
     previous: Pending = []  # the last round's list, unless it is stale
-    with tick_state.app.app_context(), _set(_going, tick_state), _set(meanwhile, None):
+    with (
+        tick_state.app.app_context(),
+        _set_context_var(_current_tick, tick_state),
+        _set_context_var(meanwhile, None),
+    ):
         for _ in range(MOST_ROUNDS):
             at, heartbeat = now(), tick_state.seen
             pending = _list_next_round(previous, partial(list_pending, at))
             if not pending:
                 break
             for due, job in _select_oldest(pending):
-                done_before, done = tick_state.done, _do(job, due)
+                done_before, done = tick_state.done, _run_item(job, due)
                 paused = tick_state.done > done_before
                 tick_state.done += done
                 if not done:
@@ -253,7 +259,7 @@ def _select_oldest(pending: Pending) -> Pending:
 
 
 @contextmanager
-def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
+def _set_context_var(variable: ContextVar[Any], value: object) -> Iterator[None]:
     """Set a context variable for the duration of the block."""
     token = variable.set(value)
     try:
@@ -262,12 +268,12 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
         variable.reset(token)
 
 
-def _due(tick_state: _Going, at: datetime, names: set[str] | None = None) -> Pending:
+def _list_due_items(tick_state: _TickState, at: datetime, names: set[str] | None = None) -> Pending:
     """Return the due items of the named jobs or of all, recording the jobs that fail to list theirs."""
     db.session.rollback()
     items = []
     watched_values: Read = {}
-    for job in awake() if names is None else (job for job in jobs() if job.name in names):
+    for job in list_candidate_jobs() if names is None else (job for job in jobs() if job.name in names):
         try:
             due_items = due_of(job, at, watched_values)
             if due_items and not _must_wait(job):
@@ -309,11 +315,11 @@ def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
     return due_items
 
 
-def awake() -> list[Job]:
+def list_candidate_jobs() -> list[Job]:
     """Return the scheduled jobs that may have work due, ruling out the others with one query over their SQL
     preconditions.
     """
-    checked_jobs, query, names = _among(db.engine.dialect.name)
+    checked_jobs, query, names = _compile_precondition_query(db.engine.dialect.name)
     at = now()
     results = db.session.execute(query, {name: waiting.value(name, at) for name in names}).one()
     idle = {job.name for job, has_work in zip(checked_jobs, results, strict=True) if not has_work}
@@ -321,27 +327,27 @@ def awake() -> list[Job]:
 
 
 @cache
-def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
+def _compile_precondition_query(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
     """Compile the scheduled jobs' SQL preconditions (`among`) into one query; return the jobs, the query and its
     parameter names.
 
     Constants are inlined so that SQLite uses its partial indexes, which is ten times faster.
     """
-    preconditions = [(job, _there(job)) for job in jobs() if job.among is not None]
-    preconditions.sort(key=lambda pair: _turn(pair[1]))
+    preconditions = [(job, _build_precondition(job)) for job in jobs() if job.among is not None]
+    preconditions.sort(key=lambda pair: _get_precondition_sort_key(pair[1]))
     query = select(*(condition.label(f"j{index}") for index, (_, condition) in enumerate(preconditions)))
     sql = text(str(query.compile(db.engine, compile_kwargs={"literal_binds": True})))
     names = [*sql.compile().params]
     return [job for job, _ in preconditions], sql.bindparams(*map(waiting.parameter, names)), names
 
 
-def _there(job: Job) -> Exists:
+def _build_precondition(job: Job) -> Exists:
     """Return the SQL precondition for a scheduled job having work due (`among`) as an EXISTS expression."""
     condition = job.among() if callable(job.among) else job.among
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
 
-def _turn(precondition: Exists) -> tuple[bool, bool, int]:
+def _get_precondition_sort_key(precondition: Exists) -> tuple[bool, bool, int]:
     """Return the sort key of a scheduled job's SQL precondition: those with subqueries first, and among them those
     on cycles, then the shortest.
 
@@ -352,27 +358,27 @@ def _turn(precondition: Exists) -> tuple[bool, bool, int]:
     return select_count <= 1, Cycle.__table__.c.state not in parts, select_count
 
 
-def _do(job: Job, due: Due) -> bool:
+def _run_item(job: Job, due: Due) -> bool:
     """Run one due item of a scheduled job: its incremental steps, its slow preparation, then its write transaction.
     Return False if it was refused, failed (logged) or was already done.
     """
-    tick_state = _going.get()
+    tick_state = _current_tick.get()
     try:
-        while _one_piece(job, due):
+        while _run_incremental_step(job, due):
             tick_state.show_life()
         if job.ahead and _is_done(job, due):
             return False
-        with _set(meanwhile, partial(tick_state.pause, job)):
+        with _set_context_var(meanwhile, partial(tick_state.pause, job)):
             prepared = [job.ahead(due)] if job.ahead else []
         with begin_write() as at:
             if _is_done(job, due):
                 return False
-            _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
+            _claim_item(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
             job.run(due, at, *prepared)
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
-    except _Claimed:
+    except _AlreadyClaimed:
         log.info("done by another process: %s %s", job.name, due.key)
         return False
     except Exception:
@@ -386,7 +392,7 @@ def _is_done(job: Job, due: Due) -> bool:
     return db.session.get(DueWork, (job.name, due.key)) is not None
 
 
-def _one_piece(job: Job, due: Due) -> bool:
+def _run_incremental_step(job: Job, due: Due) -> bool:
     """Run one incremental step (`piece`) of a large scheduled job in its own transaction; return whether it did any
     work.
     """
@@ -396,17 +402,17 @@ def _one_piece(job: Job, due: Due) -> bool:
         return job.piece(due, at)
 
 
-class _Claimed(Exception):  # noqa: N818 - an answer, not an error
+class _AlreadyClaimed(Exception):  # noqa: N818 - an answer, not an error
     """Another process claimed this item first."""
 
 
-def _claim(work: DueWork) -> None:
-    """Insert an item's completion record. Raises `_Claimed` if another process already did."""
+def _claim_item(work: DueWork) -> None:
+    """Insert an item's completion record. Raises `_AlreadyClaimed` if another process already did."""
     db.session.add(work)
     try:
         db.session.flush()
     except IntegrityError as error:
-        raise _Claimed from error
+        raise _AlreadyClaimed from error
 
 
 def done_work(job: str) -> list[DueWork]:

@@ -22,7 +22,7 @@ from sqlalchemy.orm import configure_mappers
 
 from micro_projects.app import TICK_MARK
 from micro_projects.community.people.roll.clue_rules import initials
-from micro_projects.db.advisory_locks import CLOCK, long_turn_if_free
+from micro_projects.db.advisory_locks import CLOCK, try_long_lock
 from micro_projects.disclosure.periods.uptime_watch import Watch
 from micro_projects.disclosure.redactions import keeping as redaction_keeping
 from micro_projects.disclosure.signing import keys as log_keys
@@ -64,15 +64,18 @@ def serve(app: Flask) -> int:
     gc.set_threshold(*GARBAGE)
     with app.app_context():
         # reapply redactions, in case the database was restored by hand
-        redaction_keeping.carry_out(settings.common)
+        redaction_keeping.reapply_all(settings.common)
         db.session.remove()
         db.engine.dispose()  # connections must not be shared across a fork
-    children = {_fork(lambda: _web(app, settings)), _fork(lambda: _a_little_later(_clockwork, app))}
+    children = {
+        _fork_child(lambda: _run_web_server(app, settings)),
+        _fork_child(lambda: _run_after_delay(_run_scheduler, app)),
+    }
     if settings.signer:
-        children.add(_fork(lambda: _a_little_later(signer, app)))
+        children.add(_fork_child(lambda: _run_after_delay(signer, app)))
     if settings.channels:
-        children.add(_fork(lambda: _a_little_later(_messenger, app)))
-    print(_greeting(settings), flush=True)  # noqa: T201 - for the person who started it
+        children.add(_fork_child(lambda: _run_after_delay(_run_message_sender, app)))
+    print(_build_startup_message(settings), flush=True)  # noqa: T201 - for the person who started it
     stop_requested = False
 
     def stop(*_: object) -> None:
@@ -81,12 +84,12 @@ def serve(app: Flask) -> int:
         """
         nonlocal stop_requested
         stop_requested = True
-        _signal(children, signal.SIGTERM)
+        _signal_children(children, signal.SIGTERM)
         signal.alarm(PATIENCE)
 
     signal.signal(signal.SIGTERM, stop)
     signal.signal(signal.SIGINT, stop)
-    signal.signal(signal.SIGALRM, lambda *_: _signal(children, signal.SIGKILL))
+    signal.signal(signal.SIGALRM, lambda *_: _signal_children(children, signal.SIGKILL))
     exit_code = 0
     while children:
         pid, status = os.wait()
@@ -98,22 +101,22 @@ def serve(app: Flask) -> int:
     return abs(exit_code)
 
 
-def _signal(children: set[int], signal_number: signal.Signals) -> None:
+def _signal_children(children: set[int], signal_number: signal.Signals) -> None:
     """Send a signal to each child process."""
     for pid in children:
         os.kill(pid, signal_number)
 
 
-def _fork(work: Callable[[], None]) -> int:
+def _fork_child(work: Callable[[], None]) -> int:
     """Run `work` in a forked child process and return its pid."""
     pid = os.fork()
     if pid:
         return pid
     _die_with_parent()
-    _run(work)
+    _run_and_exit(work)
 
 
-def _run(work: Callable[[], None]) -> NoReturn:
+def _run_and_exit(work: Callable[[], None]) -> NoReturn:
     """Run `work` in a child process, then exit with its status."""
     code = 1
     try:
@@ -136,7 +139,7 @@ def _die_with_parent() -> None:
         return
 
 
-class _Web(BaseApplication):  # type: ignore[misc]  # the library has no types
+class _GunicornServer(BaseApplication):  # type: ignore[misc]  # the library has no types
     """Gunicorn, embedded to serve the already loaded application."""
 
     def __init__(self, app: Flask, options: dict[str, Any]) -> None:
@@ -160,11 +163,11 @@ def _load_dictionaries() -> None:
     initials("路灯")  # zh only
 
 
-def _web(app: Flask, settings: Settings) -> None:
+def _run_web_server(app: Flask, settings: Settings) -> None:
     """Run Gunicorn with the configured addresses, workers and threads."""
     compiler.own_process = True
     options: dict[str, Any] = {
-        "bind": [f"{address}:{settings.port}" for address in _addresses(settings)],
+        "bind": [f"{address}:{settings.port}" for address in _list_bind_addresses(settings)],
         "workers": settings.workers,
         "threads": threads(settings.database_url),
         "worker_class": "gthread",
@@ -179,7 +182,7 @@ def _web(app: Flask, settings: Settings) -> None:
     }
     if os.access(SHARED_MEMORY, os.W_OK):
         options["worker_tmp_dir"] = str(SHARED_MEMORY)
-    _Web(app, options).run()
+    _GunicornServer(app, options).run()
 
 
 def threads(database_url: str) -> int:
@@ -187,15 +190,15 @@ def threads(database_url: str) -> int:
     return THREADS if database_url.startswith("sqlite") else THREADS_POSTGRESQL
 
 
-def _addresses(settings: Settings) -> list[str]:
+def _list_bind_addresses(settings: Settings) -> list[str]:
     """Return the addresses to bind: LISTEN plus loopback, which the uptime check uses."""
     configured = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
     if not configured:
         return ["127.0.0.1"]
-    return [configured] if _holds_loopback(settings.listen) else ["127.0.0.1", configured]
+    return [configured] if _covers_loopback(settings.listen) else ["127.0.0.1", configured]
 
 
-def _holds_loopback(listen: str) -> bool:
+def _covers_loopback(listen: str) -> bool:
     """Return whether binding `listen` already covers 127.0.0.1."""
     address = ip_address(listen)
     if address.version == 6 and address.is_unspecified:
@@ -204,7 +207,7 @@ def _holds_loopback(listen: str) -> bool:
     return address.is_unspecified or listen == "127.0.0.1"
 
 
-def _greeting(settings: Settings) -> str:
+def _build_startup_message(settings: Settings) -> str:
     """Return the startup message: the local URL and, for a demo, its accounts."""
     lines = [f"http://127.0.0.1:{settings.port}"]
     if settings.demo:
@@ -216,13 +219,13 @@ def _greeting(settings: Settings) -> str:
     return "\n".join(lines)
 
 
-def _a_little_later(work: Callable[[Flask], None], app: Flask) -> None:
+def _run_after_delay(work: Callable[[Flask], None], app: Flask) -> None:
     """Run `work` after `HEAD_START` seconds, unless the process is stopped first."""
-    if not _told_to_stop().wait(HEAD_START):
+    if not _install_stop_event().wait(HEAD_START):
         work(app)
 
 
-def _clockwork(app: Flask) -> None:
+def _run_scheduler(app: Flask) -> None:
     """Run the scheduler process until it is stopped.
 
     Each pass first checks that pages are served, so that no notice period ends before an outage is recorded. In a
@@ -230,7 +233,7 @@ def _clockwork(app: Flask) -> None:
     """
     from micro_projects.community.people.roll import carrying
     from micro_projects.disclosure.sheets.making import make_due
-    from micro_projects.server.scheduler import Beat, Unasked, run, tick
+    from micro_projects.server.scheduler import ClockCheckedWork, JobListingError, run, tick
 
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
@@ -249,35 +252,35 @@ def _clockwork(app: Flask) -> None:
         due notice sheets; then touch the readiness marker.
         """
         watch.look()
-        with app.app_context(), long_turn_if_free(db.engine, CLOCK) as renew_lock:
+        with app.app_context(), try_long_lock(db.engine, CLOCK) as renew_lock:
             if renew_lock:
                 try:
-                    tick(app, Beat(app, partial(send_heartbeat, renew_lock)))
-                except Unasked:
+                    tick(app, ClockCheckedWork(app, partial(send_heartbeat, renew_lock)))
+                except JobListingError:
                     make_due(app)
                     raise  # skip the marker, so that /readyz reports the failure
                 make_due(app)
         mark.touch()
 
     logging.getLogger("apscheduler").setLevel(logging.ERROR)
-    stop = _told_to_stop()
+    stop = _install_stop_event()
     threading.Thread(target=carrying.run, args=(app, stop), name="rolls", daemon=True).start()
-    run(Beat(app, run_pass), TICK_SECONDS, stop)
+    run(ClockCheckedWork(app, run_pass), TICK_SECONDS, stop)
 
 
-def _messenger(app: Flask) -> None:
+def _run_message_sender(app: Flask) -> None:
     """Run the message sender until stopped. It is separate from the scheduler because providers may be slow."""
     from micro_projects.community.delivery import sending
 
-    sending.run(app, _told_to_stop())
+    sending.run(app, _install_stop_event())
 
 
 def signer(app: Flask) -> None:
     """Run the log signer until stopped; it exits only between passes."""
-    signing.run_signer(app, _told_to_stop())
+    signing.run_signer(app, _install_stop_event())
 
 
-def _told_to_stop() -> threading.Event:
+def _install_stop_event() -> threading.Event:
     """Return an event that SIGTERM sets, and ignore SIGINT in this process."""
     stop = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stop.set())

@@ -8,7 +8,7 @@ matches unknown headings; `choices.py` holds the user's corrections; `writing.py
 from micro_projects.tables.choices import Choices, Layout
 from micro_projects.tables.columns import Column, Kind, Table
 from micro_projects.tables.loading import read_workbook
-from micro_projects.tables.reading import Note, Read, read
+from micro_projects.tables.reading import Note, ParsedTable, read
 from micro_projects.tables.workbook import LARGEST, Sheet, Workbook
 
 __all__ = [
@@ -18,7 +18,7 @@ __all__ = [
     "Kind",
     "Layout",
     "Note",
-    "Read",
+    "ParsedTable",
     "Sheet",
     "Table",
     "Workbook",

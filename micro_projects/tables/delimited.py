@@ -28,7 +28,7 @@ OPEN_QUOTE = Refusal(
 )
 _CONTROL = re.compile("[\0-\x08\x0e-\x19]")
 _END = "\uffffend"
-_SAYS = re.compile(r"sep=(.)\r?\n", re.IGNORECASE)
+_SEP_DECLARATION = re.compile(r"sep=(.)\r?\n", re.IGNORECASE)
 _FORMULA_TEXT = re.compile(r'="([^"]*)"')
 
 
@@ -55,27 +55,27 @@ def _encodings(data: bytes) -> tuple[str, ...]:
     return ("utf-8-sig", "gb18030") if len(start) >= 4 * start.count(0) else ()
 
 
-def marks(text: str) -> list[str]:
+def detect_delimiters(text: str) -> list[str]:
     """Return the candidate delimiters, most frequent first: only the declared one after ``sep=``, a comma if none
     occurs.
     """
-    declaration = _SAYS.match(text)
+    declaration = _SEP_DECLARATION.match(text)
     if declaration:
         return [declaration[1]]
     start = "\n".join(text[:100_000].splitlines()[:SEEN_FIRST])
     return sorted((mark for mark in MARKS if mark in start), key=start.count, reverse=True) or [","]
 
 
-def cut(text: str, mark: str) -> list[list[str]]:
+def split_rows(text: str, mark: str) -> list[list[str]]:
     """Split text into rows at the delimiter `mark`, keeping empty rows so that row numbers match a spreadsheet's.
 
     Raises `Refused` (422) for an unclosed quote.
     """
-    declaration = _SAYS.match(text)
-    return list(_rows(text[declaration.end() :] if declaration else text, mark))
+    declaration = _SEP_DECLARATION.match(text)
+    return list(_parse_rows(text[declaration.end() :] if declaration else text, mark))
 
 
-def _rows(text: str, delimiter: str) -> Iterator[list[str]]:
+def _parse_rows(text: str, delimiter: str) -> Iterator[list[str]]:
     """Yield the CSV rows, using a sentinel line to detect an unclosed quote."""
     end = "" if text.endswith(("\n", "\r")) else "\n"
     reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=delimiter)
@@ -85,12 +85,12 @@ def _rows(text: str, delimiter: str) -> Iterator[list[str]]:
             if row == [_END]:
                 return
             require(not (row and row[-1].endswith(_END)), OPEN_QUOTE, row=number)
-            yield [_plain(cell) if cell[:2] == '="' else cell for cell in row]
+            yield [_unwrap_text_formula(cell) if cell[:2] == '="' else cell for cell in row]
     except csv.Error as error:
         raise Refused(OPEN_QUOTE, row=number + 1) from error
 
 
-def _plain(cell: str) -> str:
+def _unwrap_text_formula(cell: str) -> str:
     """Convert ``="0012"``, which exporters use to mark a number as text, to ``'0012``."""
     match = _FORMULA_TEXT.fullmatch(cell.strip())
     return f"'{match[1]}" if match else cell

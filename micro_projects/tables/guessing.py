@@ -62,7 +62,7 @@ def guess_columns(
         for column in table.columns
         if column.key not in taken
         for place, heading in headings.items()
-        if (score := _score(column, heading, samples.get(place, ())))
+        if (score := _score_column_match(column, heading, samples.get(place, ())))
     }
     guesses: dict[str, int] = {}
     doubts: dict[int, str] = {}
@@ -80,7 +80,7 @@ def guess_columns(
     return guesses, {place: key for place, key in doubts.items() if place not in guesses.values()}
 
 
-def _score(column: Column, heading: str, cells: Sequence[Value]) -> int:
+def _score_column_match(column: Column, heading: str, cells: Sequence[Value]) -> int:
     """Return the evidence that a column of the file is `column`; 0 if there is none or something contradicts it."""
     cells = [cell for cell in cells if not kinds.says_none(kinds.compact(cell))]
     if not cells:
@@ -91,7 +91,7 @@ def _score(column: Column, heading: str, cells: Sequence[Value]) -> int:
     ):
         return 0
     looks = column.looks or column.kind.looks
-    if looks and _mostly(cells, lambda cell: looks(kinds.as_text(cell))):
+    if looks and _most_cells_pass(cells, lambda cell: looks(kinds.as_text(cell))):
         # One phone number on every row is the office's, not each resident's.
         shared = column.kind in (kinds.PHONE, kinds.IDENTITY) and 3 * len(set(cells)) <= len(cells)
         # Names and dates occur in many roles, so their contents alone say little.
@@ -99,7 +99,7 @@ def _score(column: Column, heading: str, cells: Sequence[Value]) -> int:
         return 0 if (shared and likeness < SAME) or (common and not likeness) else likeness + CONTAINS
     if likeness == SAME:
         return SAME
-    if not likeness or not _mostly(cells, lambda cell: _parses(column, cell, heading)):
+    if not likeness or not _most_cells_pass(cells, lambda cell: _is_valid_cell(column, cell, heading)):
         return 0
     return SIMILAR if looks else likeness
 
@@ -122,12 +122,12 @@ def compare_heading(heading: str, known: tuple[str, ...]) -> int:
     return SIMILAR if any(SequenceMatcher(None, name, candidate).ratio() >= 0.6 for candidate in names) else 0
 
 
-def _mostly(cells: Sequence[Value], test: Callable[[Value], object]) -> bool:
+def _most_cells_pass(cells: Sequence[Value], test: Callable[[Value], object]) -> bool:
     """Return whether at least two thirds of the cells pass the test."""
     return 3 * sum(1 for cell in cells if test(cell)) >= 2 * len(cells)
 
 
-def _parses(column: Column, cell: Value, heading: str) -> bool:
+def _is_valid_cell(column: Column, cell: Value, heading: str) -> bool:
     """Return whether the cell is valid for the column."""
     try:
         column.kind.read(cell, ColumnFormat(heading, typed=True))

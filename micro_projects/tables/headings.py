@@ -27,18 +27,18 @@ _NUMBER = re.compile(r"[0-9]{3}")
 _NOT_HEADING = re.compile(r"^[^(（]*[:：]|[0-9]{3}(?![0-9]?年)|^[0-9.]+$")  # zh only
 _MONEY = re.compile(MONEY_UNIT)
 _OWN_UNIT = re.compile("[万元]")  # zh only
-_UNIT_OF_ALL = re.compile(
+_TABLE_UNIT = re.compile(
     rf"单位\s*[:：为(（]\s*(?:\w{{1,4}}[、，]\s*)*?(?:人民币)?({MONEY_UNIT})(?:人民币)?"  # zh only
     # not the start of a longer name, and not the label of a single figure
     r"(?!\w|[)）][ :：]*[\d.,]+(?!\S))"
 )
-_UNIT_OF_GROUP = re.compile(rf"[(（/]\s*(?:人民币)?({MONEY_UNIT})\s*[)）]?$")  # zh only
+_GROUP_UNIT = re.compile(rf"[(（/]\s*(?:人民币)?({MONEY_UNIT})\s*[)）]?$")  # zh only
 _FIGURE = re.compile(r"[\d.,]+")
 _NOT_YUAN = re.compile("万|千元|[(（/:：]分[)）]?$")  # zh only
-_ANOTHER = re.compile(
+_THIRD_PARTY = re.compile(
     "(?:户主|配偶|监护人|(?:紧急)?联[系络]人|家属|父亲|母亲|代理人|房东)(?:信息|情况|资料)?"  # zh only
 )
-_OF_ANOTHER = re.compile(rf"[(（](?!户主){_ANOTHER.pattern}[)）]")  # zh only
+_THIRD_PARTY_SUFFIX = re.compile(rf"[(（](?!户主){_THIRD_PARTY.pattern}[)）]")  # zh only
 _GROUP = re.compile("本人|居民|[住地]址|信息|情况|资料")  # zh only
 _NAME = re.compile("(?:居民)?姓名|名字")  # zh only
 _PERSONAL = re.compile("姓名|名字|证件|身份|电话|手机|联系方式|性别|年龄")  # zh only
@@ -117,26 +117,29 @@ def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
         required = {key for key in table.needed if not choices.meanings.get(key, {}).get("")}
-        located = [locate(sheet, table, choices) for sheet in _named(select_sheets(sheets, choices), table)]
+        located = [
+            locate(sheet, table, choices)
+            for sheet in _filter_sheets_by_name(select_sheets(sheets, choices), table)
+        ]
         complete = [headings for headings in located if required <= headings.places.keys()]
         if len(complete) > 1:
             with_data = [
                 headings
                 for headings in complete
-                if any(any(cell != "" for cell in row) for row in _below(headings))
+                if any(any(cell != "" for cell in row) for row in _get_data_rows(headings))
             ]
             complete = with_data or complete[:1]
-        headings = max(complete or located, key=_rank)
+        headings = max(complete or located, key=_score_headings)
         headings = replace(headings, layouts=describe_sheets(sheets, headings))
         if len(complete) > 1:
             raise refuse_several([candidate.sheet for candidate in complete], headings.layouts)
         if complete:
             require_no_doubts(headings, table)
             return headings
-        if best is None or _rank(headings) > _rank(best):
+        if best is None or _score_headings(headings) > _score_headings(best):
             best = headings
     assert best is not None
-    raise _missing(table, required, best)
+    raise _build_missing_columns_error(table, required, best)
 
 
 def select_sheets(sheets: tuple[Sheet, ...], choices: Choices) -> tuple[Sheet, ...]:
@@ -177,13 +180,18 @@ def require_no_doubts(found: Headings, table: Table) -> None:
 def locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
     """Return the sheet's likeliest heading row, with its columns matched by choice, name or guess."""
     required = set(table.needed)
-    name_match = _on(sheet, table.names, required) if choices.get_heading_row(sheet) is None else None
+    name_match = (
+        _find_heading_row(sheet, table.names, required) if choices.get_heading_row(sheet) is None else None
+    )
     if name_match and required and required <= name_match.places.keys():
         candidates = [name_match]
     else:
         candidates = list_candidates(sheet, table, choices)
         candidates = [name_match, *candidates] if name_match and len(name_match.places) > 1 else candidates
-    return max((_complete(_with_units(candidate), table, choices) for candidate in candidates), key=_rank)
+    return max(
+        (_apply_choices_and_guesses(_merge_unit_row(candidate), table, choices) for candidate in candidates),
+        key=_score_headings,
+    )
 
 
 def list_candidates(sheet: Sheet, table: Table, choices: Choices) -> list[Headings]:
@@ -206,10 +214,10 @@ def list_candidates(sheet: Sheet, table: Table, choices: Choices) -> list[Headin
         rows = [chosen_row - 1] if chosen_row else []
     candidates = []
     for row_index in rows:
-        double_row = _two(sheet, row_index, table.names)
+        double_row = _match_double_row(sheet, row_index, table.names)
         if double_row and _is_second_heading_row(sheet.rows[row_index], sheet.rows[row_index + 1]):
             candidates.append(double_row)
-        candidates.append(_one(sheet, row_index, table.names))
+        candidates.append(_match_single_row(sheet, row_index, table.names))
     first = next((row_index for row_index, count in counts.items() if count > 1), 0)
     return candidates or [Headings(sheet, first, first, {}, {})]
 
@@ -230,25 +238,25 @@ def _is_record(row: Sequence[Value], widest: int) -> bool:
 def _is_second_heading_row(above: Sequence[Value], below: Sequence[Value]) -> bool:
     """Return whether `below` subdivides headings of `above`: each row has words where the other has none."""
     upper, lower = (
-        {position for position in range(len(row)) if _text(row, position)} for row in (above, below)
+        {position for position in range(len(row)) if _get_cell_text(row, position)} for row in (above, below)
     )
     return bool(upper - lower and lower - upper) and all(
         position + 1 in lower - upper for position in upper & lower
     )
 
 
-def _rank(headings: Headings) -> int:
+def _score_headings(headings: Headings) -> int:
     """Return how well a candidate heading row fits; a known heading counts twice as much as a guess."""
     return 2 * len(headings.places) - len(headings.guessed)
 
 
-def _complete(headings: Headings, table: Table, choices: Choices) -> Headings:
+def _apply_choices_and_guesses(headings: Headings, table: Table, choices: Choices) -> Headings:
     """Apply the user's column choices to a candidate heading row, then guess the remaining columns."""
     chosen = choices.match_columns(headings.sheet.name, headings.written)
     chosen = {position: key if key in table.by_key else "" for position, key in chosen.items()}
     unassigned = {position: name for position, name in headings.written.items() if position not in chosen}
     names = {name: match for name, match in table.names.items() if match[0] not in chosen.values()}
-    name_match = _placed(
+    name_match = _match_columns(
         headings.sheet,
         headings.first,
         headings.below,
@@ -296,7 +304,7 @@ def describe(found: Headings) -> Layout:
     counts = Counter(map(fold_heading, found.written.values()))
     guessed = {found.places[key] for key in found.guessed}
     unnamed = set(range(guessing.WIDEST)) - found.written.keys()
-    for row in _below(found):  # a stray remark without a heading may be anywhere
+    for row in _get_data_rows(found):  # a stray remark without a heading may be anywhere
         for position in unnamed.intersection(range(len(row))):
             if row[position] != "":
                 samples.setdefault(position, [row[position]])
@@ -337,7 +345,7 @@ def is_units(row: Sequence[Value]) -> bool:
     return bool(filled) and len(filled) + empty_count == len(row) and all(map(_UNIT.fullmatch, filled))
 
 
-def _with_units(headings: Headings) -> Headings:
+def _merge_unit_row(headings: Headings) -> Headings:
     """Merge a following row of units, if any, into the headings, appending money units such as 万元."""  # zh only
     if headings.below >= len(headings.sheet.rows) or not is_units(headings.sheet.rows[headings.below]):
         return headings
@@ -359,12 +367,14 @@ def with_unit(found: Headings, place: int) -> str:
     above = rows[:-2] if rows and is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(without_limit(name)) or other_unit(name) or not above:
         return name
-    group_heading = next(filter(None, (_text(above[-1], position) for position in range(place, -1, -1))), "")
+    group_heading = next(
+        filter(None, (_get_cell_text(above[-1], position) for position in range(place, -1, -1))), ""
+    )
     # a label with its own amount, not a group heading
     if any(_FIGURE.fullmatch(str(cell)) for cell in above[-1]):
         group_heading = ""
     notes = "\n".join(" ".join(map(str, row)) for row in reversed(above))
-    unit = _UNIT_OF_GROUP.search(group_heading) or _UNIT_OF_ALL.search(notes)
+    unit = _GROUP_UNIT.search(group_heading) or _TABLE_UNIT.search(notes)
     return f"{name}({unit[1]})" if unit else name
 
 
@@ -372,23 +382,25 @@ def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
     """Return whether the column headed at (`row`, `place`) is in yuan, that is, no other unit is named in or near
     the heading.
     """  # zh only
-    headings = _with_units(Headings(sheet, row, row + 1, {}, {place: _text(sheet.rows[row], place)}))
+    headings = _merge_unit_row(
+        Headings(sheet, row, row + 1, {}, {place: _get_cell_text(sheet.rows[row], place)})
+    )
     heading = with_unit(headings, place)
     return not other_unit(heading) and not _NOT_YUAN.search(without_limit(heading))
 
 
-def _below(headings: Headings) -> Iterable[Sequence[Value]]:
+def _get_data_rows(headings: Headings) -> Iterable[Sequence[Value]]:
     """Return the sheet's rows below the headings."""
     return headings.sheet.rows[headings.below :]
 
 
-def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
+def _filter_sheets_by_name(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
     """Return the sheets whose names are in `table.sheets`, or all sheets if none is."""
     names = {normalize_heading(name) for name in table.sheets}
     return tuple(sheet for sheet in sheets if normalize_heading(sheet.name) in names) or sheets
 
 
-def _missing(table: Table, required: set[str], best: Headings) -> Refused:
+def _build_missing_columns_error(table: Table, required: set[str], best: Headings) -> Refused:
     """Return the error that lists the required columns missing from the best heading row."""
     matched = best.places.keys()
     missing = "、".join(
@@ -415,15 +427,17 @@ def _missing(table: Table, required: set[str], best: Headings) -> Refused:
     )
 
 
-def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) -> Headings | None:
+def _find_heading_row(
+    sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]
+) -> Headings | None:
     """Return the sheet's first heading row with all required columns, else the best partial match, else None."""
     best: Headings | None = None
     for row_index in sheet.top_rows:
-        headings = _one(sheet, row_index, names)
-        double_row = _two(sheet, row_index, names)
-        single_row_matches = 0 if _of_others(sheet, row_index) else len(headings.places)
+        headings = _match_single_row(sheet, row_index, names)
+        double_row = _match_double_row(sheet, row_index, names)
+        single_row_matches = 0 if _find_third_party_columns(sheet, row_index) else len(headings.places)
         if double_row and len(double_row.places) > max(
-            single_row_matches, len(_one(sheet, row_index + 1, names).places)
+            single_row_matches, len(_match_single_row(sheet, row_index + 1, names).places)
         ):
             headings = double_row  # two rows match more columns than either alone, so the upper one is not just a title
         if headings.places and (best is None or len(headings.places) > len(best.places)):
@@ -433,7 +447,7 @@ def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) 
     return best
 
 
-def _one(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
+def _match_single_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
     """Match the cells of sheet row `row_index`, as a single heading row, to the known column `names`; return the headings
     found.
     """
@@ -443,10 +457,12 @@ def _one(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> 
         if isinstance(cell, str) and cell.strip()
     }
     cells = {position: (cell,) for position, cell in heading_texts.items()}
-    return _placed(sheet, row_index, row_index + 1, cells | _of_others(sheet, row_index - 1), names)
+    return _match_columns(
+        sheet, row_index, row_index + 1, cells | _find_third_party_columns(sheet, row_index - 1), names
+    )
 
 
-def _two(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
+def _match_double_row(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
     """Read rows `row_index` and `at + 1` as a two-row heading, or return None if they cannot be one.
 
     An upper cell applies to all the columns it spans, as a prefix or a suffix of their headings.
@@ -459,7 +475,7 @@ def _two(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> 
     joined: dict[int, tuple[str, ...]] = {}
     group_heading = ""
     for position in range(max(len(above), len(below))):
-        top, subheading = _text(above, position), _text(below, position)
+        top, subheading = _get_cell_text(above, position), _get_cell_text(below, position)
         group_heading = top or group_heading
         if subheading:
             joined[position] = (
@@ -470,10 +486,12 @@ def _two(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> 
             )
         elif top:
             joined[position] = (top,)
-    return _placed(sheet, row_index, row_index + 2, joined | _of_others(sheet, row_index), names)
+    return _match_columns(
+        sheet, row_index, row_index + 2, joined | _find_third_party_columns(sheet, row_index), names
+    )
 
 
-def _of_others(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
+def _find_third_party_columns(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
     """Return combined headings, by column index, for personal data that row `row_index` attributes to another person.
 
     For example, a spouse's name must not be matched as the resident's own.
@@ -481,18 +499,22 @@ def _of_others(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
     if not 0 <= row_index < len(sheet.rows) - 1:
         return {}
     above, below = sheet.rows[row_index], sheet.rows[row_index + 1]
-    if _says_who_sent_it(above, below):
+    if _is_sender_line(above, below):
         return {}
     owners: dict[int, str] = {}
     for position in range(len(above)):
-        if _ANOTHER.fullmatch(group_heading := normalize_heading(above[position])) and _text(below, position):
+        if _THIRD_PARTY.fullmatch(group_heading := normalize_heading(above[position])) and _get_cell_text(
+            below, position
+        ):
             merge_ends = (right + 1 for start, (_, right) in sheet.merged if start == (row_index, position))
-            next_positions = (other for other in range(position + 1, len(above)) if _text(above, other))
+            next_positions = (
+                other for other in range(position + 1, len(above)) if _get_cell_text(above, other)
+            )
             owners |= dict.fromkeys(
                 range(position, next(merge_ends, next(next_positions, len(below)))), group_heading
             )
     labels = [
-        normalize_heading(_text(below, position) or _text(above, position))
+        normalize_heading(_get_cell_text(below, position) or _get_cell_text(above, position))
         for position in range(max(len(above), len(below)))
     ]
     name_owners = {owners.get(position, "") for position, name in enumerate(labels) if _NAME.fullmatch(name)}
@@ -500,27 +522,27 @@ def _of_others(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
         (owner for owner in name_owners if not owner or owner.startswith("户主")), default=None
     )  # zh only
     return {
-        position: (group_heading + _text(below, position),)
+        position: (group_heading + _get_cell_text(below, position),)
         for position, group_heading in owners.items()
         if primary_owner not in (None, group_heading)
-        and _PERSONAL.search(normalize_heading(_text(below, position)))
+        and _PERSONAL.search(normalize_heading(_get_cell_text(below, position)))
     }
 
 
-def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
+def _is_sender_line(above: Sequence[Value], below: Sequence[Value]) -> bool:
     """Return whether `above` is a sender or contact line rather than the upper half of a two-row heading."""
     if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
         return True
-    filled = [position for position in range(len(above)) if _text(above, position)]
+    filled = [position for position in range(len(above)) if _get_cell_text(above, position)]
     contact_cells = [
-        normalize_heading(_text(above, position + 1))
+        normalize_heading(_get_cell_text(above, position + 1))
         for position in filled
         if normalize_heading(above[position]) == "联系人"
     ]  # zh only
     names_contact = any(
-        label and not _ANOTHER.fullmatch(label) and not _GROUP.search(label) for label in contact_cells
+        label and not _THIRD_PARTY.fullmatch(label) and not _GROUP.search(label) for label in contact_cells
     )
-    return names_contact and all(_text(below, position) for position in filled)
+    return names_contact and all(_get_cell_text(below, position) for position in filled)
 
 
 def _is_data(cell: Value) -> bool:
@@ -528,13 +550,13 @@ def _is_data(cell: Value) -> bool:
     return not isinstance(cell, str) or _NUMBER.search(cell) is not None
 
 
-def _text(row: Sequence[Value], position: int) -> str:
+def _get_cell_text(row: Sequence[Value], position: int) -> str:
     """Return the stripped text at a column index, or "" if the cell is absent or not text."""
     cell = row[position] if position < len(row) else ""
     return cell.strip() if isinstance(cell, str) else ""
 
 
-def _placed(
+def _match_columns(
     sheet: Sheet,
     first: int,
     below: int,
@@ -551,7 +573,7 @@ def _placed(
         heading = next((variant for variant in variants if normalize_heading(variant) in names), variants[0])
         heading_texts[position] = " ".join(heading.split())
         key, rank = names.get(normalize_heading(heading), ("", 0))
-        if not key or (_OF_ANOTHER.search(heading) and "本人" not in heading):  # zh only
+        if not key or (_THIRD_PARTY_SUFFIX.search(heading) and "本人" not in heading):  # zh only
             continue
         previous = ranks.get(key)
         if previous and previous[0] == rank:

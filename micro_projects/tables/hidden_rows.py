@@ -27,7 +27,7 @@ class RowMarks:
     struck: dict[int, list[int]] = field(default_factory=dict)
 
 
-def _split(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, bytes], bytes]]:
+def _iter_elements(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, bytes], bytes]]:
     """Yield the attributes of each `tag` element, and the XML from there to the next one."""
     starts = re.finditer(rb"<(?:\w+:)?" + tag + rb"(?=[\s/>])([^<>]*)>", body)
     current = next(starts, None)
@@ -38,18 +38,18 @@ def _split(body: bytes, tag: bytes) -> Iterator[tuple[Mapping[bytes, bytes], byt
         current = following
 
 
-def _inside(body: bytes, tag: bytes) -> bytes:
+def _get_element_content(body: bytes, tag: bytes) -> bytes:
     """Return the content of the first `tag` element."""
-    return next((content.partition(tag + b">")[0] for _, content in _split(body, tag)), b"")
+    return next((content.partition(tag + b">")[0] for _, content in _iter_elements(body, tag)), b"")
 
 
 def find_struck_styles(styles: bytes) -> set[bytes]:
     """Return the numbers of an XLSX file's cell styles whose font is struck through."""
     if not _STRIKE.search(styles):
         return set()
-    fonts = _split(_inside(styles, b"fonts"), b"font")
+    fonts = _iter_elements(_get_element_content(styles, b"fonts"), b"font")
     struck = {b"%d" % index for index, (_, font) in enumerate(fonts) if _STRIKE.search(font)}
-    formats = _split(_inside(styles, b"cellXfs"), b"xf")
+    formats = _iter_elements(_get_element_content(styles, b"cellXfs"), b"xf")
     return {b"%d" % index for index, (style, _) in enumerate(formats) if style.get(b"fontId") in struck}
 
 
@@ -57,7 +57,11 @@ def find_struck_strings(strings: bytes) -> set[bytes]:
     """Return the numbers of an XLSX file's shared strings that contain struck-out text."""
     if b"strike" not in strings:
         return set()
-    return {b"%d" % index for index, (_, text) in enumerate(_split(strings, b"si")) if _STRIKE.search(text)}
+    return {
+        b"%d" % index
+        for index, (_, text) in enumerate(_iter_elements(strings, b"si"))
+        if _STRIKE.search(text)
+    }
 
 
 def scan_xlsx(body: bytes, styles: set[bytes], strings: set[bytes]) -> RowMarks:
@@ -69,7 +73,7 @@ def scan_xlsx(body: bytes, styles: set[bytes], strings: set[bytes]) -> RowMarks:
             if number := dict(_ATTRIBUTE.findall(row[1])).get(b"r"):
                 marks.hidden[int(number) - 1] = reason
     if styles or strings or b"strike" in body:
-        for cell, content in _split(body, b"c"):
+        for cell, content in _iter_elements(body, b"c"):
             shared_string = _VALUE.search(content) if strings and cell.get(b"t") == b"s" else None
             struck = (
                 cell.get(b"s") in styles
@@ -85,11 +89,15 @@ def scan_ods(body: bytes) -> Iterator[RowMarks]:
     """Yield the marks of each sheet in an ODS file's content."""
     if b"visibility=" not in body and not _LINE_THROUGH.search(body):
         return
-    styles = {style.get(b"name", b"") for style, rest in _split(body, b"style") if _LINE_THROUGH.search(rest)}
+    styles = {
+        style.get(b"name", b"")
+        for style, rest in _iter_elements(body, b"style")
+        if _LINE_THROUGH.search(rest)
+    }
     reasons = {b"collapse": HIDDEN, b"filter": FILTERED}
-    for _, table in _split(body, b"table"):
+    for _, table in _iter_elements(body, b"table"):
         marks, number = RowMarks(), 0
-        for row, cells in _split(table, b"table-row"):
+        for row, cells in _iter_elements(table, b"table-row"):
             end = min(number + int(row.get(b"number-rows-repeated", 1)), LAST_ROW)
             if b"<text:" in cells:
                 if reason := reasons.get(row.get(b"visibility", b"")):
@@ -103,7 +111,7 @@ def scan_ods(body: bytes) -> Iterator[RowMarks]:
 def _find_struck_ods_cells(row: bytes, styles: set[bytes]) -> Iterator[int]:
     """Yield the indexes of an ODS row's cells that have, or contain text in, one of the styles."""
     position = 0
-    for cell, content in _split(row, b"(?:covered-)?table-cell"):
+    for cell, content in _iter_elements(row, b"(?:covered-)?table-cell"):
         if styles & {cell.get(b"style-name"), *re.findall(rb'style-name="([^"]*)', content)}:
             yield position
         position += int(cell.get(b"number-columns-repeated", 1))

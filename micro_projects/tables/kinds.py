@@ -49,14 +49,16 @@ NOT_CHOICE = N_("“%(column)s”写的是“%(typed)s”，只能写：%(choice
 _APOSTROPHES = "'\u2019\u2018`"
 EXPONENT = re.compile(r"[+-]?\d+(?:\.\d+)?E\+?\d+", re.IGNORECASE)
 _DASHES = str.maketrans(dict.fromkeys("‐‑‒–—―−﹣－ー", "-"))
-_NONE = frozenset({"", "无", "没有", "暂无", "不详", "-", "--", "/", "\\", "0", "none", "n/a"})  # zh only
+_PLACEHOLDERS = frozenset(
+    {"", "无", "没有", "暂无", "不详", "-", "--", "/", "\\", "0", "none", "n/a"}
+)  # zh only
 _NO_AMOUNT = re.compile(r"[-—/\\]+|暂?无")  # zh only
 _OTHER_ID = re.compile(r"[0-9A-Z]{6,24}")
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _MOBILE = re.compile(r"(?:\+?86|0086)?(1[0-9]{10})")
 _LANDLINE = re.compile(r"(?:\+?86)?(0(?:10|2[0-9])|0[3-9][0-9]{2})([0-9]{7,8})")
 _OTHER_PHONE = re.compile(r"\+?[0-9][0-9\-]{4,18}")
-_TWO_APART = re.compile(r"\d{7}\s+[\d\-()（）]*\d{7}")
+_TWO_PHONE_NUMBERS = re.compile(r"\d{7}\s+[\d\-()（）]*\d{7}")
 _DATE = re.compile(
     r"(\d{4})\s*[-/.年]\s*(\d{1,2})\s*[-/.月]\s*(\d{1,2})\s*[日号]?(?:[ T].*)?|(\d{4})(\d{2})(\d{2})"  # zh only
 )
@@ -65,14 +67,14 @@ _FURTHER_DAY = re.compile(
 )
 """Matches a second date after the first, where only a time or weekday is allowed."""
 _YEAR_LAST = re.compile(r"\d{1,2}\s*[-/.]\s*\d{1,2}\s*[-/.]\s*(?:\d{4}|\d{2})")
-_COUNTED = re.compile(r"[34]\d{4}(?:\.0+)?")
+_SERIAL_DATE = re.compile(r"[34]\d{4}(?:\.0+)?")
 """Matches a spreadsheet serial date (days since 1900) from 1982 to 2036."""
 _LIKE_DATE = re.compile(
     r"\d{1,2}月\d{1,2}日|\d{4}年\d{1,2}月(?:\d{1,2}日)?|(?:19|20)\d\d[-/]\d{1,2}[-/]\d{1,2}"  # zh only
     r"|(?:\d{1,4}-)?(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(?:-\d{1,4})?",
     re.IGNORECASE,
 )
-_SUM = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]+))?")
+_DECIMAL_NUMBER = re.compile(r"([0-9]{1,3}(?:,[0-9]{3})+|[0-9]{1,13})(?:\.([0-9]+))?")
 _TWO_NUMBERS = re.compile(r"\d(?:\s*[\r\n]\s*|\d{3}\s+|\s+(?!\d{3}(?!\d)))\d")
 """Matches digits separated by whitespace that is not a thousands separator."""
 _CHINESE_GAP = re.compile(f"(?<=[{text.CJK}{RARE}]) (?=[{text.CJK}{RARE}])")
@@ -98,7 +100,7 @@ def compact(value: Value) -> str:
 
 def says_none(typed: str) -> bool:
     """Return whether the text is a placeholder for "no value", such as 无, ``-`` or ``n/a``."""
-    return typed.casefold() in _NONE
+    return typed.casefold() in _PLACEHOLDERS
 
 
 def is_like_date(typed: str) -> bool:
@@ -106,13 +108,13 @@ def is_like_date(typed: str) -> bool:
     return _LIKE_DATE.fullmatch(typed) is not None
 
 
-def _as_text(value: Value, column_format: ColumnFormat) -> tuple[str, bool]:
+def _read_identifier_text(value: Value, column_format: ColumnFormat) -> tuple[str, bool]:
     """Return an identifier cell as text, and whether it was certainly stored as text.
 
     Raises `CellError` if a spreadsheet turned it into a date or scientific notation.
     """
     if isinstance(value, date):
-        raise CellError(BECAME_DATE, _day_words(value))
+        raise CellError(BECAME_DATE, _format_date(value))
     if isinstance(value, int | float) and abs(value) >= 1e15:
         raise CellError(LOST, f"{value:.5E}")
     cell_text = compact(value)
@@ -122,15 +124,15 @@ def _as_text(value: Value, column_format: ColumnFormat) -> tuple[str, bool]:
     return stripped, len(stripped) < len(cell_text) or (column_format.typed and isinstance(value, str))
 
 
-def _day_words(value: date) -> str:
+def _format_date(value: date) -> str:
     """Format a date as ``YYYY-MM-DD``."""
     return value.isoformat()[:10]
 
 
-def _identity(value: Value, column_format: ColumnFormat) -> str:
+def _parse_id_number(value: Value, column_format: ColumnFormat) -> str:
     """Parse an ID number, verifying a national one's check digit; "" for a placeholder. Raises `CellError`."""
-    stripped, stored_as_text = _as_text(value, column_format)
-    if stripped.casefold() in _NONE:
+    stripped, stored_as_text = _read_identifier_text(value, column_format)
+    if stripped.casefold() in _PLACEHOLDERS:
         return ""
     number = stripped.upper().removesuffix(".0").replace("(", "").replace(")", "")
     if RESIDENT_ID.fullmatch(number):
@@ -158,12 +160,12 @@ def telephone(typed: str) -> str:
     return stripped if _OTHER_PHONE.fullmatch(stripped) else ""
 
 
-def _phone(value: Value, column_format: ColumnFormat) -> str:
+def _parse_phone(value: Value, column_format: ColumnFormat) -> str:
     """Parse a single phone number; "" for a placeholder. Raises `CellError` if it is invalid."""
-    stripped, _ = _as_text(value, column_format)
-    if stripped.casefold() in _NONE:
+    stripped, _ = _read_identifier_text(value, column_format)
+    if stripped.casefold() in _PLACEHOLDERS:
         return ""
-    if _TWO_APART.search(str(value)):
+    if _TWO_PHONE_NUMBERS.search(str(value)):
         raise CellError(TWO_PHONES, text.clean_line(str(value)))
     number = telephone(stripped.lstrip("=@"))
     if not number:
@@ -172,7 +174,7 @@ def _phone(value: Value, column_format: ColumnFormat) -> str:
     return number
 
 
-def _day(value: Value, _: ColumnFormat) -> date:
+def _parse_date(value: Value, _: ColumnFormat) -> date:
     """Parse a single date, year first. Raises `CellError` if it is invalid or ambiguous."""
     if isinstance(value, datetime):
         return value.date()
@@ -187,19 +189,25 @@ def _day(value: Value, _: ColumnFormat) -> date:
             return date(*(int(part) for part in match.groups() if part))
         except ValueError:
             pass  # no such day
-    raise CellError(why_no_day(cell_text, WHICH_DAY, DAY_COUNT, NOT_DAY), cell_text)
+    raise CellError(choose_date_error(cell_text, WHICH_DAY, DAY_COUNT, NOT_DAY), cell_text)
 
 
-def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
+def choose_date_error(typed: str, which: str, counted: str, other: str) -> str:
     """Choose the error for an invalid date: `which` if day and month are ambiguous, `counted` for a serial date,
     else `other`.
     """
-    return which if _YEAR_LAST.fullmatch(typed) else counted if _COUNTED.fullmatch(typed) else other
+    return which if _YEAR_LAST.fullmatch(typed) else counted if _SERIAL_DATE.fullmatch(typed) else other
 
 
-def _day_or(placeholders: frozenset[str], value: Value, column_format: ColumnFormat) -> date | None:
+def _parse_optional_date(
+    placeholders: frozenset[str], value: Value, column_format: ColumnFormat
+) -> date | None:
     """Parse a date, or return None if the cell is one of `placeholders`."""
-    return None if isinstance(value, str) and compact(value) in placeholders else _day(value, column_format)
+    return (
+        None
+        if isinstance(value, str) and compact(value) in placeholders
+        else _parse_date(value, column_format)
+    )
 
 
 def money(value: Value, heading: str = "") -> Money | None:
@@ -210,14 +218,14 @@ def money(value: Value, heading: str = "") -> Money | None:
     cell_text = compact(value)
     if _NO_AMOUNT.fullmatch(cell_text):
         return None
-    _require_one(value, NOT_AMOUNT)
+    _require_single_number(value, NOT_AMOUNT)
     stripped = cell_text.lstrip(_APOSTROPHES)
     is_negative = stripped.startswith(("-", "¥-")) or (stripped.startswith("(") and stripped.endswith(")"))
-    scale = _scale(stripped.strip("()"), heading)
+    scale = _get_yuan_multiplier(stripped.strip("()"), heading)
     stripped = stripped.strip("()").lstrip("+-").lstrip("¥").lstrip("+-").removesuffix("元")  # zh only
     if isinstance(value, float):
         stripped = f"{abs(value):.6f}".rstrip("0").rstrip(".")
-    match = _SUM.fullmatch(stripped.removesuffix("万"))  # zh only
+    match = _DECIMAL_NUMBER.fullmatch(stripped.removesuffix("万"))  # zh only
     if not match or isinstance(value, bool | date):
         raise CellError(NOT_AMOUNT, cell_text)
     cents = match[2] or ""
@@ -227,13 +235,13 @@ def money(value: Value, heading: str = "") -> Money | None:
     return Money(-fen if is_negative else fen)
 
 
-def _require_one(value: Value, message: str) -> None:
+def _require_single_number(value: Value, message: str) -> None:
     """Raise `CellError` if the cell holds two separate numbers."""
     if isinstance(value, str) and _TWO_NUMBERS.search(value):
         raise CellError(message, text.clean_line(value))
 
 
-def _scale(cell_text: str, heading: str) -> int:
+def _get_yuan_multiplier(cell_text: str, heading: str) -> int:
     """Return the multiplier to yuan from the cell's unit, else the heading's.
 
     Raises `CellError` for an unsupported unit.
@@ -246,34 +254,34 @@ def _scale(cell_text: str, heading: str) -> int:
     return _WAN if "万" in unit else 1000 if "千元" in unit else 1  # zh only
 
 
-def _amount(value: Value, column_format: ColumnFormat) -> Money | None:
+def _parse_amount(value: Value, column_format: ColumnFormat) -> Money | None:
     """Parse an amount using the unit in the column's heading."""
     return money(value, column_format.heading)
 
 
-def _whole(value: Value, _: ColumnFormat) -> int:
+def _parse_integer(value: Value, _: ColumnFormat) -> int:
     """Parse a non-negative integer. Raises `CellError` if it is invalid or a spreadsheet corrupted it."""
     cell_text = compact(value).lstrip(_APOSTROPHES)
     if isinstance(value, date) or _LIKE_DATE.fullmatch(cell_text):
-        raise CellError(BECAME_DATE, _day_words(value) if isinstance(value, date) else cell_text)
+        raise CellError(BECAME_DATE, _format_date(value) if isinstance(value, date) else cell_text)
     if EXPONENT.fullmatch(cell_text):
         raise CellError(LOST, cell_text)
-    _require_one(value, NOT_WHOLE)
-    match = _SUM.fullmatch(cell_text)
+    _require_single_number(value, NOT_WHOLE)
+    match = _DECIMAL_NUMBER.fullmatch(cell_text)
     if not match or (match[2] or "").strip("0") or isinstance(value, bool):
         raise CellError(NOT_WHOLE, cell_text)
     return int(match[1].replace(",", ""))
 
 
-def _household(value: Value, column_format: ColumnFormat) -> str:
+def _parse_household(value: Value, column_format: ColumnFormat) -> str:
     """Parse a household number. Raises `CellError` if a spreadsheet turned it into a date."""
-    stripped, stored_as_text = _as_text(value, column_format)
+    stripped, stored_as_text = _read_identifier_text(value, column_format)
     if not stored_as_text and _LIKE_DATE.fullmatch(stripped):
         raise CellError(BECAME_DATE, stripped)
     return stripped.removesuffix(".0")
 
 
-def _name(value: Value, _: ColumnFormat) -> str:
+def _parse_name(value: Value, _: ColumnFormat) -> str:
     """Parse a person's name, dropping remarks such as （户主）. Raises `CellError` if it is invalid."""
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
@@ -284,16 +292,16 @@ def _name(value: Value, _: ColumnFormat) -> str:
     return name
 
 
-def _account(value: Value, column_format: ColumnFormat) -> str:
+def _parse_account(value: Value, column_format: ColumnFormat) -> str:
     """Parse a bank account number, removing dashes. Raises `CellError` if it is invalid."""
-    stripped, _ = _as_text(value, column_format)
+    stripped, _ = _read_identifier_text(value, column_format)
     number = stripped.replace("-", "").removesuffix(".0")
     if not re.fullmatch(r"[0-9A-Za-z*]{4,40}", number):
         raise CellError(NOT_ACCOUNT, stripped)
     return number
 
 
-def _text(value: Value, _: ColumnFormat) -> str:
+def _parse_text(value: Value, _: ColumnFormat) -> str:
     """Parse any cell as text."""
     return as_text(value)
 
@@ -301,23 +309,23 @@ def _text(value: Value, _: ColumnFormat) -> str:
 def as_text(value: Value) -> str:
     """Return any cell as one cleaned line of text."""
     if isinstance(value, date):
-        return _day_words(value)
+        return _format_date(value)
     if isinstance(value, float):
         return compact(value)
     return text.clean_line(str(value)).lstrip("'")
 
 
-def _chosen(
+def _parse_choice(
     choices: Mapping[str, Any], choice_labels: str, ignored_chars: str, value: Value, _: ColumnFormat
 ) -> Any:
     """Return the value of the choice that the cell names. Raises `CellError` listing `choice_labels` if there is none."""
-    cell_text = _folded(value, ignored_chars)
+    cell_text = _normalize_choice(value, ignored_chars)
     if cell_text not in choices:
-        raise CellError(NOT_CHOICE, _text(value, _), choices=choice_labels)
+        raise CellError(NOT_CHOICE, _parse_text(value, _), choices=choice_labels)
     return choices[cell_text]
 
 
-def _folded(word: Value, ignored_chars: str) -> str:
+def _normalize_choice(word: Value, ignored_chars: str) -> str:
     """Normalise a choice word for comparison, dropping the characters in `ignored_chars`."""
     normalized = compact(word).casefold().replace("~", "-")
     return "".join(
@@ -335,31 +343,31 @@ def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> 
     labels: dict[Any, str] = {}
     for word, value in choices.items():
         labels.setdefault(value, word)
-    folded = {_folded(word, without): value for word, value in choices.items()}
+    folded = {_normalize_choice(word, without): value for word, value in choices.items()}
     # Yes, no and digits fill all sorts of columns, so they do not identify one.
     typical = {word for word in folded if not word.isascii()} - set("是否有无√×")  # zh only
     return Kind(
-        partial(_chosen, folded, "、".join(labels.values()), without),
+        partial(_parse_choice, folded, "、".join(labels.values()), without),
         blank,
         words=labels,
-        looks=(lambda typed: _folded(typed, without) in typical) if typical else None,
+        looks=(lambda typed: _normalize_choice(typed, without) in typical) if typical else None,
     )
 
 
 def day_or(*placeholders: str) -> Kind:
     """Return a cell type for a date, where any of `words` means None."""
-    return Kind(partial(_day_or, frozenset(placeholders)), None)
+    return Kind(partial(_parse_optional_date, frozenset(placeholders)), None)
 
 
-def checked(read: Callable[[str], Any], blank: Any = "") -> Kind:
+def make_validated_type(read: Callable[[str], Any], blank: Any = "") -> Kind:
     """Return a cell type that passes the cleaned text to `read`, which may raise `CellError`."""
-    return Kind(lambda value, column_format: read(_text(value, column_format)), blank)
+    return Kind(lambda value, column_format: read(_parse_text(value, column_format)), blank)
 
 
 def is_national_id(typed: str) -> bool:
     """Return whether the text is an 18-digit ID number with the right check digit."""
     try:
-        return RESIDENT_ID.fullmatch(_identity(typed, ColumnFormat("", typed=True))) is not None
+        return RESIDENT_ID.fullmatch(_parse_id_number(typed, ColumnFormat("", typed=True))) is not None
     except CellError:
         return False
 
@@ -374,15 +382,15 @@ def _is_usual_phone(typed: str) -> bool:
     return re.fullmatch(r"1[3-9]\d{9}|0\d{2,3}-\d{7,8}", telephone(compact(typed))) is not None
 
 
-IDENTITY = Kind(_identity, merges=False, looks=is_national_id)
-PHONE = Kind(_phone, looks=_is_usual_phone)
-DAY = Kind(_day, None, looks=_DATE.fullmatch)
-AMOUNT = Kind(_amount, None, merges=False)
-WHOLE = Kind(_whole, None)
-HOUSEHOLD = Kind(_household)
-NAME = Kind(_name, looks=is_usual_name)
-ACCOUNT = Kind(_account)
-TEXT = Kind(_text)
+IDENTITY = Kind(_parse_id_number, merges=False, looks=is_national_id)
+PHONE = Kind(_parse_phone, looks=_is_usual_phone)
+DAY = Kind(_parse_date, None, looks=_DATE.fullmatch)
+AMOUNT = Kind(_parse_amount, None, merges=False)
+WHOLE = Kind(_parse_integer, None)
+HOUSEHOLD = Kind(_parse_household)
+NAME = Kind(_parse_name, looks=is_usual_name)
+ACCOUNT = Kind(_parse_account)
+TEXT = Kind(_parse_text)
 YES_NO = choice(
     {
         "是": True,

@@ -26,9 +26,9 @@ def read_workbook(data: bytes, name: str = "") -> Workbook:
     for sign, kind in KINDS.items():
         if start.startswith(sign):
             raise Refused(OTHER_KIND, kind=kind)
-    if spreadsheet.is_one(data):
+    if spreadsheet.is_spreadsheet(data):
         return Workbook(spreadsheet.sheets(data))
     text = delimited.decoded(data)
-    if marked_up.is_one(text):
+    if marked_up.is_markup(text):
         return Workbook(marked_up.sheets(text))
     return Workbook(text=remove_code_fences(text))

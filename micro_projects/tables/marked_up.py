@@ -22,14 +22,16 @@ TOO_MANY = Refusal(
     "table_too_big", N_("这个表格太大，没有读取。"), N_("请拆成几个小一点的文件，分几次上传。"), 413
 )
 _START = re.compile(r"\s*<(?:!doctype\s+html|html|head|meta|style|body|table|div|!--)", re.IGNORECASE)
-_WITHIN = re.compile(r"<html|office:spreadsheet", re.IGNORECASE)
+_MARKUP_HINT = re.compile(r"<html|office:spreadsheet", re.IGNORECASE)
 _ROWS, _CELLS = ("tr", "row", "ss:row"), ("td", "th", "cell", "ss:cell")
 
 
-def is_one(text: str) -> bool:
+def is_markup(text: str) -> bool:
     """Return whether the text is HTML or SpreadsheetML."""
     start = text[:1000].lstrip("\ufeff")
-    return _START.match(start) is not None or (start.startswith("<") and _WITHIN.search(start) is not None)
+    return _START.match(start) is not None or (
+        start.startswith("<") and _MARKUP_HINT.search(start) is not None
+    )
 
 
 def sheets(text: str) -> tuple[Sheet, ...]:
@@ -37,7 +39,7 @@ def sheets(text: str) -> tuple[Sheet, ...]:
 
     Raises `Refused` if there is none (422) or it is too big (413).
     """
-    reader = _Tables()
+    reader = _TableParser()
     reader.feed(text)
     reader.close()
     tables = [table for table in reader.tables if any(any(row) for row in table.rows)]
@@ -56,7 +58,7 @@ class _Table(NamedTuple):
     marks: RowMarks
 
 
-class _Tables(HTMLParser):
+class _TableParser(HTMLParser):
     """Parser that collects table rows; the other cells covered by a merged cell are left empty."""
 
     def __init__(self) -> None:
@@ -78,7 +80,7 @@ class _Tables(HTMLParser):
             return
         elif tag in _ROWS:
             self._end_cell()
-            self._begin_row(_number(attributes.get("ss:index"), 0))
+            self._begin_row(_parse_int_attribute(attributes.get("ss:index"), 0))
         elif tag in _CELLS and self._open[-1].rows:
             self._end_cell()
             self._begin_cell(attributes)
@@ -108,12 +110,20 @@ class _Tables(HTMLParser):
         """
         rows, merged, spanned, _ = self._open[-1]
         row, top = rows[-1], len(rows) - 1
-        column_number = min(_number(attributes.get("ss:index"), 0), WIDEST)
+        column_number = min(_parse_int_attribute(attributes.get("ss:index"), 0), WIDEST)
         while spanned.get(len(row), -1) >= top or len(row) < column_number - 1:
             row.append("")
-        row_span = _number(attributes.get("rowspan"), 1 + _number(attributes.get("ss:mergedown"), 0)) or 1
+        row_span = (
+            _parse_int_attribute(
+                attributes.get("rowspan"), 1 + _parse_int_attribute(attributes.get("ss:mergedown"), 0)
+            )
+            or 1
+        )
         column_span = (
-            _number(attributes.get("colspan"), 1 + _number(attributes.get("ss:mergeacross"), 0)) or 1
+            _parse_int_attribute(
+                attributes.get("colspan"), 1 + _parse_int_attribute(attributes.get("ss:mergeacross"), 0)
+            )
+            or 1
         )
         self._span, bottom = min(column_span, WIDEST), top + row_span - 1
         if row_span > 1:
@@ -146,6 +156,6 @@ class _Tables(HTMLParser):
             self.tables.append(self._open.pop())
 
 
-def _number(text: str | None, default: int) -> int:
+def _parse_int_attribute(text: str | None, default: int) -> int:
     """Parse a numeric attribute, or return `default` if it is absent or invalid."""
     return int(text) if text and text.isascii() and text.isdigit() and len(text) < 8 else default

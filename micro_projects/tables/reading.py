@@ -66,27 +66,27 @@ READ_ANYWAY = N_("第 %(rows)s 行是隐藏的，或者有划了删除线的格�
 NO_FORMATTING = N_("看不出这个文件里有没有隐藏或者划掉的行，每一行都读了，请核对。")
 REMARKED = N_("第 %(rows)s 行写着“%(typed)s”，也照样读了；不该导入的，请选择不读这些行。")
 
-_WHOSE = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
-_ENDS = r"(?![^\W\d_])"
+_SIGNER_SUFFIX = "(?:[人员处栏]|单位|部门|机关|日期|时间|意见|说明|事项|须知|盖章|签[字名章])"  # zh only
+_WORD_END = r"(?![^\W\d_])"
 """Word boundary, so that 打印机 (printer) does not match 打印 (printed by)."""
 _TOTAL = re.compile(
     r"(?:本[页月年日]|全[年月]|当[年月日])?(?:合\s*计|总\s*计|小\s*计|累\s*计|共\s*计|共\s*\d+|total\b)",  # zh only
     re.IGNORECASE,
 )
-_SURE_FOOT = re.compile(
+_CERTAIN_FOOTER = re.compile(
     rf"{_TOTAL.pattern}|(?:制表|填表|填报|经办|审核|复核)人(?!员)|备注|以上|[（(]?以下空白|注\s*\d"  # zh only
-    rf"|(?:统计|录入|打印)(?:{_WHOSE}+{_ENDS}|\s*[:：])"  # zh only
+    rf"|(?:统计|录入|打印)(?:{_SIGNER_SUFFIX}+{_WORD_END}|\s*[:：])"  # zh only
     r"|(?:制表|填表|填报|经办|审核|复核|负责|审批|[（(]?[公盖]章|签[字名章]|说明|注[意释]?)"  # zh only
-    rf"{_WHOSE}*{_ENDS}",
+    rf"{_SIGNER_SUFFIX}*{_WORD_END}",
     re.IGNORECASE,
 )
-_FOOT = re.compile(
-    rf"{_SURE_FOOT.pattern}|制表|填表|填报|经办|审核|复核|负责|审批|统计|录入|打印"  # zh only
+_FOOTER = re.compile(
+    rf"{_CERTAIN_FOOTER.pattern}|制表|填表|填报|经办|审核|复核|负责|审批|统计|录入|打印"  # zh only
     r"|[（(]?[公盖]章|签[字名章]|说明|注",  # zh only
     re.IGNORECASE,
 )
 _ONLY_TOTAL = re.compile(rf"\s*(?!共\s*\d){_TOTAL.pattern}[\s:：]*", re.IGNORECASE)  # zh only
-_LABEL = re.compile(rf"\s*(?:{_SURE_FOOT.pattern})\s*[:：]", re.IGNORECASE)
+_LABEL = re.compile(rf"\s*(?:{_CERTAIN_FOOTER.pattern})\s*[:：]", re.IGNORECASE)
 _SENTENCE = re.compile(r"(?:本|此|该|数据|[*※])\D{7}|\D{8,}。$|第\s*\d+\s*页")  # zh only
 _ERRORS = frozenset("#N/A #REF! #VALUE! #DIV/0! #NAME? #NUM! #NULL!".split())
 _NOTHING = ""
@@ -102,7 +102,7 @@ class Note:
 
 
 @dataclass(frozen=True, slots=True)
-class Read:
+class ParsedTable:
     """The result of parsing a table. If there are any faults, nothing should be imported."""
 
     rows: list[Row]
@@ -120,7 +120,7 @@ class Read:
         return next((layout.sheet for layout in self.layouts if layout.kind), "")
 
 
-def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) -> Read:
+def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) -> ParsedTable:
     """Parse the sheet that has the table's headings; `told` holds the user's `Choices`.
 
     Cell errors are returned in `faults`. Raises `Refused` for missing or conflicting headings, or for no rows or
@@ -129,14 +129,14 @@ def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) ->
     return read_below(headings.find(book, table, Choices.of(told)), table)
 
 
-def read_below(at: Headings, table: Table) -> Read:
+def read_below(at: Headings, table: Table) -> ParsedTable:
     """Parse the rows below located headings, like `read`."""
     last = len(at.sheet.rows)
     while last > at.below and not any(at.sheet.rows[last - 1]):
         last -= 1
     require(last - at.below <= table.most, TOO_MANY_ROWS, rows=last - at.below, most=table.most)
     with headings.offer_layouts(at.layouts):
-        reader = _Reader(at, table)
+        reader = _RowParser(at, table)
         for number in range(at.below, last):
             reader.row(number, at.sheet.rows[number])
         return reader.result()
@@ -162,7 +162,7 @@ def list_mapping_notes(layouts: Sequence[Layout], table: Table) -> list[Note]:
     return notes
 
 
-class _Reader:
+class _RowParser:
     """Single-pass row parser that accumulates rows, faults and skipped lines."""
 
     def __init__(self, at: Headings, table: Table) -> None:
@@ -221,7 +221,7 @@ class _Reader:
             position == last and column.required and not column.may_be_empty
             for column, position, _ in self.columns
         )
-        if last_is_required or (len(rows) > 2 and all(_cell(row, last) for row in rows)):
+        if last_is_required or (len(rows) > 2 and all(_get_cell(row, last) for row in rows)):
             return max(lengths, default=0)
         return next((length for length, count in lengths.items() if count > max(1, len(rows) / 2)), 0)
 
@@ -229,7 +229,7 @@ class _Reader:
         """Return the values that vertically merged cells give to their lower rows, by (row, column)."""
         mergeable_positions = {position for column, position, _ in self.columns if column.kind.merges}
         return {
-            (row, left): _cell(self.at.sheet.rows[top], left)
+            (row, left): _get_cell(self.at.sheet.rows[top], left)
             for (top, left), (bottom, _right) in self.at.sheet.merged
             if top >= self.at.below and left in mergeable_positions
             for row in range(top + 1, min(bottom + 1, len(self.at.sheet.rows)))
@@ -247,7 +247,7 @@ class _Reader:
         if self._is_left_out(number, filled):
             self._remember_cells(row, filled)
             return
-        if self._is_heading(row) or _is_surely_foot([row[position] for position in filled]):
+        if self._is_heading(row) or _is_certain_footer([row[position] for position in filled]):
             self.passed.append(number)
             if len(filled) > 1 and _ONLY_TOTAL.fullmatch(str(row[filled[1]])):
                 self.opened[filled[0]] = row[filled[0]]
@@ -382,7 +382,7 @@ class _Reader:
                 if self.table.warn_about and (remark := self.table.warn_about.search(str(row[position]))):
                     self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
-    def result(self) -> Read:
+    def result(self) -> ParsedTable:
         """Return the parsed table with its notes.
 
         Raises `Refused` (422) for no rows, conflicting duplicate columns, or unknown columns in a strict table.
@@ -390,7 +390,8 @@ class _Reader:
         require(self.rows or self.faults, NO_ROWS)
         for first, second in self.at.twice:
             if any(
-                _cell(row, first) != _cell(row, second) != "" for row in self.at.sheet.rows[self.at.below :]
+                _get_cell(row, first) != _get_cell(row, second) != ""
+                for row in self.at.sheet.rows[self.at.below :]
             ):
                 raise Refused(TWICE, heading=self.at.written[second])
         headings = [self.unknown[position] for position in sorted(self.filled)]
@@ -418,7 +419,7 @@ class _Reader:
             notes.append(Note(PASSED, {"rows": format_rows([number + 1 for number in self.passed])}))
         heading_texts = {column.key: self.at.written[position] for column, position, _ in self.columns}
         heading_texts |= {column.key: column.heading for column in self.constants}
-        return Read(self.rows, notes, self.faults, heading_texts, headings, self.at.layouts)
+        return ParsedTable(self.rows, notes, self.faults, heading_texts, headings, self.at.layouts)
 
 
 def _is_blank(cell: Value) -> bool:
@@ -426,7 +427,7 @@ def _is_blank(cell: Value) -> bool:
     return isinstance(cell, str) and not cell[:1].isalnum() and not (cell and clean_line(cell))
 
 
-def _cell(row: Sequence[Value], position: int) -> Value:
+def _get_cell(row: Sequence[Value], position: int) -> Value:
     """Return the cell at a column index, or "" if the row is too short."""
     return row[position] if position < len(row) else ""
 
@@ -436,10 +437,10 @@ def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:
 
     With `like_a_row`, the line otherwise resembles data, so only unambiguous words count.
     """
-    return (_SURE_FOOT if like_a_row else _FOOT).match(str(cell).strip()) is not None
+    return (_CERTAIN_FOOTER if like_a_row else _FOOTER).match(str(cell).strip()) is not None
 
 
-def _is_surely_foot(cells: Sequence[Value]) -> bool:
+def _is_certain_footer(cells: Sequence[Value]) -> bool:
     """Return whether the cells are clearly a total or a labelled signature or remark, even if they would parse as
     data.
     """

@@ -31,12 +31,12 @@ class Row:
     cells: Mapping[str, Any]
 
 
-def harmless(cell: str) -> str:
+def strip_formula_prefix(cell: str) -> str:
     """Strip leading characters that a spreadsheet would treat as the start of a formula."""
     return cell.lstrip(_FORMULA).strip()
 
 
-def quoted(cell: str) -> str:
+def escape_formula(cell: str) -> str:
     """Prefix an apostrophe if a spreadsheet would treat the exported cell as a formula."""
     return f"'{cell}" if cell[:1] in _FORMULA and cell else cell
 

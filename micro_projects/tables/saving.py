@@ -11,11 +11,11 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 if TYPE_CHECKING:
     from openpyxl import Workbook
 
-_MOMENTS = re.compile(rb"(<dcterms:(?:created|modified)[^>]*>)[^<]*")
+_TIMESTAMPS = re.compile(rb"(<dcterms:(?:created|modified)[^>]*>)[^<]*")
 _DEFAULT_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 
 
-def saved(book: Workbook) -> bytes:
+def to_xlsx_bytes(book: Workbook) -> bytes:
     """Return the workbook as XLSX bytes with fixed timestamps."""
     buffer = BytesIO()
     book.save(buffer)
@@ -29,6 +29,6 @@ def pin_timestamps(written: BytesIO, at: datetime = _DEFAULT_TIME) -> bytes:
         for name in parts.namelist():
             part = parts.read(name)
             if name == "docProps/core.xml":
-                part = _MOMENTS.sub(rb"\g<1>" + stamp, part)
+                part = _TIMESTAMPS.sub(rb"\g<1>" + stamp, part)
             archive.writestr(ZipInfo(name), part, ZIP_DEFLATED)
     return output.getvalue()

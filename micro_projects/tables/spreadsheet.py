@@ -43,11 +43,13 @@ TOO_MUCH = Refusal(
 NO_RESULT = "#=?"
 """Placeholder for a formula without a cached result: ignored in a total row, an error in a data row."""
 _ZIP, _OLE = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
-_PACKED = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+_ALLOWED_COMPRESSION = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _SHEET = re.compile(r"xl/worksheets/[^/]+\.xml", re.IGNORECASE)
 _ROW = re.compile(rb"<(?:\w+:)?row\b[^>]*?\br=[\"'](\d+)[\"']")
-_FAR = re.compile(rb"\br=[\"']([A-Z]{2,3})\d+[\"']")
-_BARE_FORMULA = re.compile(rb"<c ([^>]*)>\s*<f\b(?:[^>]*/>|[^>]*>[^<]*</f>)\s*(?:<v\s*/>|<v>\s*</v>)?\s*</c>")
+_MULTI_LETTER_COLUMN = re.compile(rb"\br=[\"']([A-Z]{2,3})\d+[\"']")
+_UNCACHED_FORMULA = re.compile(
+    rb"<c ([^>]*)>\s*<f\b(?:[^>]*/>|[^>]*>[^<]*</f>)\s*(?:<v\s*/>|<v>\s*</v>)?\s*</c>"
+)
 _REPEATED_CELL = re.compile(rb"<table:table-cell\b[^>]*?-repeated=\"(\d+)\"[^>]*(?<!/)>")
 _REPEATED_ROW = re.compile(
     rb"<table:table-row\b[^>]*?-repeated=\"(\d+)\"[^>]*(?<!/)>(.*?)</table:table-row>", re.DOTALL
@@ -57,7 +59,7 @@ _EMPTY_ROW = re.compile(rb"<(?:\w+:)?row\b[^<>]*(?:/>|>\s*</(?:\w+:)?row>)(?=\s*
 MOST_REPEATED = 1000
 
 
-def is_one(data: bytes) -> bool:
+def is_spreadsheet(data: bytes) -> bool:
     """Return whether the data starts with a ZIP or OLE signature, as spreadsheets do."""
     return data.startswith((_ZIP, _OLE))
 
@@ -68,7 +70,7 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
 
     uncached_formulas: list[list[tuple[int, int]]] = []
     if data.startswith(_ZIP):
-        uncached_formulas = _require_harmless(data)
+        uncached_formulas = _validate_archive(data)
     elif "EncryptedPackage".encode("utf-16-le") in data:
         raise Refused(LOCKED)
     try:
@@ -80,7 +82,7 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
             and metadata.typ == calamine.SheetTypeEnum.WorkSheet
         ]
         loaded = [
-            _sheet(
+            _convert_sheet(
                 book.get_sheet_by_name(name),
                 uncached_formulas[number] if number < len(uncached_formulas) else [],
             )
@@ -112,7 +114,9 @@ def _scan_archive(data: bytes, names: Sequence[str]) -> Mapping[str, RowMarks] |
             return dict(zip(names, hidden_rows.scan_ods(read_member("content.xml")), strict=False))
         styles = hidden_rows.find_struck_styles(read_member("xl/styles.xml"))
         strings = hidden_rows.find_struck_strings(read_member("xl/sharedStrings.xml"))
-        files = _order(read_member("xl/workbook.xml"), read_member("xl/_rels/workbook.xml.rels"))
+        files = _list_worksheet_files(
+            read_member("xl/workbook.xml"), read_member("xl/_rels/workbook.xml.rels")
+        )
         return {
             name: hidden_rows.scan_xlsx(read_member(f"xl/worksheets/{file}"), styles, strings)
             for name, file in zip(names, files, strict=False)
@@ -127,7 +131,7 @@ def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
     )
 
 
-def _sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
+def _convert_sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
     """Convert a calamine sheet, marking the formulas at `uncached_formulas` as having no result."""
     import python_calamine as calamine
 
@@ -148,7 +152,7 @@ def _sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet
     )
 
 
-def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
+def _validate_archive(data: bytes) -> list[list[tuple[int, int]]]:
     """Check a ZIP-based spreadsheet and return, per sheet, the positions of formulas without a cached result.
 
     Raises `Refused` if the archive is not a spreadsheet, misstates its sizes or unpacks too large.
@@ -168,7 +172,7 @@ def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
             require(unpacked_size <= min(UNPACKED, SMALL + DENSEST * len(data)), TOO_MUCH)
             require(len(members) <= MEMBERS, TOO_MUCH)
             for member in members:
-                require(member.compress_type in _PACKED, BROKEN)
+                require(member.compress_type in _ALLOWED_COMPRESSION, BROKEN)
                 declared_size = member.file_size
                 member.file_size += (
                     1  # zipfile stops at the declared size; one extra byte exposes a false one
@@ -176,18 +180,20 @@ def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
                 body = archive.read(member)
                 require(len(body) == declared_size and b"<!DOCTYPE" not in body, BROKEN)
                 if _SHEET.fullmatch(member.filename):
-                    _require_small(body)
-                    uncached_formulas[member.filename.rpartition("/")[2]] = [*_without_result(body)]
+                    _require_within_cell_limit(body)
+                    uncached_formulas[member.filename.rpartition("/")[2]] = [*_find_uncached_formulas(body)]
                 elif member.filename == "content.xml":
                     _require_few_repeats(body)
             if uncached_formulas:
-                order = _order(archive.read("xl/workbook.xml"), archive.read("xl/_rels/workbook.xml.rels"))
+                order = _list_worksheet_files(
+                    archive.read("xl/workbook.xml"), archive.read("xl/_rels/workbook.xml.rels")
+                )
     except (zipfile.BadZipFile, zlib.error, OSError, RuntimeError, EOFError, ValueError, KeyError) as error:
         raise Refused(BROKEN) from error
     return [uncached_formulas.get(file, []) for file in order]
 
 
-def _order(workbook: bytes, relations: bytes) -> list[str]:
+def _list_worksheet_files(workbook: bytes, relations: bytes) -> list[str]:
     """Return the worksheet file names in display order."""
     files = {}
     for relation in re.findall(rb"<(?:\w+:)?Relationship\b[^>]*", relations):
@@ -198,7 +204,7 @@ def _order(workbook: bytes, relations: bytes) -> list[str]:
     ]
 
 
-def _require_small(body: bytes) -> None:
+def _require_within_cell_limit(body: bytes) -> None:
     """Raise `Refused` (413) if a worksheet's values span more than `MOST_CELLS` cells."""
     if _count_cells(body) > MOST_CELLS:  # cells that are only formatted are never loaded
         require(_count_cells(_EMPTY_ROW.sub(b"", _EMPTY_CELL.sub(b"", body))) <= MOST_CELLS, TOO_MUCH)
@@ -207,13 +213,16 @@ def _require_small(body: bytes) -> None:
 def _count_cells(body: bytes) -> int:
     """Return an upper bound for the number of cells that a worksheet's XML spans."""
     rows = max((int(row) for row in _ROW.findall(body)), default=1)
-    columns = max((parse_letter(letters.decode()) + 1 for letters in set(_FAR.findall(body))), default=26)
+    columns = max(
+        (parse_letter(letters.decode()) + 1 for letters in set(_MULTI_LETTER_COLUMN.findall(body))),
+        default=26,
+    )
     return rows * columns
 
 
-def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
+def _find_uncached_formulas(body: bytes) -> Iterator[tuple[int, int]]:
     """Yield the zero-based (row, column) of each formula without a cached result."""
-    for match in _BARE_FORMULA.finditer(body):
+    for match in _UNCACHED_FORMULA.finditer(body):
         cell = re.search(rb"\br=[\"']([A-Z]+)(\d+)", match[1])
         if cell and b't="str"' not in match[1]:
             yield int(cell[2]) - 1, parse_letter(cell[1].decode())

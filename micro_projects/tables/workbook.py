@@ -80,8 +80,8 @@ class Workbook:
         if self.sheets:
             yield self.sheets
             return
-        for delimiter in delimited.marks(self.text):
-            yield (Sheet("", delimited.cut(self.text, delimiter)),)
+        for delimiter in delimited.detect_delimiters(self.text):
+            yield (Sheet("", delimited.split_rows(self.text, delimiter)),)
 
 
 def pasted(text: str) -> Workbook:

@@ -9,7 +9,7 @@ from decimal import Decimal
 
 from micro_projects.kernel.money import Money
 from micro_projects.tables import rows
-from micro_projects.tables.saving import saved
+from micro_projects.tables.saving import to_xlsx_bytes
 
 Cell = str | Money
 LONGEST = 11
@@ -26,21 +26,21 @@ def as_csv(headings: Sequence[str], rows: Iterable[Sequence[Cell]], encoding: st
     writer = csv.writer(out)
     writer.writerow(headings)
     for row in rows:
-        writer.writerow([cell.plain() if isinstance(cell, Money) else _text(cell) for cell in row])
+        writer.writerow([cell.plain() if isinstance(cell, Money) else _escape_csv_text(cell) for cell in row])
     return out.getvalue().encode(encoding)
 
 
-def _text(cell: str) -> str:
+def _escape_csv_text(cell: str) -> str:
     """Escape a CSV text cell so that it is read as neither a formula nor a long number."""
-    return f"\t{cell}" if cell.isdigit() and len(cell) > LONGEST else rows.quoted(cell)
+    return f"\t{cell}" if cell.isdigit() and len(cell) > LONGEST else rows.escape_formula(cell)
 
 
 def as_xlsx(headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
     """Return the rows as an XLSX file, with strings as text cells and `Money` as numbers."""
-    return _workbook(headings, list(rows))
+    return _build_workbook(headings, list(rows))
 
 
-def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
+def _build_workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
     """Build the XLSX file with fitted column widths and a frozen heading row."""
     import openpyxl
     from openpyxl.utils import get_column_letter
@@ -62,4 +62,4 @@ def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
     for column, size in enumerate(widths, 1):
         sheet.column_dimensions[get_column_letter(column)].width = min(size, WIDEST)
     sheet.freeze_panes = "A2"
-    return saved(book)
+    return to_xlsx_bytes(book)

@@ -9,8 +9,8 @@ from typing import Any
 
 from sqlalchemy import Select, and_, func, or_, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
@@ -76,10 +76,10 @@ def one_ballot() -> Iterator[Finding]:
     with its stored rows, and for each person on a roll twice.
     """
     voter_counts, record_counts = (
-        _counted(RoundVoter) + Counter(enrolment.waiting()),
-        _counted(CastVoteRecord),
+        _count_rows_by_round(RoundVoter) + Counter(enrolment.waiting()),
+        _count_rows_by_round(CastVoteRecord),
     )
-    for round_, code in _rounds():
+    for round_, code in _list_rounds():
         if round_.imported:
             if round_.ballots != record_counts[round_.id]:
                 yield Finding(
@@ -94,7 +94,7 @@ def one_ballot() -> Iterator[Finding]:
             yield Finding(
                 ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {record_counts[round_.id]} records"
             )
-        if round_.mark_root is not None and _mark_root(round_) != round_.mark_root:
+        if round_.mark_root is not None and _compute_mark_root(round_) != round_.mark_root:
             yield Finding(ONE_BALLOT, f"round {code}: its marks are not those fixed at closing")
     duplicates = (
         select(SubjectRow.code, RollEntry.person_id)
@@ -108,7 +108,7 @@ def one_ballot() -> Iterator[Finding]:
         yield Finding(ONE_BALLOT, f"round {code}: person {person} stands on its roll twice")
 
 
-def _mark_root(round_: Round) -> bytes:
+def _compute_mark_root(round_: Round) -> bytes:
     """Recompute the Merkle root of the round's salted roll marks, which record who voted and through which channel."""
     salted = sorted(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).digest()
@@ -117,13 +117,13 @@ def _mark_root(round_: Round) -> bytes:
     return merkle.root_of(merkle.leaf_hash(digest) for digest in salted)
 
 
-def _counted(table: Any) -> Counter[int]:
+def _count_rows_by_round(table: Any) -> Counter[int]:
     """Count the rows of `table` per round id."""
     query = select(table.round_id, func.count()).group_by(table.round_id)
     return Counter({row[0]: row[1] for row in db.session.execute(query)})
 
 
-def _rounds() -> list[tuple[Round, str]]:
+def _list_rounds() -> list[tuple[Round, str]]:
     """Return every round with its code."""
     query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id).order_by(Round.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
@@ -134,8 +134,8 @@ def _rounds() -> list[tuple[Round, str]]:
 
 def recount() -> Iterator[Finding]:
     """Recount every counted round and report differences from the stored tally, allocation and published result."""
-    published = _published()
-    for round_, code in _rounds():
+    published = _load_published_results()
+    for round_, code in _list_rounds():
         if round_.state not in rules.COUNTED or round_.ballots is None:
             continue
         lines = queries.result(round_.id)
@@ -163,16 +163,16 @@ def recount() -> Iterator[Finding]:
                 yield Finding(RECOUNT, f"round {code}: another result was published")
 
 
-def _published() -> dict[int, list[Any]]:
+def _load_published_results() -> dict[int, list[Any]]:
     """Return the facts of each round's "round.counted" public log entries, by round id."""
     facts_by_round: dict[int, list[Any]] = {}
-    for round_id, _at, facts in _said("round.counted"):
+    for round_id, _at, facts in _iter_logged_facts("round.counted"):
         if facts is not None:
             facts_by_round.setdefault(round_id, []).append(facts)
     return facts_by_round
 
 
-def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
+def _iter_logged_facts(kind: str) -> Iterator[tuple[int, Any, Any]]:
     """Yield (round id, time, facts) for each public log entry of this kind; facts is None if redacted.
 
     Unparsable entries are skipped.
@@ -194,8 +194,8 @@ def roots() -> Iterator[Finding]:
     """Yield a finding for each voting round whose Merkle roots (of who voted, and of the encrypted ballots) were
     not in the public log before the ballots were decrypted.
     """
-    logged = {round_id: (at, facts) for round_id, at, facts in _said("round.closed")}
-    for round_, code in _rounds():
+    logged = {round_id: (at, facts) for round_id, at, facts in _iter_logged_facts("round.closed")}
+    for round_, code in _list_rounds():
         if round_.imported or round_.opened_at is None:
             continue
         at, facts = logged.get(round_.id, (None, {}))
@@ -215,9 +215,9 @@ def keys() -> Iterator[Finding]:
     """Report sealed ballots left after decryption, destroyed keys that still exist, and running rounds with a lost
     key.
     """
-    sealed_counts = _counted(SealedBallot)
-    for round_, code in _rounds():
-        if sealed_counts[round_.id] and _done_with_ballots(round_):
+    sealed_counts = _count_rows_by_round(SealedBallot)
+    for round_, code in _list_rounds():
+        if sealed_counts[round_.id] and _is_done_with_sealed_ballots(round_):
             yield Finding(
                 SECRECY, f"round {code}: {sealed_counts[round_.id]} sealed ballots are kept after opening"
             )
@@ -227,7 +227,7 @@ def keys() -> Iterator[Finding]:
             yield Finding("keys", f"round {code}: the key of its ballots is not there; it can only be voided")
 
 
-def _done_with_ballots(round_: Round) -> bool:
+def _is_done_with_sealed_ballots(round_: Round) -> bool:
     """Return whether the round should have no sealed ballots left.
 
     If many voted in a round that ended without decryption, the scheduler deletes the ballots later, before the key.
@@ -237,11 +237,11 @@ def _done_with_ballots(round_: Round) -> bool:
     return round_.state in ("adopted", "void") and few_voted(round_)
 
 
-def said() -> Iterator[Finding]:
+def check_ballot_secrecy() -> Iterator[Finding]:
     """Report audit entries, notifications and log entries that reveal a vote, and cast-vote records with extra
     keys.
     """
-    for label, query in _telling():
+    for label, query in _iter_leak_queries():
         for row_id in db.session.scalars(query):
             yield Finding(SECRECY, f"{label} {row_id} says something of a ballot")
     for round_id, content in db.session.execute(
@@ -256,19 +256,19 @@ _CHOICES = '"choices":'
 """Matches the JSON key only: a title equal to this word is not followed by a colon."""
 
 
-def _telling() -> Iterator[tuple[str, Select[Any]]]:
+def _iter_leak_queries() -> Iterator[tuple[str, Select[Any]]]:
     """Yield (label, query) pairs that find audit entries, notifications and log entries that could reveal a ballot."""
     yield (
         "journal row",
-        select(JournalEntry.id).where(
-            JournalEntry.act.like("ballot.%"), JournalEntry.act.not_in(OF_GROUPS), JournalEntry.facts != "{}"
+        select(AuditEntry.id).where(
+            AuditEntry.act.like("ballot.%"), AuditEntry.act.not_in(OF_GROUPS), AuditEntry.facts != "{}"
         ),
     )
     yield (
         "journal row",
-        select(JournalEntry.id).where(JournalEntry.facts.contains(_CHOICES)),
+        select(AuditEntry.id).where(AuditEntry.facts.contains(_CHOICES)),
     )
-    yield "letter", select(Letter.id).where(Letter.facts.contains(_CHOICES))
+    yield "letter", select(Notification.id).where(Notification.facts.contains(_CHOICES))
     yield "log entry", select(LogEntry.index).where(LogEntry.kind.like("ballot%"))
 
 
@@ -280,7 +280,7 @@ CHECKS = (
     recount,
     roots,
     keys,
-    said,
+    check_ballot_secrecy,
     *code_checks.CHECKS,
     *group_checks.CHECKS,
     *keeper_checks.CHECKS,

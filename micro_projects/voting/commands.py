@@ -40,7 +40,7 @@ def round_group() -> None:
 def import_command(ctx: click.Context, path: Path, community: str, login: str) -> None:
     """Import a published round (.pb or .json) with its ballots, as already counted."""
     try:
-        by, place = _actor(login), places.named(community)
+        by, place = _require_actor(login), places.named(community)
         permit(by, "round.import", place.id, place.path)
         file_count = import_actions.read(path)
         for existing in queries.imported(place.id):
@@ -56,15 +56,15 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
         )
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             # Computed before the write transaction, so that it blocks no other writer.
-            prepared = import_actions.ahead(file_count, lambda done, of: bar.update(done - bar.pos))
+            prepared = import_actions.prepare_import(file_count, lambda done, of: bar.update(done - bar.pos))
         label, length = "Ballots stored; seen when all are", file_count.count.data.cast
         with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
-            round_ = import_chain.bring_in(
+            round_ = import_chain.import_round(
                 by, place, file_count, prepared, lambda done, of: bar.update(done - bar.pos)
             )
         code, ballots = round_.code, round_.ballots
     except Refused as error:
-        _refuse(ctx, str(path), error)
+        _exit_with_error(ctx, str(path), error)
         return
     base = current_app.extensions["settings"].base_url
     click.echo(f"{code}\t{ballots}\t{base}/rounds/{code}/result")
@@ -82,7 +82,7 @@ def export_command(ctx: click.Context, code: str, format_: str) -> None:
     try:
         click.echo(round_files.export(queries.round_or_404(code), format_), nl=False)
     except Refused as error:
-        _refuse(ctx, code, error)
+        _exit_with_error(ctx, code, error)
 
 
 @round_group.command("recount")
@@ -92,9 +92,9 @@ def export_command(ctx: click.Context, code: str, format_: str) -> None:
 def recount_command(ctx: click.Context, code: str) -> None:
     """Recount a round from its stored records; exit with 1 if the result differs."""
     try:
-        recount = recounting.of(queries.round_or_404(code))
+        recount = recounting.recount_round(queries.round_or_404(code))
     except Refused as error:
-        _refuse(ctx, code, error)
+        _exit_with_error(ctx, code, error)
         return
     click.echo("project\tvotes\tagain\tscore\tagain\tfunded\tagain\t")
     for row in recount.rows:
@@ -106,13 +106,13 @@ def recount_command(ctx: click.Context, code: str) -> None:
         ctx.exit(REFUSED)
 
 
-def _actor(login: str) -> Actor:
+def _require_actor(login: str) -> Actor:
     """Return the actor for a login name; raises `Refused` if there is no such account."""
     account = require_found(people.account(login), rules.NO_ACCOUNT, login=login)
     return require_found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
 
 
-def _refuse(ctx: click.Context, subject: str, error: Refused) -> None:
+def _exit_with_error(ctx: click.Context, subject: str, error: Refused) -> None:
     """Print the error on one line and exit: 2 for unreadable input, 1 for any other refusal."""
     message = " ".join(
         text % error.facts if "%(" in text else text for text in (error.refusal.why, error.refusal.next)

@@ -19,15 +19,15 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.models import Lot, Notice
+from micro_projects.disclosure.log.models import Notice, RandomDraw
 from micro_projects.disclosure.log.queries import newest_of_each
 from micro_projects.disclosure.notices.actions import shut_gates
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.disclosure_actions import objection_upheld_each
 from micro_projects.proposals.proposal.models import Proposal
@@ -44,7 +44,7 @@ from micro_projects.voting.freezing.queries import (
 )
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import pages as keeper_pages
-from micro_projects.voting.keepers.queries import to_vote_or_kept
+from micro_projects.voting.keepers.queries import list_rounds_to_vote_or_return_share
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import pages as reconcile_pages
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -68,17 +68,17 @@ VOID = N_("%(round)s因程序问题作废：%(ground)s；30天内重新投票。
 VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新表决。")
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each round, by id."""
-    rows = db.session.scalars(*_select_describe(ids))
+    rows = db.session.scalars(*_select_rounds(ids))
     return {
-        round_.id: Described(pages.title_of(round_), url_for("voting.round", code=round_.code))
+        round_.id: SubjectLink(pages.title_of(round_), url_for("voting.round", code=round_.code))
         for round_ in rows
     }
 
 
 @built_once
-def _select_describe(ids: Sequence[int]) -> Select[Round]:
+def _select_rounds(ids: Sequence[int]) -> Select[Round]:
     """Build the query for the rounds with these ids."""
     return select(Round).where(Round.id.in_(ids))
 
@@ -232,7 +232,7 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         ]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
-        files, withheld = round_files.attached_to(notice), noticed.of(round_).withheld
+        files, withheld = round_files.attached_to(notice), noticed.load_result_notice(round_).withheld
         files = round_files.attachments(round_) if files is None else files
         files = {name: file for name, file in files.items() if name not in withheld}
         result_actions.post_result(by, round_, now, files, supersedes=notice, reason_code="fact")
@@ -247,7 +247,7 @@ def round_void(proposal_id: int, notice: Notice, by: Actor, now: datetime) -> No
         objection_upheld(round_id, notice, "procedure", by, now)
 
 
-def lot_drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+def lot_drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Continue a round's count after its tie-breaking draw."""
     if lot.subject_kind == "round":
         count_actions.lot_drawn(queries.by_id(lot.subject_id), by, now)
@@ -278,8 +278,8 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
         if round_.resolve_by == "council":
             entry["title"] = _("由议事会逐项表决")
         if round_.state == "void":
-            entry |= _after_void(round_, db.session.get_one(Proposal, proposal_id))
-        return entry | {"resolve_by": round_.resolve_by} | _to_vote(round_)
+            entry |= _describe_after_void(round_, db.session.get_one(Proposal, proposal_id))
+        return entry | {"resolve_by": round_.resolve_by} | _describe_voting_status(round_)
     rank = result_row.allocation.place if result_row.allocation else 0
     if result_row.tally is None:
         title = _("由议事会逐项表决")
@@ -288,7 +288,7 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     else:
         title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=result_row.tally.votes)
     url = url_for("voting.result", code=round_.code) + f"#p-{result_row.project.code}"
-    reason = round_files.explanations([result_row], round_files.voice(_, [result_row])).get(
+    reason = round_files.explanations([result_row], round_files.build_formatter(_, [result_row])).get(
         result_row.project.code, ""
     )
     entry = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
@@ -297,7 +297,7 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     return entry
 
 
-def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
+def _describe_after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     """Return ``{"now": reason}`` if a proposal from a void round is not voted on again, or not yet; else an empty
     dict.
     """
@@ -319,7 +319,7 @@ def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
     return {"now": _("这一轮作废时，和它互斥的提案已经立项或者还可能经复议立项，所以它不参加重新表决。")}
 
 
-def _to_vote(round_: Round) -> dict[str, str]:
+def _describe_voting_status(round_: Round) -> dict[str, str]:
     """Return ``{"now": sentence}`` saying when residents' voting opens or closes; an empty dict if none is pending."""
     if round_.resolve_by == "residents" and round_.state == "frozen":
         if round_.keepers and context.now() >= round_.opens_at:
@@ -336,72 +336,76 @@ def unfinished(cycle_id: int) -> bool:
     return queries.unfinished(cycle_id)
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the user's voting tasks: ballots to cast, key shares to return, paper work, council and district
     decisions.
     """
     items = paper_desk.items(actor, now)
-    for own_round in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
+    for own_round in (
+        list_rounds_to_vote_or_return_share(actor, now) if actor.rolls or not actor.roles else ()
+    ):
         items += (
-            [_to_cast(own_round)] if own_round.state == "open" else keeper_pages.of_former(actor, own_round)
+            [_build_vote_task(own_round)]
+            if own_round.state == "open"
+            else keeper_pages.list_former_trustee_tasks(actor, own_round)
         )
     paths = [holding.path for holding in actor.holdings if holding.role in ("moderator", "district")]
     since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
-    for round_, request in queries.for_desk(paths, since) if paths else ():
+    for round_, request in queries.list_for_tasks(paths, since) if paths else ():
         roles = actor.roles_in(round_.path)
         if "moderator" in roles and round_.state != "void":
-            items += _of_moderator(round_, request)
+            items += _list_moderator_tasks(round_, request)
         if "district" in roles:
-            items += _of_district(round_, request, now)
+            items += _list_district_tasks(round_, request, now)
     return items
 
 
-def _to_cast(round_: Round) -> DeskItem:
+def _build_vote_task(round_: Round) -> TaskItem:
     """Build the task that asks a resident to vote in the round."""
     endpoint, facts = "voting.vote" if round_.on_web else "voting.round", {"round": pages.title_of(round_)}
-    return DeskItem(N_("%(round)s：请您投票"), endpoint, {"code": round_.code}, round_.closes_at, facts)
+    return TaskItem(N_("%(round)s：请您投票"), endpoint, {"code": round_.code}, round_.closes_at, facts)
 
 
-def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
+def _list_moderator_tasks(round_: Round, request: VoidRequest | None) -> list[TaskItem]:
     """Return the moderator's tasks for a round: the decisions to put to the council."""
     is_system_motion, items = request is not None and request.by_id is None, []
     if request and void_queries.needs_consent(round_, request):
-        items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
+        items.append(_build_task(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
     elif request and is_system_motion:
         endpoint = "voting.round" if request.ground == "key" else "voting.reconciliation"
-        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), endpoint, round_))
+        items.append(_build_task(N_("请议事会表决：%(round)s只能作废重投"), endpoint, round_))
     elif request:
-        items.append(_item(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
+        items.append(_build_task(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
     if round_.resolve_by == "council":
-        items.append(_item(N_("请议事会逐项表决%(round)s的项目"), "voting.round", round_))
+        items.append(_build_task(N_("请议事会逐项表决%(round)s的项目"), "voting.round", round_))
     elif round_.state == "counted" and not is_system_motion:
-        items.append(_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_))
+        items.append(_build_task(N_("请议事会确认%(round)s的结果"), "voting.result", round_))
     return items
 
 
-def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> list[DeskItem]:
+def _list_district_tasks(round_: Round, request: VoidRequest | None, now: datetime) -> list[TaskItem]:
     """Return the district's tasks for a round: complete the review of its voiding, or consent to a motion to void
     it.
     """
     if round_.state == "void":
         until = review_until(round_, now, ("reconsidering",))
         msgid = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
-        return [_item(msgid, "voting.round", round_, until)] if until else []
+        return [_build_task(msgid, "voting.round", round_, until)] if until else []
     if request and void_queries.needs_consent(round_, request):
-        return [_item(N_("%(round)s有作废动议"), "voting.round", round_)]
+        return [_build_task(N_("%(round)s有作废动议"), "voting.round", round_)]
     return []
 
 
-def _item(
+def _build_task(
     msgid: str, endpoint: str, round_: Round, deadline: datetime | None = None, *, waits: bool = False
-) -> DeskItem:
+) -> TaskItem:
     """Build a task list entry that links to one of the round's pages."""
-    return DeskItem(msgid, endpoint, {"code": round_.code}, deadline, {"round": round_.code}, waits=waits)
+    return TaskItem(msgid, endpoint, {"code": round_.code}, deadline, {"round": round_.code}, waits=waits)
 
 
 def lot_wanted() -> ColumnElement[bool]:
-    """Return a SQL condition on `Lot`: its tie-breaking draw is still needed, because its round is not void."""
-    return ~exists().where(Round.id == Lot.subject_id, Round.state == "void")
+    """Return a SQL condition on `RandomDraw`: its tie-breaking draw is still needed, because its round is not void."""
+    return ~exists().where(Round.id == RandomDraw.subject_id, Round.state == "void")
 
 
 BINDINGS = (
@@ -420,17 +424,17 @@ BINDINGS = (
     proposal_hooks.select_round_simplified.bind(queries.select_simplified),
     proposal_hooks.get_voted_text_hash.bind(resolved_hash),
     proposal_hooks.get_voted_cost.bind(resolved_cost),
-    web_hooks.list_desk_items.bind("voting", desk),
-    web_hooks.list_desk_items.bind("voting.week", week.desk),
-    web_hooks.list_desk_items.bind("voting.reconcile", reconcile_pages.desk),
-    web_hooks.list_desk_items.bind("voting.keepers", keeper_pages.desk),
-    voting_hooks.round_frozen.bind(keeper_actions.frozen),
+    web_hooks.list_desk_items.bind("voting", list_tasks),
+    web_hooks.list_desk_items.bind("voting.week", week.list_tasks),
+    web_hooks.list_desk_items.bind("voting.reconcile", reconcile_pages.list_tasks),
+    web_hooks.list_desk_items.bind("voting.keepers", keeper_pages.list_tasks),
+    voting_hooks.round_frozen.bind(keeper_actions.notify_trustees_on_freeze),
     disclosure_hooks.lot_drawn.bind("tie", lot_drawn),
     disclosure_hooks.lot_drawn.bind(sample_rules.PURPOSE, sample_actions.drawn),
     proposal_hooks.result_objection_upheld.bind(round_void),
     proposal_hooks.proposals_disqualified.bind(result_actions.not_approvable),
     proposal_hooks.collect_proposal_history.bind(proposal_life),
-    people_hooks.list_frozen_roll_entries.bind(enrolment.frozen_on),
+    people_hooks.list_frozen_roll_entries.bind(enrolment.list_voting_rights),
     web_hooks.backup_restored.bind(restoring.restored),
     cycle_hooks.check_cycle_unfinished.bind(unfinished),
     cycle_hooks.select_cycle_unfinished.bind(queries.cycle_waits),

@@ -11,7 +11,7 @@ from datetime import datetime
 
 from sqlalchemy import ColumnElement, and_, select
 
-from micro_projects.community.journal.queries import moved_lately
+from micro_projects.community.journal.queries import watch_recent_transitions
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.cycles import queries as cycles
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -64,7 +64,9 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
         if not freeze_actions.may_freeze(cycle, candidates, now):
             if any(candidate.standing.back_in_vain for candidate in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
-            elif void_round and (overdue := freeze_actions.waited_out(cycle, candidates, now)):
+            elif void_round and (
+                overdue := freeze_actions.list_unready_past_deadline(cycle, candidates, now)
+            ):
                 first = overdue[0].proposal
                 yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
@@ -80,13 +82,13 @@ def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
             yield Due(f"{cycle.id}:{UNFUNDED if void_round else SPENT}:{since.isoformat()}", now)
 
 
-def _roll(due: Due) -> enrolment.Listed:
+def _read_roll(due: Due) -> enrolment.RollSnapshot:
     """Read the voter roll for the cycle named in the job's key."""
     cycle = cycles.by_id(int(due.key.split(":")[0]))
     return enrolment.read(cycle.pack.unit, cycle.place_id)
 
 
-def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> None:
+def freeze(due: Due, now: datetime, roll: enrolment.RollSnapshot | None = None) -> None:
     """Run a scheduled job that finalises (freezes) a cycle's ballot or, depending on the job's key, ends proposals
     that are unfunded, excluded or not ready.
     """
@@ -104,7 +106,7 @@ def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> Non
         freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll, simplified=simplified)
 
 
-def _job(
+def _build_round_job(
     name: str,
     states: tuple[str, ...],
     due_at: Callable[[Round], datetime | None],
@@ -154,14 +156,14 @@ def _job(
     )
 
 
-def _to_open(round_: Round) -> datetime | None:
+def _get_opening_time(round_: Round) -> datetime | None:
     """Return when to open voting, or None if the council decides or key trustees have yet to take the key."""
     if round_.keepers and round_keys.has_private_key(round_.code):
         return None  # The key trustees must first take the key off the server (keepers.jobs).
     return round_.opens_at if round_.resolve_by == "residents" else None
 
 
-def _to_unseal(round_: Round) -> datetime | None:
+def _get_decryption_time(round_: Round) -> datetime | None:
     """Return when to decrypt the ballots, or None if the key is unavailable or there is nothing to decrypt."""
     if not round_keys.has_private_key(round_.code) or round_keys.is_lost(round_):
         return None  # Wait until two trustees return their shares, or the round is voided.
@@ -169,34 +171,38 @@ def _to_unseal(round_: Round) -> datetime | None:
     return round_.state_since if by_residents else None
 
 
-def _to_finish_opening(round_: Round) -> datetime | None:
+def _get_ballot_cleanup_time(round_: Round) -> datetime | None:
     """Return when to finish deleting the encrypted ballots of a round whose decrypted records are already stored,
     or None if that is not pending.
     """
     return round_.state_since if round_.ballots is not None and round_.opened_at is None else None
 
 
-def _to_count(round_: Round) -> datetime | None:
+def _get_counting_time(round_: Round) -> datetime | None:
     """Return when to count the round, or None if its ballots are not open or the council decides."""
     return round_.opened_at if round_.resolve_by == "residents" else None
 
 
-def _uncounted(now: datetime) -> Iterator[Due]:
+def _list_due_counts(now: datetime) -> Iterator[Due]:
     """Yield rounds due for counting: once after decryption, and again after a tie-breaking draw."""
     for round_id, at in count_queries.uncounted():
         if at <= now:
             yield Due(f"{round_id}:{at.isoformat()}", at)
 
 
-def _to_fix_void(round_: Round) -> datetime | None:
+def _get_void_roots_time(round_: Round) -> datetime | None:
     """Return when to record a void round's missing Merkle roots, or None if none are missing."""
     return round_.state_since if result_actions.lacks_roots(round_) else None
 
 
-def _to_destroy(round_: Round) -> datetime | None:
+def _get_key_destruction_time(round_: Round) -> datetime | None:
     """Return when to destroy the round's private key, or None if it is still needed or already destroyed."""
     still_needed = round_.state == "reconciled" and round_.resolve_by == "residents"
-    return None if still_needed or round_.key_destroyed_at or _to_fix_void(round_) else round_.state_since
+    return (
+        None
+        if still_needed or round_.key_destroyed_at or _get_void_roots_time(round_)
+        else round_.state_since
+    )
 
 
 JOBS = (
@@ -204,7 +210,7 @@ JOBS = (
         "round.freeze",
         to_freeze,
         freeze,
-        ahead=_roll,
+        ahead=_read_roll,
         among=select(1)
         .where(
             any_of(freezing_queries.select_without_round(NOW + ANNOUNCED))
@@ -212,70 +218,74 @@ JOBS = (
         )
         .exists(),
     ),
-    _job(
+    _build_round_job(
         "round.enrol",
         ("frozen",),
         lambda round_: round_.state_since,
         lambda _by, round_, _now: enrolment.finish(round_),
         queries.enrolling,
         conditions=[queries.ENROLLING],
-        batch_step=enrolment.write_some,
+        batch_step=enrolment.write_next_batch,
     ),
     *keeper_jobs.JOBS,
-    _job("round.open", ("frozen",), _to_open, actions.open_round),
+    _build_round_job("round.open", ("frozen",), _get_opening_time, actions.open_round),
     telling.JOB,
-    _job(
+    _build_round_job(
         "round.close",
         ("open",),
         lambda round_: round_.closes_at,
         actions.close_round,
-        prepare=roots.figure,
+        prepare=roots.compute_roots,
         conditions=[Round.closes_at <= NOW],
     ),
-    _job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
+    _build_round_job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
     *reconcile_jobs.JOBS,
-    _job(
+    _build_round_job(
         "round.unseal",
         ("reconciled",),
-        _to_unseal,
+        _get_decryption_time,
         count_actions.unseal,
-        prepare=count_actions.ready,
+        prepare=count_actions.prepare_records,
     ),
-    _job(
+    _build_round_job(
         "round.finish_opening",
         ("reconciled",),
-        _to_finish_opening,
+        _get_ballot_cleanup_time,
         count_actions.finish_opening,
         conditions=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
-        batch_step=count_actions.drop_some,
+        batch_step=count_actions.delete_sealed_batch,
     ),
     replace(
-        _job(
-            "round.count", ("reconciled",), _to_count, count_actions.count_round, prepare=count_actions.found
+        _build_round_job(
+            "round.count",
+            ("reconciled",),
+            _get_counting_time,
+            count_actions.count_round,
+            prepare=count_actions.prepare_count,
         ),
-        due=_uncounted,
+        due=_list_due_counts,
     ),
-    _job(
+    _build_round_job(
         "round.fix_void",
         ("void",),
-        _to_fix_void,
+        _get_void_roots_time,
         result_actions.fix_void,
         queries.with_key,
-        prepare=roots.figure,
+        prepare=roots.compute_roots,
         conditions=[queries.HAS_KEY],
     ),
-    _job(
+    _build_round_job(
         "round.destroy_key",
         ("reconciled", "void", *COUNTED),
-        _to_destroy,
+        _get_key_destruction_time,
         count_actions.destroy_key,
         queries.with_key,
         prepare=count_actions.recounted,
         conditions=[queries.HAS_KEY],
-        batch_step=count_actions.drop_some,
+        batch_step=count_actions.delete_sealed_batch,
     ),
     replace(
-        _job(
+        _build_round_job(
             "round.result",
             ("adopted",),
             lambda round_: round_.state_since,
@@ -283,6 +293,6 @@ JOBS = (
             queries.without_notice,
             prepare=round_files.attachments,
         ),
-        turns_on=moved_lately(Round),
+        turns_on=watch_recent_transitions(Round),
     ),
 )

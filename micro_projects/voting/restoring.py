@@ -39,10 +39,10 @@ def restored(since: datetime, now: datetime) -> None:
             if now < round_.closes_at and void_queries.open_void_request(round_.id) is None:
                 move_void(CLOCK_ACTOR, round_, now, "key")  # After closing, the scheduler files it.
         elif round_.resolve_by == "residents":
-            _tell(round_, moment, now)
+            _notify_of_restore(round_, moment, now)
 
 
-def _tell(round_: Round, since: dict[str, str], now: datetime) -> None:
+def _notify_of_restore(round_: Round, since: dict[str, str], now: datetime) -> None:
     """Notify staff of the restore and, while voting is still possible, ask the whole roll to cast again.
 
     Everyone is told, because an earlier voter may have changed their ballot since the backup.

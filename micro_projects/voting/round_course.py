@@ -42,7 +42,7 @@ class Step:
     ends: datetime | None = None
 
 
-class Waiting(NamedTuple):
+class PendingState(NamedTuple):
     """What a round is waiting for, loaded in one query for its page."""
 
     motion: VoidRequest | None
@@ -58,14 +58,14 @@ class Waiting(NamedTuple):
         return self.motion is not None and self.motion.by_id is None
 
 
-def waiting(round_: Round) -> Waiting:
+def load_pending_state(round_: Round) -> PendingState:
     """Load the round's pending motion to void, paper entry status and difference flag."""
-    row = db.session.execute(*_waiting(round_.id)).one()
-    return Waiting(row[0], row[1] is not None, row[2])
+    row = db.session.execute(*_select_pending_state(round_.id)).one()
+    return PendingState(row[0], row[1] is not None, row[2])
 
 
 @built_once
-def _waiting(round_id: int) -> Select[VoidRequest, int, bool]:
+def _select_pending_state(round_id: int) -> Select[VoidRequest, int, bool]:
     """Build the query for what a round awaits: a pending motion to void, completed paper entry and any discrepancy."""
     differs = exists().where(RoundDifference.round_id == Round.id, RoundDifference.superseded_at.is_(None))
     query = (
@@ -104,14 +104,16 @@ def roll_awaited(round_: Round) -> datetime | None:
     return until if until and db.session.get_one(Cycle, round_.cycle_id).state == "open" else None
 
 
-def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: datetime) -> list[Step]:
+def build_timeline(
+    round_: Round, by_channel: Mapping[str, int], waiting: PendingState, now: datetime
+) -> list[Step]:
     """Build the round's timeline steps; empty for an imported round."""
     if round_.imported:
         return []
     if round_.resolve_by == "council":
-        return _by_council(round_)
+        return _build_council_timeline(round_)
     if round_.state == "void":
-        closed = [_vote(round_, "done", now)] if round_.closes_at <= round_.state_since else []
+        closed = [_build_vote_step(round_, "done", now)] if round_.closes_at <= round_.state_since else []
         return [*closed, Step(_("本轮作废"), "done", at=round_.state_since)]
     current_index = AT[round_.state]
     until, waits_for_paper = None, False
@@ -132,14 +134,14 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
         ends=until if waits_for_paper else None,
     )
     opening_steps = [
-        _vote(round_, state["vote"], now),
+        _build_vote_step(round_, state["vote"], now),
         *([entering] if "paper" in round_.channels.split() else []),
     ]
     if waiting.held:
         finished_steps = (
-            [_reconcile(round_, "done")] if waiting.differs or state["reconcile"] == "done" else []
+            [_build_reconcile_step(round_, "done")] if waiting.differs or state["reconcile"] == "done" else []
         )
-        finished_steps += [_count(round_, "done")] if round_.opened_at else []
+        finished_steps += [_build_count_step(round_, "done")] if round_.opened_at else []
         return [
             *opening_steps,
             *finished_steps,
@@ -147,14 +149,14 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
         ]
     return [
         *opening_steps,
-        _reconcile(round_, state["reconcile"]),
-        _count(round_, state["count"]),
-        _adopt(round_, state["adopt"]),
-        _result(round_, state["result"]),
+        _build_reconcile_step(round_, state["reconcile"]),
+        _build_count_step(round_, state["count"]),
+        _build_adoption_step(round_, state["adopt"]),
+        _build_result_step(round_, state["result"]),
     ]
 
 
-def _vote(round_: Round, state: str, now: datetime) -> Step:
+def _build_vote_step(round_: Round, state: str, now: datetime) -> Step:
     """Build the round's timeline step for the residents' vote."""
     text = ""
     if state != "done" and round_.unit == "household":
@@ -165,14 +167,14 @@ def _vote(round_: Round, state: str, now: datetime) -> Step:
     return Step(_("居民投票"), state, text, ends=ends)
 
 
-def _reconcile(round_: Round, state: str) -> Step:
+def _build_reconcile_step(round_: Round, state: str) -> Step:
     """Build the round's timeline step for reconciling the ballot counts."""
     text = _("系统核对登记的人数和选票数；对不上的，社区要书面说明。") if state != "done" else ""
     url = url_for("voting.reconciliation", code=round_.code) if state != "next" else ""
     return Step(_("核对票数"), state, text, url)
 
 
-def _count(round_: Round, state: str) -> Step:
+def _build_count_step(round_: Round, state: str) -> Step:
     """Build the round's timeline step for opening and counting the ballots, with its progress."""
     if state == "done":
         return Step(_("开票和计票"), state, at=round_.opened_at)
@@ -194,14 +196,14 @@ def _count(round_: Round, state: str) -> Step:
     return Step(_("开票和计票"), state, _("由系统打乱次序后开票，按冻结的规则计票；有并列的，公开抽签。"))
 
 
-def _adopt(round_: Round, state: str) -> Step:
+def _build_adoption_step(round_: Round, state: str) -> Step:
     """Build the round's timeline step for the council's adoption of the result."""
     if state == "done":  # Adopted by the council, or by the sub-district in its place.
         return Step(_("结果已确认"), state, at=round_.state_since)
     return Step(_("议事会确认"), state, _("居民议事会确认结果，不能改换项目。"))
 
 
-def _result(round_: Round, state: str) -> Step:
+def _build_result_step(round_: Round, state: str) -> Step:
     """Build the round's timeline step for the public notice of the result."""
     url = url_for("voting.result", code=round_.code) if state == "now" else ""
     text = _("结果、每个项目的说明和匿名投票记录都公示。")
@@ -210,7 +212,7 @@ def _result(round_: Round, state: str) -> Step:
     return Step(_("公示结果"), "done" if state == "now" else state, text, url)
 
 
-def _by_council(round_: Round) -> list[Step]:
+def _build_council_timeline(round_: Round) -> list[Step]:
     """Build the timeline of a round that the council decides instead of the residents."""
     is_finished = round_.state in ("adopted", "void")
     steps = []

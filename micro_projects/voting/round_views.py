@@ -52,19 +52,19 @@ def index(place: str, year: Slug) -> Any:
 @allow("round.read")
 def round_page(code: str) -> Any:
     """Show a round's projects, dates, eligibility and turnout. Never shows a voter's choices."""
-    return _round_page(queries.round_or_404(code), VoidForm(), None)
+    return _render_round_page(queries.round_or_404(code), VoidForm(), None)
 
 
-def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
+def _render_round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
-    pending = round_course.waiting(round_)
+    pending = round_course.load_pending_state(round_)
     motion = pending.motion if round_.state in rules.RUNNING else None
     needs_consent = motion is not None and void_queries.needs_consent(round_, motion)
     if motion is not None:
         record_version(motion.id)
-    steps = round_course.course(round_, by_channel, pending, now())
+    steps = round_course.build_timeline(round_, by_channel, pending, now())
     lines = queries.projects(round_.id)
     approved_titles, will_repeat = round_course.after_void(round_)
     if round_.without_vote:
@@ -88,13 +88,13 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),
         difference=reconcile_pages.difference(round_, actor) if pending.differs else "",
-        panels=round_panels.shown(round_, actor, now()),
+        panels=round_panels.render_panels(round_, actor, now()),
         by_channel=by_channel,
         voted=sum(by_channel.values()),
         enough=-(-round_.min_turnout * round_.roll_size // 10_000),
         steps=steps,
         going=next((step for step in steps if step.state in ("now", "late")), None),
-        mine=queries.mine_of(round_.id, actor.id if actor else None),
+        mine=queries.get_voter_status(round_.id, actor.id if actor else None),
         grounds=rules.GROUNDS,
         counting_rules=rules.RULES,
         counted=round_.state in rules.COUNTED,
@@ -127,7 +127,7 @@ def ask_void(code: str) -> Any:
     return handle_form(
         form,
         lambda at: result_actions.ask_void(by, round_, form.ground.data, form.reason.data, at),
-        lambda refused: _round_page(round_, form, refused),
+        lambda refused: _render_round_page(round_, form, refused),
         url_for("voting.round", code=code),
         within=publish,
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from micro_projects.voting.keepers.queries import has_keepers
+from micro_projects.voting.keepers.queries import has_trustees
 from micro_projects.voting.rounds.models import Round
 
 PATH = "/ballot-secrecy"
@@ -14,6 +14,6 @@ def describe_secrecy(round_: Round) -> str:
     """Return the sentence on ballot secrecy that all of a round's pages and voting letters use."""
     if round_.public_key is None:
         return str(_("纸质选票不记名，由工作人员录入。"))
-    if has_keepers(round_):
+    if has_trustees(round_):
         return str(_("选票加密封存，钥匙由三人分开保管，两人的份额合起来才能打开。"))
     return str(_("选票加密封存，但钥匙在服务器上，运维人员技术上能打开。"))

@@ -12,7 +12,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.codes.models import BoothShift
 from micro_projects.voting.codes.queries import TO_PRINT
@@ -29,16 +29,16 @@ BOOTH = N_("投票点%(venue)s：签到，给现场码")
 RULE = N_("%(round)s：有%(count)s张选票两个人录得不一样，等您对照原票裁定")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a worker's tasks for running rounds: one query for rounds, one for booths and one per round being
     entered.
     """
     if "worker" not in actor.roles:
         return []
-    rounds = db.session.execute(*_rounds(actor)).all()
+    rounds = db.session.execute(*_select_active_rounds(actor)).all()
     voting_rounds = {row[0].id: row[0] for row in rounds if row[0].state != "entering"}
     tasks = [
-        DeskItem(
+        TaskItem(
             msgid, endpoint, {"code": round_.code}, get_closing_time(round_, now), {"round": round_.code}
         )
         for round_, letters, ballots, booth in rounds
@@ -50,17 +50,17 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         )
         if channel in round_.channels.split() and is_pending
     ]
-    tasks += _booths(voting_rounds, now)
+    tasks += _iter_booth_tasks(voting_rounds, now)
     for round_ in (row[0] for row in rounds if row[0].state == "entering"):
-        tasks += _rulings(round_, actor)
+        tasks += _iter_ruling_tasks(round_, actor)
     return tasks
 
 
 @built_once
-def _rounds(actor: Actor) -> Executable:
+def _select_active_rounds(actor: Actor) -> Executable:
     """Build the query for a worker's active resident votes, with the status of letters, ballot papers and booths."""
     return (
-        select(Round, _letters_wait(), _ballots_printed(), _booth_announced())
+        select(Round, _match_unprinted_letters(), _match_ballots_printed(), _match_booth_announced())
         .join(SubjectRow, SubjectRow.id == Round.id)
         .where(in_or_below(SubjectRow.path, actor.paths("worker")))
         .where(Round.state.in_(("frozen", "open", "entering")), Round.resolve_by == "residents")
@@ -68,26 +68,26 @@ def _rounds(actor: Actor) -> Executable:
     )
 
 
-def _letters_wait() -> ColumnElement[bool]:
+def _match_unprinted_letters() -> ColumnElement[bool]:
     """Return the SQL condition that a round has voters whose voting letter still needs printing."""
     return exists(
         select(RoundVoter.entry_id).where(RoundVoter.round_id == Round.id, TO_PRINT).correlate(Round)
     )
 
 
-def _ballots_printed() -> ColumnElement[bool]:
+def _match_ballots_printed() -> ColumnElement[bool]:
     """Return the SQL condition that a round has a printed run of ballot papers that was not abandoned."""
     printed = PaperRun.printed_at.is_not(None) & PaperRun.given_up_at.is_(None)
     return exists().where(PaperRun.round_id == Round.id, printed)
 
 
-def _booth_announced() -> ColumnElement[bool]:
+def _match_booth_announced() -> ColumnElement[bool]:
     """Return the SQL condition that a round has a booth shift that was not cancelled before it began."""
     not_cancelled = BoothShift.closed_at.is_(None) | (BoothShift.closed_at >= BoothShift.starts_at)
     return exists().where(BoothShift.round_id == Round.id, not_cancelled)
 
 
-def _booths(rounds: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
+def _iter_booth_tasks(rounds: dict[int, Round], now: datetime) -> Iterator[TaskItem]:
     """Yield a task for each booth shift that is in progress or starts within a day."""
     if not any("booth" in round_.channels.split() for round_ in rounds.values()):
         return
@@ -99,10 +99,10 @@ def _booths(rounds: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
     )
     for shift in db.session.scalars(query.order_by(BoothShift.starts_at)):
         args = {"code": rounds[shift.round_id].code, "number": shift.number}
-        yield DeskItem(BOOTH, "voting.booth_shift", args, shift.ends_at, {"venue": shift.venue})
+        yield TaskItem(BOOTH, "voting.booth_shift", args, shift.ends_at, {"venue": shift.venue})
 
 
-def _rulings(round_: Round, actor: Actor) -> Iterator[DeskItem]:
+def _iter_ruling_tasks(round_: Round, actor: Actor) -> Iterator[TaskItem]:
     """Yield a task if the round has unsettled ballots that the actor may settle, having made neither entry."""
     to_settle = [
         difference
@@ -113,4 +113,4 @@ def _rulings(round_: Round, actor: Actor) -> Iterator[DeskItem]:
     if to_settle:
         facts = {"round": round_.code, "count": str(len(to_settle))}
         until = entry_queries.deadline(round_)
-        yield DeskItem(RULE, "voting.paper_differences", {"code": round_.code}, until, facts)
+        yield TaskItem(RULE, "voting.paper_differences", {"code": round_.code}, until, facts)

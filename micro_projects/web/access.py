@@ -56,7 +56,7 @@ TABLE: dict[str, Allowed] = {}
 """All permissions by name; filled by `create_app`."""
 
 
-def enter(acts: Mapping[str, Allowed]) -> None:
+def register_permissions(acts: Mapping[str, Allowed]) -> None:
     """Register a package's permissions. Raises `ValueError` if a name already has a different rule."""
     for name, allowed in acts.items():
         if TABLE.setdefault(name, allowed) != allowed:
@@ -129,7 +129,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
             if allowed.who != "anyone":
                 if not current_user.is_authenticated:
                     g.signed_out = True
-                    return redirect(_sign_in_first())
+                    return redirect(_build_sign_in_url())
                 actor: Actor = current_user.actor
                 require(allowed.who != "role" or actor.roles & allowed.roles, NOT_ALLOWED)
                 require(allowed.who != "on_roll" or actor.rolls, NOT_ON_ROLL)
@@ -144,7 +144,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     return decorate
 
 
-def _sign_in_first() -> str:
+def _build_sign_in_url() -> str:
     """Return the sign-in URL that leads back to the current page, flagging a POST as not submitted."""
     if request.method != "POST":
         return url_for("people.sign_in", next=request.full_path.rstrip("?"))

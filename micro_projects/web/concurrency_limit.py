@@ -26,33 +26,33 @@ BUSY = Refusal(
     503,
 )
 
-_seats = threading.BoundedSemaphore(SEATS)
-_here = threading.local()
+_slots = threading.BoundedSemaphore(SEATS)
+_thread_state = threading.local()
 
 
 @contextmanager
 def acquire_slot() -> Iterator[None]:
     """Hold a slot for slow work; reentrant within a thread. Raises `Refused` (503) if none frees up in time."""
-    if getattr(_here, "seated", False):
+    if getattr(_thread_state, "seated", False):
         yield
         return
-    _take()
-    _here.seated = True
+    _acquire_or_refuse()
+    _thread_state.seated = True
     try:
         yield
     finally:
-        _here.seated = False
-        _seats.release()
+        _thread_state.seated = False
+        _slots.release()
 
 
-def _take() -> None:
+def _acquire_or_refuse() -> None:
     """Acquire one of the process's few slots for slow work (PDFs, exports), or raise `Refused` (503) after a
     second.
     """
-    require(_seats.acquire(timeout=PATIENCE), BUSY)
+    require(_slots.acquire(timeout=PATIENCE), BUSY)
 
 
-class Seated:
+class SlotHoldingStream:
     """A streamed response body that holds a slot until it is exhausted or the client disconnects.
 
     Set ``implicit_sequence_conversion = False`` on the response, or Werkzeug buffers the body to compute its
@@ -71,7 +71,7 @@ class Seated:
 
         Raises `Refused` (503) if none is free.
         """
-        _take()
+        _acquire_or_refuse()
         self._seated = True
 
     def sit_for(self, answer: Response) -> None:
@@ -102,7 +102,7 @@ class Seated:
         self._own.run(self._pieces.close)
         if self._seated:
             self._seated = False
-            _seats.release()
+            _slots.release()
 
     def __del__(self) -> None:
         """Release the concurrency slot if the streamed response was never closed."""

@@ -12,7 +12,9 @@ from flask_login import current_user
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.clock import Clock, real_time
 
-_user: Callable[[], Any] = current_user._get_current_object  # avoids a proxy lookup on every attribute access
+_get_current_user: Callable[[], Any] = (
+    current_user._get_current_object
+)  # avoids a proxy lookup on every attribute access
 
 
 def now() -> datetime:
@@ -36,5 +38,5 @@ def get_actor() -> Actor:
 
 def get_actor_or_none() -> Actor | None:
     """Return the signed-in user's `Actor`, or None if anonymous."""
-    user = _user()
+    user = _get_current_user()
     return user.actor if user.is_authenticated else None

@@ -20,17 +20,17 @@ def parse_integer(typed: str) -> int | None:
     return None
 
 
-def as_typed(typed: str) -> int | None:
+def parse_typed_integer(typed: str) -> int | None:
     """Parse user input like `parse_integer`, also accepting full-width digits and surrounding spaces."""
     return parse_integer(normalize_width(typed).strip())
 
 
-def within_reach(number: int | None) -> int | None:
+def discard_if_too_large(number: int | None) -> int | None:
     """Return `number`, or None if it does not fit an integer column; for use as a form field filter."""
     return number if number is not None and abs(number) <= LARGEST else None
 
 
-class _Number(IntegerConverter):
+class _BoundedIntegerConverter(IntegerConverter):
     def __init__(self, map: Map, *args: Any, **kwargs: Any) -> None:
         """Create a URL integer converter whose default maximum is the largest value that the database can store."""
         super().__init__(map, *args, **{"max": LARGEST, **kwargs})
@@ -47,4 +47,4 @@ class _CycleSlug(BaseConverter):
         return int(value) if value.isdigit() else value
 
 
-CONVERTERS = {"int": _Number, "cycle": _CycleSlug}
+CONVERTERS = {"int": _BoundedIntegerConverter, "cycle": _CycleSlug}

@@ -7,7 +7,7 @@ from urllib.parse import quote
 
 from flask import Response
 
-_NOT_PLAIN = re.compile(r'[^ -~]|["%\\]')
+_UNSAFE_CHARS = re.compile(r'[^ -~]|["%\\]')
 
 
 def save_as(answer: Response, name: str, *, inline: bool = False) -> None:
@@ -15,7 +15,7 @@ def save_as(answer: Response, name: str, *, inline: bool = False) -> None:
 
     With `inline`, the browser displays the file.
     """
-    ascii_name = _NOT_PLAIN.sub("_", name)
+    ascii_name = _UNSAFE_CHARS.sub("_", name)
     utf8_parameter = "" if ascii_name == name else f"; filename*=UTF-8''{quote(name, safe='')}"
     answer.headers["Content-Disposition"] = (
         f'{"inline" if inline else "attachment"}; filename="{ascii_name}"{utf8_parameter}'

@@ -19,9 +19,15 @@ from micro_projects.web.concurrency_limit import AGAIN_SECONDS
 from micro_projects.web.context import now
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import language
-from micro_projects.web.idempotency import DONE_BEFORE, SentBefore, was_done, was_left, where_it_led
+from micro_projects.web.idempotency import (
+    DONE_BEFORE,
+    DuplicateSubmission,
+    get_original_redirect,
+    has_signed_out_since_render,
+    was_done,
+)
 from micro_projects.web.request_id import get_request_id
-from micro_projects.web.security import came_from, pressed_here
+from micro_projects.web.security import came_from, is_post_from_this_site
 from micro_projects.web.transactions import ACTED
 
 NOT_FOUND = Refusal(
@@ -93,15 +99,15 @@ OTHER_KEY = Refusal(
 )
 PROBLEM = "application/problem+json"
 """Media type of JSON error responses; the application's own scripts request it explicitly."""
-_NO_DISK = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
+_DISK_ERRNOS = frozenset({errno.EACCES, errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO})
 _DAMAGED = frozenset({sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB})
 _BY_STATUS = {404: NOT_FOUND, 413: TOO_LARGE}
 
 
 def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
     """Return a refusal's reason and next step in the request's language, with `facts` filled in."""
-    formatted = {name: _shown(name, value) for name, value in facts.items()}
-    return _fill(_(refusal.why), formatted), _fill(_(refusal.next), formatted)
+    formatted = {name: _format_fact(name, value) for name, value in facts.items()}
+    return _fill_placeholders(_(refusal.why), formatted), _fill_placeholders(_(refusal.next), formatted)
 
 
 def format_refusal(refused: Refused) -> str:
@@ -116,25 +122,25 @@ def format_refusal_lines(refused: Refused | None) -> list[str]:
     return [format_refusal(refused)] if refused else []
 
 
-_BEGINNINGS = frozenset({"starts", "opens", "due", "since"})
+_START_TIME_NAMES = frozenset({"starts", "opens", "due", "since"})
 """Placeholders that hold start times.
 
 All other times are deadlines, shown as 24:00 rather than 0:00 of the next day.
 """
 
 
-def _shown(name: str, value: Any) -> Any:
+def _format_fact(name: str, value: Any) -> Any:
     """Format the refusal placeholder `name` for display, translating text values."""
     if isinstance(value, Money):
         return str(value)
     if isinstance(value, datetime):
-        return moment(value) if name in _BEGINNINGS else last_minute(value)
+        return moment(value) if name in _START_TIME_NAMES else last_minute(value)
     if isinstance(value, date):
         return day(value, weekday=False)
     return _(value) if isinstance(value, str) and value else value
 
 
-def _fill(text: str, facts: dict[str, Any]) -> str:
+def _fill_placeholders(text: str, facts: dict[str, Any]) -> str:
     """Fill a message's placeholders with `facts`, if it has any."""
     return text % facts if "%(" in text else text
 
@@ -154,7 +160,7 @@ def build_problem(refusal: Refusal, facts: dict[str, Any] | None = None, **membe
     return problem
 
 
-def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
+def render_refusal(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Response | str, int]:
     """Return the response and status code for a refusal: problem JSON for API clients, otherwise the error page."""
     if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
         return build_problem(refusal, facts), refusal.status
@@ -180,23 +186,23 @@ def init(app: Flask) -> None:
         """
         if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
             return sent_before(error)
-        response = answer(error.refusal, error.facts)
+        response = render_refusal(error.refusal, error.facts)
         return (*response, {"Retry-After": str(AGAIN_SECONDS)}) if response[1] == 503 else response
 
-    @app.errorhandler(SentBefore)
+    @app.errorhandler(DuplicateSubmission)
     def sent_before(error: Exception) -> Any:
         """Handle a duplicate form submission: redirect to where the first one led, or say that it was already
         processed.
         """
         request.environ[ACTED] = True
-        redirect_url = where_it_led()
-        return redirect(redirect_url, 303) if redirect_url else answer(DONE_BEFORE)
+        redirect_url = get_original_redirect()
+        return redirect(redirect_url, 303) if redirect_url else render_refusal(DONE_BEFORE)
 
     @app.errorhandler(CSRFError)
     def expired(error: CSRFError) -> Any:
         """Render the expired-form error for a failed CSRF check, noting whether the typed text may be shown again."""
-        g.own_expired = pressed_here() and not was_left()
-        return answer(EXPIRED_FORM)
+        g.own_expired = is_post_from_this_site() and not has_signed_out_since_render()
+        return render_refusal(EXPIRED_FORM)
 
     @app.errorhandler(HTTPException)
     def http(error: HTTPException) -> Any:
@@ -204,14 +210,16 @@ def init(app: Flask) -> None:
         if error.code is not None and 300 <= error.code < 400:
             return error
         if isinstance(error, MethodNotAllowed):
-            return *answer(WRONG_METHOD), {"Allow": ", ".join(sorted(error.valid_methods or ()))}
-        return answer(_BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN))
+            return *render_refusal(WRONG_METHOD), {"Allow": ", ".join(sorted(error.valid_methods or ()))}
+        return render_refusal(
+            _BY_STATUS.get(error.code or 500, BAD_REQUEST if (error.code or 500) < 500 else BROKEN)
+        )
 
     @app.errorhandler(InvalidTag)
     def other_key(error: InvalidTag) -> Any:
         """Log a decryption failure and render the error that says the personal data key is wrong."""
         app.logger.exception("keys/people-1.key does not open this; see micro-projects doctor")
-        return answer(_what_became(error, OTHER_KEY))
+        return render_refusal(_choose_refusal(error, OTHER_KEY))
 
     @app.errorhandler(Exception)
     def broken(error: Exception) -> Any:
@@ -227,10 +235,10 @@ def init(app: Flask) -> None:
         if unavailable and "_login_user" not in g:
             # Flask-Login has no public way to skip its user loader, which would query the database again.
             g._login_user = current_app.login_manager.anonymous_user()  # type: ignore[attr-defined]
-        return answer(_what_became(error, UNAVAILABLE if unavailable else BROKEN))
+        return render_refusal(_choose_refusal(error, UNAVAILABLE if unavailable else BROKEN))
 
 
-def _what_became(error: Exception, fallback: Refusal) -> Refusal:
+def _choose_refusal(error: Exception, fallback: Refusal) -> Refusal:
     """Choose the error message by the write's outcome: unknown, committed, or else `fallback`."""
     if getattr(getattr(error, "orig", None), "unanswered", False):
         g.unanswered = True
@@ -246,13 +254,13 @@ def is_unavailable(error: Exception) -> bool:
     from sqlalchemy.exc import TimeoutError as NoConnectionFree
 
     if isinstance(error, OSError):
-        return error.errno in _NO_DISK
+        return error.errno in _DISK_ERRNOS
     if isinstance(error, DBAPIError) and error.connection_invalidated:
         return True  # the server closed the connection, whatever error it reported
     return isinstance(error, OperationalError | sqlite3.OperationalError | NoConnectionFree)
 
 
-def cause(error: Exception) -> Refused | None:
+def to_operator_error(error: Exception) -> Refused | None:
     """Convert a database, disk, path or key failure to a one-line `Refused` for operators; return None for other
     errors.
     """

@@ -15,19 +15,25 @@ from flask import Flask, Response, g, make_response, redirect, render_template, 
 from micro_projects.kernel.pii import without_identity
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import clean_paragraphs
-from micro_projects.web.errors import PROBLEM, SIGNED_OUT, answer, format_refusal_lines, translate_refusal
-from micro_projects.web.forms import Form, long_names, mistakes, said_wrong
-from micro_projects.web.security import pressed_here
+from micro_projects.web.errors import (
+    PROBLEM,
+    SIGNED_OUT,
+    format_refusal_lines,
+    render_refusal,
+    translate_refusal,
+)
+from micro_projects.web.forms import Form, format_errors, iter_errors, list_long_text_names
+from micro_projects.web.security import is_post_from_this_site
 from micro_projects.web.transactions import ACTED, begin_form_write
 
 T = TypeVar("T")
 A = TypeVar("A")
 Page = Callable[[Refused | None], Any]
-Within = Callable[[], AbstractContextManager[datetime]]
+TransactionFactory = Callable[[], AbstractContextManager[datetime]]
 
-_UNSAID = "<!--unsaid-->"
+_FEEDBACK_MARKER = "<!--unsaid-->"
 """Marker in the base template where errors and input that the page omits are inserted; the last one is used."""
-_USUAL = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
+_LONG_TEXT_NAME = re.compile(r"(text|reason|why|answer|explanation)(-\d+)?")
 """Common names of long text fields, for views that read them without a form class."""
 _CHOICE = re.compile(r"[\w.-]*", re.ASCII)
 
@@ -39,7 +45,7 @@ def handle_form(
     page: Page,
     then: str | Callable[[T], Any],
     *,
-    within: Within = ...,
+    within: TransactionFactory = ...,
 ) -> Any: ...
 
 
@@ -51,7 +57,7 @@ def handle_form(
     then: str | Callable[[T], Any],
     *,
     ahead: Callable[[], A],
-    within: Within = ...,
+    within: TransactionFactory = ...,
 ) -> Any: ...
 
 
@@ -62,7 +68,7 @@ def handle_form(
     then: str | Callable[[T], Any],
     *,
     ahead: Callable[[], object] | None = None,
-    within: Within = begin_form_write,
+    within: TransactionFactory = begin_form_write,
 ) -> Any:
     """Render a form on GET; on POST validate it, call `do(now)` in a write transaction and redirect (303).
 
@@ -75,8 +81,8 @@ def handle_form(
     if request.method in ("GET", "HEAD"):
         return page(None)
     if form is not None and not form.validate():
-        errors = [str(error) for _field, error in mistakes(form)]
-        return _again(partial(page, None), 422, errors, said_wrong(form))
+        errors = [str(error) for _field, error in iter_errors(form)]
+        return _redisplay(partial(page, None), 422, errors, format_errors(form))
     try:
         prepared = [ahead()] if ahead else []
         with within() as now:
@@ -85,12 +91,14 @@ def handle_form(
         if request.accept_mimetypes.best == PROBLEM:
             raise
         reason, _next_step = translate_refusal(refused.refusal, refused.facts)
-        return _again(partial(page, refused), refused.refusal.status, [reason], format_refusal_lines(refused))
+        return _redisplay(
+            partial(page, refused), refused.refusal.status, [reason], format_refusal_lines(refused)
+        )
     destination = then if isinstance(then, str) else then(result)
     return redirect(destination, 303) if isinstance(destination, str) else destination
 
 
-def _again(
+def _redisplay(
     render_page: Callable[[], Any], status: int, reasons: list[str], error_lines: list[str]
 ) -> Response:
     """Redisplay the page with `status`.
@@ -99,26 +107,30 @@ def _again(
     """
     response = make_response(render_page())
     if response.status_code != 303:
-        _complete(response, reasons, error_lines)
+        _insert_errors_and_lost_text(response, reasons, error_lines)
     response.status_code = status
     return response
 
 
-def _complete(response: Response, reasons: Sequence[str] = (), error_lines: Sequence[str] = ()) -> None:
+def _insert_errors_and_lost_text(
+    response: Response, reasons: Sequence[str] = (), error_lines: Sequence[str] = ()
+) -> None:
     """Insert into an HTML response the error lines `error_lines` (unless it already shows one of `reasons`) and any submitted
     long texts it lacks, so that nothing typed is lost.
     """
     if response.mimetype != "text/html" or response.is_streamed:
         return
-    before, marker, after = response.get_data(as_text=True).rpartition(_UNSAID)
+    before, marker, after = response.get_data(as_text=True).rpartition(_FEEDBACK_MARKER)
     if not marker:
         return
-    page_text = _squeezed(unescape(before + after))
-    missing_errors = () if any(_squeezed(reason) in page_text for reason in reasons) else error_lines
+    page_text = _remove_whitespace(unescape(before + after))
+    missing_errors = () if any(_remove_whitespace(reason) in page_text for reason in reasons) else error_lines
     # otherwise the text may have been saved
-    submitted = _written() if missing_errors or ACTED not in request.environ else ()
+    submitted = _iter_submitted_long_texts() if missing_errors or ACTED not in request.environ else ()
     lost_texts = [
-        (label, without_identity(value)) for label, value in submitted if _squeezed(value) not in page_text
+        (label, without_identity(value))
+        for label, value in submitted
+        if _remove_whitespace(value) not in page_text
     ]
     outcome_unknown = "unanswered" in g
     feedback = (
@@ -131,29 +143,33 @@ def _complete(response: Response, reasons: Sequence[str] = (), error_lines: Sequ
     response.set_data(before + feedback + after)
 
 
-def _squeezed(text: str) -> str:
+def _remove_whitespace(text: str) -> str:
     """Remove all whitespace, for comparing texts."""
     return "".join(text.split())
 
 
-def _written() -> Iterator[tuple[str, str]]:
+def _iter_submitted_long_texts() -> Iterator[tuple[str, str]]:
     """Yield (label, text) for each submitted long text; the label is "" if no form of this request defines the
     field.
     """
     long_fields = g.get("long_texts", {})
-    long_field_names = set() if long_fields else long_names()
+    long_field_names = set() if long_fields else list_long_text_names()
     for name, value in request.form.items():
         if name in long_fields:
             yield long_fields[name].label.text, clean_paragraphs(value)
         elif (
-            _USUAL.fullmatch(name) or name.rpartition("-")[2] in long_field_names
+            _LONG_TEXT_NAME.fullmatch(name) or name.rpartition("-")[2] in long_field_names
         ) and not _CHOICE.fullmatch(value):
             yield "", clean_paragraphs(value)
 
 
-def _would_be_lost() -> bool:
+def _would_lose_text() -> bool:
     """Return whether a redirect would discard long text submitted from one of this site's pages."""
-    return pressed_here() and request.accept_mimetypes.best != PROBLEM and any(text for _, text in _written())
+    return (
+        is_post_from_this_site()
+        and request.accept_mimetypes.best != PROBLEM
+        and any(text for _, text in _iter_submitted_long_texts())
+    )
 
 
 def init(app: Flask) -> None:
@@ -164,8 +180,8 @@ def init(app: Flask) -> None:
         """Add the submitted long texts to an error page, first replacing a sign-in redirect with such a page if it
         would lose them.
         """
-        if "signed_out" in g and _would_be_lost():
-            response = make_response(answer(SIGNED_OUT))
+        if "signed_out" in g and _would_lose_text():
+            response = make_response(render_refusal(SIGNED_OUT))
         if response.status_code >= 400 and (g.get("csrf_valid") or g.get("own_expired")):
-            _complete(response)
+            _insert_errors_and_lost_text(response)
         return response

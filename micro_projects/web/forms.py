@@ -50,7 +50,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
 
         def get_translations(self, form: Any) -> Any:
             """Return cached translations; Flask-WTF would reload its file on every request."""
-            return _messages(language())
+            return _load_form_translations(language())
 
         def render_field(self, field: Any, render_kw: dict[str, Any]) -> Any:
             """Render a length limit for `text_counter.js`, because ``maxlength`` cuts pasted text silently."""
@@ -71,7 +71,7 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             if cleaner:
                 filters = [cleaner, *filters]
             field = unbound_field.bind(form=form, filters=filters, **options)
-            if _is_given_back(unbound_field):
+            if _is_redisplayed_long_text(unbound_field):
                 g.setdefault("long_texts", {}).setdefault(field.name, field)
             return field
 
@@ -85,14 +85,16 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             if isinstance(field.data, date) and field.data.year not in YEARS:
                 field.errors = [*field.errors, field.gettext("请核对年份。")]
                 is_valid = False
-            elif not field.errors and field.short_name not in self.OPEN_ENDED and _is_far(field.data):
+            elif (
+                not field.errors and field.short_name not in self.OPEN_ENDED and _is_too_far_ahead(field.data)
+            ):
                 max_years = YEARS_AHEAD[type(field.data)]
                 field.errors = [_l("请核对年份：不能晚于%(years)d年以后。", years=max_years)]
                 is_valid = False
         return is_valid
 
 
-def _is_given_back(field: UnboundField) -> bool:
+def _is_redisplayed_long_text(field: UnboundField) -> bool:
     """Return whether a field is a long text to redisplay after an error: not pasted rows and not a secret."""
     secret = (field.kwargs.get("render_kw") or {}).get("autocomplete") == "off"
     return issubclass(field.field_class, TextAreaField) and not (
@@ -100,19 +102,19 @@ def _is_given_back(field: UnboundField) -> bool:
     )
 
 
-def long_names(kind: type[Form] = Form) -> set[str]:
+def list_long_text_names(kind: type[Form] = Form) -> set[str]:
     """Return the names of redisplayable long text fields in `kind` and its subclasses, for requests that built no
     form.
     """
     names = {
         name
         for name, field in vars(kind).items()
-        if isinstance(field, UnboundField) and _is_given_back(field)
+        if isinstance(field, UnboundField) and _is_redisplayed_long_text(field)
     }
-    return names.union(*map(long_names, kind.__subclasses__()))
+    return names.union(*map(list_long_text_names, kind.__subclasses__()))
 
 
-def _is_far(value: object) -> bool:
+def _is_too_far_ahead(value: object) -> bool:
     """Return whether the value is a date more than `YEARS_AHEAD` years from today."""
     if not isinstance(value, date):
         return False
@@ -120,36 +122,36 @@ def _is_far(value: object) -> bool:
     return day > now().astimezone(formatting.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(value)])
 
 
-def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
+def iter_errors(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
     """Yield (field, error) for each validation error, including those in nested forms."""
     for field in fields:
         if isinstance(field, FormField | FieldList):
-            yield from mistakes(field)
+            yield from iter_errors(field)
         else:
             yield from ((field, error) for error in field.errors)
 
 
-def said_wrong(form: Form) -> list[str]:
+def format_errors(form: Form) -> list[str]:
     """Return the form's errors as "label: error" lines, for templates that render the fields by hand."""
-    return [f"{field.label.text}{_l('：')}{error}" for field, error in mistakes(form)]
+    return [f"{field.label.text}{_l('：')}{error}" for field, error in iter_errors(form)]
 
 
 @cache
-def _messages(lang: str) -> NullTranslations:
+def _load_form_translations(lang: str) -> NullTranslations:
     """Return the translations of form messages for a language code."""
     if lang == "en":
         return catalogue()  # untranslated messages keep WTForms' English
     return Translations.load(messages_path(), [Locale.parse(LOCALES[lang])], domain="wtforms")
 
 
-def _line(value: Any) -> Any:
+def _clean_line(value: Any) -> Any:
     """Clean a single-line text field's value."""
-    return text.clean_line(value) if isinstance(value, str) else _no_file(value)
+    return text.clean_line(value) if isinstance(value, str) else _discard_file(value)
 
 
 def to_half_width(value: Any) -> Any:
     """Convert full-width characters to ASCII and clean the line; a field filter for codes and numbers."""
-    return _line(text.normalize_width(value) if isinstance(value, str) else value)
+    return _clean_line(text.normalize_width(value) if isinstance(value, str) else value)
 
 
 def capitals(value: Any) -> Any:
@@ -157,17 +159,17 @@ def capitals(value: Any) -> Any:
     return to_half_width(value.upper() if isinstance(value, str) else value)
 
 
-def _prose(value: Any) -> Any:
+def _clean_paragraphs(value: Any) -> Any:
     """Clean a multi-line text field's value."""
-    return text.clean_paragraphs(value) if isinstance(value, str) else _no_file(value)
+    return text.clean_paragraphs(value) if isinstance(value, str) else _discard_file(value)
 
 
-def _no_file(value: Any) -> Any:
+def _discard_file(value: Any) -> Any:
     """Replace a file uploaded under a text field's name with ""."""
     return "" if isinstance(value, FileStorage) else value
 
 
-def _as_typed(value: Any) -> Any:
+def _keep_unchanged(value: Any) -> Any:
     """Return the value unchanged."""
     return value
 
@@ -178,10 +180,10 @@ class RowsField(TextAreaField):  # type: ignore[misc]  # the library has no type
 
 # Passwords and pasted rows are left exactly as typed. The first matching field class wins.
 _CLEANERS = (
-    ((PasswordField, RowsField), _as_typed),
-    (TextAreaField, _prose),
+    ((PasswordField, RowsField), _keep_unchanged),
+    (TextAreaField, _clean_paragraphs),
     (TelField, to_half_width),
-    (StringField, _line),
+    (StringField, _clean_line),
 )
 
 

@@ -27,7 +27,7 @@ LINGER = 0.001
 
 
 @dataclass(eq=False, slots=True)
-class _Wish:
+class _QueuedWrite:
     """One thread's queued request and its result."""
 
     sent: Any
@@ -37,15 +37,15 @@ class _Wish:
 
 
 @dataclass(slots=True)
-class Waiting:
+class WriteQueue:
     """A process's queue for one batch function. Only the holder of the `turn` lock removes requests."""
 
     turn: threading.Lock = field(default_factory=threading.Lock)
-    wishes: deque[_Wish] = field(default_factory=deque)
+    wishes: deque[_QueuedWrite] = field(default_factory=deque)
     _counting: threading.Lock = field(default_factory=threading.Lock)
     _crowded: bool = False
 
-    def join(self, wish: _Wish) -> bool:
+    def join(self, wish: _QueuedWrite) -> bool:
         """Queue a write for the next group commit; return whether it is first, which makes its thread the one that
         commits the batch.
         """
@@ -53,7 +53,7 @@ class Waiting:
             self.wishes.append(wish)
             return len(self.wishes) == 1
 
-    def take(self) -> list[_Wish]:
+    def take(self) -> list[_QueuedWrite]:
         """Remove and return all writes queued for a group commit.
 
         After a batch of several, first wait until no more are arriving.
@@ -68,13 +68,15 @@ class Waiting:
         return batch
 
 
-def waiting(do: Callable[..., Any]) -> Waiting:
+def get_queue(do: Callable[..., Any]) -> WriteQueue:
     """Return this process's queue for the batch function `do`, creating it if needed."""
-    queues: dict[Callable[..., Any], Waiting] = current_app.extensions.setdefault("together", {})
-    return queues.setdefault(do, Waiting())
+    queues: dict[Callable[..., Any], WriteQueue] = current_app.extensions.setdefault("together", {})
+    return queues.setdefault(do, WriteQueue())
 
 
-def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused]]) -> tuple[T, datetime]:
+def write_in_group(
+    sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused]]
+) -> tuple[T, datetime]:
     """Write `sent` in a group commit with concurrent callers; return its result and the transaction's time.
 
     `do` takes the batch and returns one result per item, or a `Refused` for an item it wrote nothing for, which is
@@ -82,10 +84,10 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
     """
     if db.session.registry.has():
         db.session.rollback()  # do not hold a read transaction while waiting
-    write, queue = _Wish(sent), waiting(do)
+    write, queue = _QueuedWrite(sent), get_queue(do)
     if queue.join(write):
         with queue.turn:
-            _act(queue.take(), do)
+            _commit_batch(queue.take(), do)
     write.answered.wait()
     refused = isinstance(write.answer, BaseException)
     if has_request_context():
@@ -98,7 +100,9 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
     return write.answer, write.at
 
 
-def _act(writes: list[_Wish], write_batch: Callable[[Sequence[Any], datetime], Sequence[Any]]) -> None:
+def _commit_batch(
+    writes: list[_QueuedWrite], write_batch: Callable[[Sequence[Any], datetime], Sequence[Any]]
+) -> None:
     """Write a batch in one transaction and wake its callers.
 
     If `write_batch` raises, retry each request alone to isolate the failure.
@@ -112,7 +116,7 @@ def _act(writes: list[_Wish], write_batch: Callable[[Sequence[Any], datetime], S
     except BaseException as error:
         if is_writing and len(writes) > 1:
             for write in writes:
-                _act([write], write_batch)
+                _commit_batch([write], write_batch)
         else:
             for write in writes:
                 write.answer = error

@@ -7,14 +7,14 @@ from collections.abc import Sequence
 from datetime import datetime
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.hooks import Event, Hook, KindHook
 from micro_projects.web import sole_community
 from micro_projects.web.pending_disclosure import WouldPublish
 
 
 @KindHook
-def list_desk_items(actor: Actor, now: datetime, /) -> list[DeskItem]:
+def list_desk_items(actor: Actor, now: datetime, /) -> list[TaskItem]:
     """Return the actor's open tasks, in at most three SQL statements.
 
     The kind names a section of the desk.

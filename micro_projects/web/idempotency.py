@@ -22,7 +22,7 @@ from werkzeug.datastructures import FileStorage
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.web.logout_marker import last_leaving
+from micro_projects.web.logout_marker import get_sign_out_prefix
 from micro_projects.web.models import SentForm
 
 PAGE, WORDS = "page", "words"
@@ -45,24 +45,24 @@ DONE_BEFORE = Refusal(
 _LED, _ANEW = "led", "anew"
 
 
-class SentBefore(Exception):  # noqa: N818 - an answer, not an error
+class DuplicateSubmission(Exception):  # noqa: N818 - an answer, not an error
     """The form was already processed, so nothing is written again."""
 
 
 def require_new(what: str, now: datetime) -> None:
-    """Record the current submission, or raise `SentBefore` if it is a duplicate in mode `what` (`PAGE` or `WORDS`).
+    """Record the current submission, or raise `DuplicateSubmission` if it is a duplicate in mode `what` (`PAGE` or `WORDS`).
     Call inside a write transaction. Requests without a page token are not checked.
     """
     if not has_request_context() or not request.form.get(ONCE):
         return
-    if _is_known(what, now):
-        raise SentBefore
+    if _is_duplicate(what, now):
+        raise DuplicateSubmission
     digest, execute = bytes.fromhex(g.sent), db.session.connection().execute
-    execute(*_forget(digest, now - KEPT))
-    execute(_NOTE, {"digest": digest, "at": now})
+    execute(*_build_cleanup(digest, now - KEPT))
+    execute(_INSERT_SUBMISSION, {"digest": digest, "at": now})
 
 
-def first_press(now: datetime) -> tuple[str, datetime | None]:
+def record_submission(now: datetime) -> tuple[str, datetime | None]:
     """Record the submission; return an id shared by its duplicates, and the first one's time (None if this is the
     first).
 
@@ -70,15 +70,15 @@ def first_press(now: datetime) -> tuple[str, datetime | None]:
     """
     try:
         require_new(PAGE, now)
-    except SentBefore:
-        return g.sent, db.session.scalar(*_when(bytes.fromhex(g.sent)))
+    except DuplicateSubmission:
+        return g.sent, db.session.scalar(*_select_submitted_at(bytes.fromhex(g.sent)))
     return g.get("sent") or secrets.token_hex(32), None
 
 
 def was_done(now: datetime) -> bool:
     """Return whether the current form was already processed, which may be why it is now refused. Writes nothing."""
     page_token = g.get("csrf_valid") and request.form.get(ONCE)
-    return bool(page_token) and (_is_known(PAGE, now) or _is_known(WORDS, now))
+    return bool(page_token) and (_is_duplicate(PAGE, now) or _is_duplicate(WORDS, now))
 
 
 def forget_submissions() -> None:
@@ -88,38 +88,42 @@ def forget_submissions() -> None:
     session[_ANEW] = secrets.token_urlsafe(6)
 
 
-def _is_known(mode: str, now: datetime) -> bool:
+def _is_duplicate(mode: str, now: datetime) -> bool:
     """Return whether this form was already processed: from the same rendered page (`mode` is `PAGE`), or recently
     with the same data (`WORDS`). Stores its digest in ``g.sent``.
     """
-    digest = _digest(mode)
+    digest = _hash_submission(mode)
     g.sent = digest.hex()
-    submitted_at = db.session.connection().execute(*_when(digest)).scalar()
+    submitted_at = db.session.connection().execute(*_select_submitted_at(digest)).scalar()
     return submitted_at is not None and (mode == PAGE or now - submitted_at < SAME)
 
 
-_SENT = cast(Table, SentForm.__table__)
-_NOTE = insert(_SENT)
+_SUBMISSIONS = cast(Table, SentForm.__table__)
+_INSERT_SUBMISSION = insert(_SUBMISSIONS)
 
 
 @built_once
-def _when(sent: bytes) -> Select[datetime]:
+def _select_submitted_at(sent: bytes) -> Select[datetime]:
     """Select the time at which a submission digest was recorded."""
-    return select(_SENT.c.at).where(_SENT.c.digest == sent)
+    return select(_SUBMISSIONS.c.at).where(_SUBMISSIONS.c.digest == sent)
 
 
 @built_once
-def _forget(sent: bytes, before: datetime) -> Delete:
+def _build_cleanup(sent: bytes, before: datetime) -> Delete:
     """Build a DELETE for the form submission digest `sent`, and for some of those recorded earlier than `before`."""
     expired = (
-        select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
+        select(_SUBMISSIONS.c.digest)
+        .where(_SUBMISSIONS.c.at < before)
+        .order_by(_SUBMISSIONS.c.at)
+        .limit(FORGOTTEN)
+        .subquery()
     )
-    return delete(_SENT).where(
-        _SENT.c.digest.in_(select(expired).union_all(select(type_coerce(sent, LargeBinary))))
+    return delete(_SUBMISSIONS).where(
+        _SUBMISSIONS.c.digest.in_(select(expired).union_all(select(type_coerce(sent, LargeBinary))))
     )
 
 
-def _digest(mode: str) -> bytes:
+def _hash_submission(mode: str) -> bytes:
     """Return the hash that identifies duplicate form submissions: of the path, data and files, with the page token
     if `mode` is `PAGE`, else the session.
     """
@@ -132,23 +136,23 @@ def _digest(mode: str) -> bytes:
     fields = [
         (name, value) for name, value in request.values.items(multi=True) if name not in internal_fields
     ]  # also ?rank=, ?resident=
-    files = [(name, file.filename, _size(file)) for name, file in request.files.items(multi=True)]
+    files = [(name, file.filename, _measure_upload(file)) for name, file in request.files.items(multi=True)]
     return hashlib.sha256(json.dumps([scope_token, request.path, fields, files]).encode()).digest()
 
 
-def _size(file: FileStorage) -> int:
+def _measure_upload(file: FileStorage) -> int:
     """Return an upload's size in bytes and rewind it."""
     size = file.stream.seek(0, 2)
     file.stream.seek(0)
     return size
 
 
-def was_left() -> bool:
+def has_signed_out_since_render() -> bool:
     """Return whether a user signed out of this browser after the submitted form's page was rendered."""
-    return not request.form.get(ONCE, "").startswith(last_leaving())
+    return not request.form.get(ONCE, "").startswith(get_sign_out_prefix())
 
 
-def where_it_led() -> str:
+def get_original_redirect() -> str:
     """Return the URL that the original submission redirected to, or "" if the browser never received that response."""
     digest, url = session.get(_LED, ("", ""))
     return str(url) if digest == g.sent else ""
@@ -163,7 +167,7 @@ def init(app: Flask) -> None:
         detected.
         """
         if "page_number" not in g:
-            g.page_number = last_leaving() + secrets.token_urlsafe(9)
+            g.page_number = get_sign_out_prefix() + secrets.token_urlsafe(9)
         return str(g.page_number)
 
     @app.after_request

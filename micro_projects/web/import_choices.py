@@ -59,7 +59,7 @@ def _read_changed(*fields: str) -> Iterator[tuple[str, str]]:
             yield name, answer
 
 
-def told_in(table: Table, columns: Sequence[str], place: str = "") -> Choices:
+def read_command_choices(table: Table, columns: Sequence[str], place: str = "") -> Choices:
     """Return the choices in the running command's flags, with those remembered for the area code `place`."""
     choices = parse_flags(table, columns)
     return replace(choices, remembered=load_choices(table, place)) if has_app_context() else choices
@@ -72,7 +72,7 @@ def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
     keys_by_heading = {}
     for argument in columns:
         heading, _, column = argument.rpartition("=")
-        _require(
+        _require_valid_flag(
             heading and normalize_heading(column) in keys,
             f"{argument}: not HEADING=COLUMN with one of {known_headings}",
         )
@@ -82,12 +82,14 @@ def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
         column, _, change = argument.partition(":")
         old, equals, new = change.rpartition("=")
         key = keys.get(normalize_heading(column), "")
-        _require(key and equals, f"{argument}: not COLUMN:OLD=NEW with one of {known_headings}")
+        _require_valid_flag(key and equals, f"{argument}: not COLUMN:OLD=NEW with one of {known_headings}")
         values.setdefault(key, {})[clean_line(old)] = clean_line(new)
     sheets = (argument.partition("=") for argument in get_flag("--sheet"))
     heading_rows, hidden = _group_by_sheet("--heading-row"), "".join(get_flag("--hidden-rows"))
-    _require(all(map(str.isdecimal, heading_rows.values())), "--heading-row takes one row number per sheet")
-    _require(hidden in ("", READ, SKIP), "--hidden-rows is skip or read")
+    _require_valid_flag(
+        all(map(str.isdecimal, heading_rows.values())), "--heading-row takes one row number per sheet"
+    )
+    _require_valid_flag(hidden in ("", READ, SKIP), "--hidden-rows is skip or read")
     kinds = {name: kind if equals else READ for name, equals, kind in sheets}
     return Choices(keys_by_heading, kinds, values, _group_by_sheet("--skip-row"), heading_rows, hidden)
 
@@ -101,7 +103,7 @@ def _group_by_sheet(flag: str) -> dict[str, str]:
     return {sheet: ",".join(numbers) for sheet, numbers in rows.items()}
 
 
-def _require(condition: object, message: str) -> None:
+def _require_valid_flag(condition: object, message: str) -> None:
     """Raise `click.BadParameter` unless the condition holds."""
     if not condition:
         raise click.BadParameter(message)

@@ -10,15 +10,22 @@ from shlex import quote
 import click
 
 from micro_projects.kernel.refusal import Refused
-from micro_projects.tables import Read, Table
+from micro_projects.tables import ParsedTable, Table
 from micro_projects.tables.reading import NO_HEADING
 from micro_projects.tables.rows import Fault
 from micro_projects.web.errors import format_refusal
-from micro_projects.web.import_choices import TOLD, told_in
+from micro_projects.web.import_choices import TOLD, read_command_choices
 from micro_projects.web.import_feedback import format_faults, note
 from micro_projects.web.import_questions import ColumnQuestions, build_column_questions
 
-__all__ = ["TOLD", "explain_refusal", "report_reading", "stop_at_faults", "suggest_flags", "told_in"]
+__all__ = [
+    "TOLD",
+    "explain_refusal",
+    "read_command_choices",
+    "report_reading",
+    "stop_at_faults",
+    "suggest_flags",
+]
 
 MOST_LISTED = 20
 
@@ -36,7 +43,7 @@ def explain_refusal(table: Table) -> Iterator[None]:
         sys.exit(2)
 
 
-def report_reading(table: Table, read: Read, faults: Sequence[Fault]) -> None:
+def report_reading(table: Table, read: ParsedTable, faults: Sequence[Fault]) -> None:
     """Print a table's notes and guesses, then stop if there are faults."""
     for warning in read.notes:
         click.echo(note(warning), err=True)

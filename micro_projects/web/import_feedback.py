@@ -10,10 +10,10 @@ from typing import Any
 from flask_babel import gettext as _
 from wtforms.validators import ValidationError
 
-from micro_projects.tables import Choices, Kind, Note, Read, Table
+from micro_projects.tables import Choices, Kind, Note, ParsedTable, Table
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.rows import Fault, format_rows
-from micro_projects.web.import_choices import TOLD, read_column_choices, told_in
+from micro_projects.web.import_choices import TOLD, read_column_choices, read_command_choices
 from micro_projects.web.import_questions import MOST_ASKED, ColumnQuestions, HasUnread, build_column_questions
 
 __all__ = [
@@ -23,7 +23,7 @@ __all__ = [
     "HasUnread",
     "build_column_questions",
     "read_column_choices",
-    "told_in",
+    "read_command_choices",
 ]
 
 FIRST = 5
@@ -41,7 +41,10 @@ class ImportPreview:
 
 
 def build_preview(
-    read: Read, table: Table, said: Mapping[str, str] | None = None, faults: Sequence[Fault] | None = None
+    read: ParsedTable,
+    table: Table,
+    said: Mapping[str, str] | None = None,
+    faults: Sequence[Fault] | None = None,
 ) -> ImportPreview:
     """Return the first rows, notes and column questions of a parsed table; `said` holds the user's choices.
 
@@ -49,7 +52,7 @@ def build_preview(
     """
     columns = [column for column in table.columns if column.key in read.written]
     rows = [
-        (row.line, [_cell(row.cells[column.key], column.kind) for column in columns])
+        (row.line, [_format_cell(row.cells[column.key], column.kind) for column in columns])
         for row in read.rows[:FIRST]
     ]
     notes = [note(warning) for warning in read.notes]
@@ -68,7 +71,10 @@ def format_faults(faults: Iterable[Fault], sheet: str = "") -> list[str]:
         # The cell's text does not distinguish errors whose message does not quote it.
         quoted_values = [value for name, value in error.facts.items() if f"%({name})" in error.why]
         groups.setdefault((error.why, repr(quoted_values)), (error, []))[1].append(error.line)
-    return [locate_message(_filled(error.why, error.facts), lines, sheet) for error, lines in groups.values()]
+    return [
+        locate_message(_translate_and_fill(error.why, error.facts), lines, sheet)
+        for error, lines in groups.values()
+    ]
 
 
 def locate_message(why: str, lines: Iterable[int], sheet: str = "") -> str:
@@ -83,15 +89,15 @@ def locate_message(why: str, lines: Iterable[int], sheet: str = "") -> str:
 
 def fault(fault: Fault) -> str:
     """Return a row error as translated text with its row number."""
-    return str(_("第 %(line)d 行：%(why)s", line=fault.line, why=_filled(fault.why, fault.facts)))
+    return str(_("第 %(line)d 行：%(why)s", line=fault.line, why=_translate_and_fill(fault.why, fault.facts)))
 
 
 def note(one: Note) -> str:
     """Return an import note as translated text."""
-    return _filled(one.why, one.facts)
+    return _translate_and_fill(one.why, one.facts)
 
 
-def _cell(value: Any, kind: Kind) -> str:
+def _format_cell(value: Any, kind: Kind) -> str:
     """Format a parsed cell value for the preview."""
     if isinstance(value, str) and value in kind.words:
         return kind.words[value]
@@ -100,7 +106,7 @@ def _cell(value: Any, kind: Kind) -> str:
     return value.isoformat() if isinstance(value, date) else "" if value is None else str(value)
 
 
-class Reads:
+class CellValidator:
     """Validator that parses a field with a table cell type, replacing its data or reporting the cell error."""
 
     def __init__(self, kind: Kind) -> None:
@@ -117,10 +123,12 @@ class Reads:
         try:
             field.data = self.kind.read(field.data, ColumnFormat(heading, typed=True))
         except CellError as error:
-            raise ValidationError(_filled(error.why, {"column": heading, **error.facts})) from error
+            raise ValidationError(
+                _translate_and_fill(error.why, {"column": heading, **error.facts})
+            ) from error
 
 
-def _filled(msgid: str, facts: Mapping[str, Any]) -> str:
+def _translate_and_fill(msgid: str, facts: Mapping[str, Any]) -> str:
     """Translate a message and fill its placeholders with `facts`."""
     text = str(_(msgid))
     return text % dict(facts) if facts else text

@@ -39,7 +39,7 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
         for candidate in dict.fromkeys(signatures[:MOST])
         if len(candidate) == 64 and candidate.isalnum()
     ]
-    reusable, scope = _select_lasting(table, choices), _build_scope(table, place)
+    reusable, scope = _filter_reusable_choices(table, choices), _build_scope(table, place)
     if not signatures:
         return
     if reusable.columns or reusable.sheets or reusable.meanings:
@@ -57,7 +57,7 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
             )
 
 
-def _select_lasting(table: Table, choices: Choices) -> Choices:
+def _filter_reusable_choices(table: Table, choices: Choices) -> Choices:
     """Return the choices that suit a later file: no row numbers, amounts, dates or personal data."""
     values = {
         column.key: meanings

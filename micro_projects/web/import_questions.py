@@ -125,7 +125,7 @@ def build_column_questions(
         [(column.key, column.heading) for column in table.columns],
         choices,
         _qualify_labels(layouts),
-        _ask_about_values(table, choices, [*constants, *row_faults]),
+        _build_value_questions(table, choices, [*constants, *row_faults]),
         blocked=bool(row_faults) or isinstance(found, Refused),
         unmapped=isinstance(found, Refused),
         strict=table.strict,
@@ -153,7 +153,7 @@ def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
     ]
 
 
-def _ask_about_values(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:
+def _build_value_questions(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:
     """Return one question per distinct unknown value, followed by those already answered."""
     answered = [
         ValueQuestion(column.key, column.heading, old, answer=new or NOTHING)

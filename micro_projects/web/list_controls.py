@@ -8,7 +8,7 @@ from urllib.parse import quote, urlencode
 from flask import request
 from flask_babel import gettext as _
 
-_KEPT = ("part", "kind", "year", "sort", "q")
+_PRESERVED_ARGS = ("part", "kind", "year", "sort", "q")
 
 
 def read_choice(name: str, choices: Collection[str]) -> str:
@@ -24,6 +24,6 @@ def list_options(labels: Mapping[str, str]) -> list[tuple[str, str]]:
 
 def build_list_url(**changes: str) -> str:
     """Return the URL of this list's first page, with its filters kept except for `changes`."""
-    arguments = {name: request.args.get(name, "")[:80] for name in _KEPT} | changes
+    arguments = {name: request.args.get(name, "")[:80] for name in _PRESERVED_ARGS} | changes
     query = urlencode({name: value for name, value in arguments.items() if value})
     return f"{quote(request.path)}?{query}".rstrip("?")

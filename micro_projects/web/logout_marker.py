@@ -16,14 +16,14 @@ from werkzeug.wrappers import Response
 _COOKIE = "left"
 
 
-def leave_for(address: str) -> Response:
+def sign_out_and_redirect(address: str) -> Response:
     """Sign out, clear the session, increment the sign-out counter and redirect to `address`."""
     logout_user()
     session.clear()
     response = redirect(address, 303)
     response.set_cookie(
         _COOKIE,
-        str(_times() + 1),
+        str(_read_sign_out_count() + 1),
         max_age=timedelta(days=365),
         httponly=True,
         secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
@@ -32,12 +32,12 @@ def leave_for(address: str) -> Response:
     return response
 
 
-def last_leaving() -> str:
+def get_sign_out_prefix() -> str:
     """Return a token prefix that changes at each sign-out in this browser; "" before the first."""
-    return f"{_times()}." if _times() else ""
+    return f"{_read_sign_out_count()}." if _read_sign_out_count() else ""
 
 
-def _times() -> int:
+def _read_sign_out_count() -> int:
     """Return the sign-out counter from the cookie; 0 if it is absent or invalid."""
     cookie = request.cookies.get(_COOKIE, "")
     return int(cookie) if re.fullmatch("[0-9]{1,9}", cookie) else 0

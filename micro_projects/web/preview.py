@@ -31,7 +31,7 @@ SEEN, BACK, FROM = "preview-seen", "preview-back", "preview-from"
 KEPT = "-kept"
 """Suffix of the field that refers to a file uploaded before the preview."""
 KEPT_SECONDS = 6 * 3600
-_OURS = frozenset({SEEN, BACK, FROM, ONCE, FIRST, "csrf_token"})
+_INTERNAL_FIELDS = frozenset({SEEN, BACK, FROM, ONCE, FIRST, "csrf_token"})
 
 NOT_YET = Refusal(
     "not_published_yet",
@@ -41,7 +41,7 @@ NOT_YET = Refusal(
 )
 
 
-class Unseen(Exception):  # noqa: N818 - an answer, not an error
+class PreviewRequired(Exception):  # noqa: N818 - an answer, not an error
     """The action was rolled back because the user has not yet confirmed its disclosures; shows the preview page."""
 
     def __init__(self, would: tuple[WouldPublish, ...], digest: str, changed: bool) -> None:
@@ -60,7 +60,7 @@ class GoBack(Refused):
 _collected: ContextVar[list[WouldPublish] | None] = ContextVar("would_publish", default=None)
 
 
-def note(one: WouldPublish) -> None:
+def collect_disclosure(one: WouldPublish) -> None:
     """Collect a public log entry that the current action would write, for the confirmation preview; does nothing if
     no preview is being collected.
     """
@@ -83,7 +83,7 @@ def digest_of(would: tuple[WouldPublish, ...]) -> str:
 def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Iterator[datetime]:
     """Open a write transaction that commits only if the user has previewed its disclosures, or it has none.
 
-    Otherwise it rolls back and raises `Unseen`. Raises `GoBack` if the user clicked Back on the preview. For forms
+    Otherwise it rolls back and raises `PreviewRequired`. Raises `GoBack` if the user clicked Back on the preview. For forms
     filled in offline, `read` holds the summaries that the phone displayed, which are compared instead of the
     digest. `always` asks for confirmation even if nothing is disclosed.
     """
@@ -94,9 +94,9 @@ def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Itera
             yield at
         digest = digest_of(tuple(disclosures))
         if (disclosures or always) and not (
-            request.form.get(SEEN) == digest if read is None else _were_read(disclosures, read)
+            request.form.get(SEEN) == digest if read is None else _matches_texts_read(disclosures, read)
         ):
-            raise Unseen(tuple(disclosures), digest, SEEN in request.form)
+            raise PreviewRequired(tuple(disclosures), digest, SEEN in request.form)
 
 
 @contextmanager
@@ -106,14 +106,14 @@ def guard_disclosures() -> Iterator[list[WouldPublish]]:
     token = _collected.set(disclosures)
     try:
         yield disclosures
-        _without_numbers(disclosures)
+        _reject_personal_numbers(disclosures)
     finally:
         _collected.reset(token)
 
 
 def _list_submitted_texts() -> Iterator[str]:
     """Yield the values of the request's form and, at any depth, of its JSON body."""
-    yield from (value for name, value in request.form.items(multi=True) if name not in _OURS)
+    yield from (value for name, value in request.form.items(multi=True) if name not in _INTERNAL_FIELDS)
     pending = [request.get_json(silent=True)]
     while pending:
         value = pending.pop()
@@ -123,7 +123,7 @@ def _list_submitted_texts() -> Iterator[str]:
             yield str(value)
 
 
-def _without_numbers(disclosures: Sequence[WouldPublish]) -> None:
+def _reject_personal_numbers(disclosures: Sequence[WouldPublish]) -> None:
     """Raise `Refused` if a phone or national ID number from the request would be published."""
     submitted_numbers = [match for submitted in _list_submitted_texts() for match in pii.numbers(submitted)]
     if submitted_numbers:
@@ -131,7 +131,7 @@ def _without_numbers(disclosures: Sequence[WouldPublish]) -> None:
         pii.require_no_personal_numbers(*(number for number in submitted_numbers if number in public_text))
 
 
-def _were_read(disclosures: Sequence[WouldPublish], texts_read: Sequence[str]) -> bool:
+def _matches_texts_read(disclosures: Sequence[WouldPublish], texts_read: Sequence[str]) -> bool:
     """Return whether the disclosures' summaries equal the texts that the user saw offline."""
     return [text.clean_paragraphs(disclosure.sentence.chinese()) for disclosure in disclosures] == [
         text.clean_paragraphs(line) for line in texts_read
@@ -143,16 +143,18 @@ def _were_read(disclosures: Sequence[WouldPublish], texts_read: Sequence[str]) -
 
 def keep_file(field: str, known: Mapping[str, Any]) -> None:
     """Remember a stored upload for the next page, as a token signed for this user and URL."""
-    g.setdefault("preview_files", {})[field + KEPT] = _signer().dumps([_who(), request.path, dict(known)])
+    g.setdefault("preview_files", {})[field + KEPT] = _build_signer().dumps(
+        [_get_person_id(), request.path, dict(known)]
+    )
 
 
-def carried(field: str) -> tuple[str, str] | None:
+def get_upload_hidden_field(field: str) -> tuple[str, str] | None:
     """Return the (name, value) of the hidden field that carries the field's stored upload, or None."""
     tokens: dict[str, str] = g.get("preview_files", {})
     return (field + KEPT, tokens[field + KEPT]) if field + KEPT in tokens else None
 
 
-def kept_file(field: str) -> dict[str, Any] | None:
+def load_carried_upload(field: str) -> dict[str, Any] | None:
     """Return the details of the upload carried for `field`; None if the token is absent, expired, or for another
     user or URL.
     """
@@ -160,18 +162,18 @@ def kept_file(field: str) -> dict[str, Any] | None:
     if not token:
         return None
     try:
-        person_id, path, details = _signer().loads(token, max_age=KEPT_SECONDS)
+        person_id, path, details = _build_signer().loads(token, max_age=KEPT_SECONDS)
     except (BadSignature, ValueError):
         return None
-    return dict(details) if (person_id, path) == (_who(), request.path) else None
+    return dict(details) if (person_id, path) == (_get_person_id(), request.path) else None
 
 
-def _signer() -> URLSafeTimedSerializer:
+def _build_signer() -> URLSafeTimedSerializer:
     """Return the serializer that signs upload tokens."""
     return URLSafeTimedSerializer(str(current_app.secret_key), salt="preview-file")
 
 
-def _who() -> str | None:
+def _get_person_id() -> str | None:
     """Return the signed-in person's id as text, or None."""
     person = get_actor_or_none()
     return str(person.person_id) if person else None
@@ -181,10 +183,10 @@ def _who() -> str | None:
 
 
 def init(app: Flask) -> None:
-    """Register error handlers: `Unseen` renders the preview, and `GoBack` redirects to the form."""
+    """Register error handlers: `PreviewRequired` renders the preview, and `GoBack` redirects to the form."""
 
-    @app.errorhandler(Unseen)
-    def unseen(error: Unseen) -> Any:
+    @app.errorhandler(PreviewRequired)
+    def unseen(error: PreviewRequired) -> Any:
         """Render the preview of what an action would publish, with a form to confirm it."""
         page = web_hooks.render_disclosure_preview(error.would, error.changed, list_hidden_fields(error))
         return page, 200
@@ -195,12 +197,12 @@ def init(app: Flask) -> None:
         return redirect(same_site(request.form.get(FROM), "/"), 303)
 
 
-def list_hidden_fields(error: Unseen) -> list[tuple[str, str]]:
+def list_hidden_fields(error: PreviewRequired) -> list[tuple[str, str]]:
     """Return the preview page's hidden fields: the submitted data, upload tokens, originating URL and digest."""
     fields = [
         (name, value)
         for name, value in request.form.items(multi=True)
-        if name not in _OURS and not name.endswith(KEPT)
+        if name not in _INTERNAL_FIELDS and not name.endswith(KEPT)
     ]
     origin = request.form.get(FROM) or referring_path() or request.path
     first_submission = [(FIRST, g.sent)] if "sent" in g else []

@@ -26,7 +26,7 @@ def store_secret(at: str, value: Any, now: datetime) -> str:
     one.
     """
     plaintext = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
-    session[_KEY] = _box().encrypt(plaintext, encoder=URLSafeBase64Encoder).decode()
+    session[_KEY] = _build_cipher().encrypt(plaintext, encoder=URLSafeBase64Encoder).decode()
     return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the ciphertext starts with its nonce
 
 
@@ -36,7 +36,7 @@ def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     if not ciphertext.startswith(request.args.get(_WHICH, "")):
         return None
     try:
-        plaintext = _box().decrypt(ciphertext.encode(), encoder=URLSafeBase64Encoder)
+        plaintext = _build_cipher().decrypt(ciphertext.encode(), encoder=URLSafeBase64Encoder)
     except (CryptoError, ValueError):
         return None
     path, stored_at, value = json.loads(plaintext)
@@ -50,13 +50,13 @@ def by_browser() -> bool:
     return "text/html" in request.headers.get("Accept", "") or "Origin" in request.headers
 
 
-def take_back(at: str, now: datetime) -> None:
+def clear_secret(at: str, now: datetime) -> None:
     """Remove the secret stored for the path `at`, so that the browser's next user cannot see it."""
     if read_secret(at, now, None) is not None:
         del session[_KEY]
 
 
-def _box() -> SecretBox:
+def _build_cipher() -> SecretBox:
     """Return the cipher for session secrets, keyed from SECRET_KEY."""
     key = f"handed {current_app.extensions['settings'].secret_key}".encode()
     return SecretBox(hashlib.sha256(key).digest())

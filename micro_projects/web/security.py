@@ -83,14 +83,14 @@ def referring_path() -> str:
     )
 
 
-def pressed_here() -> bool:
+def is_post_from_this_site() -> bool:
     """Return whether this is a POST whose Referer is a page of this site."""
     return request.method == "POST" and bool(referring_path())
 
 
 def came_from() -> str:
     """Return the local path of the page that submitted this POST, or "" if it is unknown or does not accept GET."""
-    return if_a_page(referring_path()) if pressed_here() else ""
+    return if_a_page(referring_path()) if is_post_from_this_site() else ""
 
 
 def if_a_page(path: str) -> str:

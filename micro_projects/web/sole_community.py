@@ -20,7 +20,7 @@ class SoleCommunity(NamedTuple):
 
 
 IN_DISTRICT = SoleCommunity()
-_seen: set[SoleCommunity] = set()
+_loaded_communities: set[SoleCommunity] = set()
 """Stays empty in a district, which spares `get` the context lookup: it runs for every translated message."""
 
 
@@ -34,7 +34,7 @@ def load() -> None:
     if KEY not in current_app.extensions and (community := find_sole_community()) is not None:
         current_app.extensions[KEY] = community
         if community.code:
-            _seen.add(community)
+            _loaded_communities.add(community)
 
 
 def forget() -> None:
@@ -44,4 +44,8 @@ def forget() -> None:
 
 def get() -> SoleCommunity:
     """Return the cached value, without a query."""
-    return current_app.extensions.get(KEY, IN_DISTRICT) if _seen and has_app_context() else IN_DISTRICT
+    return (
+        current_app.extensions.get(KEY, IN_DISTRICT)
+        if _loaded_communities and has_app_context()
+        else IN_DISTRICT
+    )

@@ -11,27 +11,27 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from micro_projects.web.i18n.locale import Counted, adapt_chinese, catalogue, language
+from micro_projects.web.i18n.locale import PluralMessage, adapt_chinese, catalogue, language
 
 
 @pass_eval_context
 def _gettext(eval_context: EvalContext, message: str, /, **values: Any) -> str:
     """Translate a template message, escaping it and filling its placeholders."""
     translated = message and (adapt_chinese(message) if language() == "zh" else catalogue().gettext(message))
-    return _filled(eval_context, translated, values)
+    return _escape_and_fill(eval_context, translated, values)
 
 
 @pass_eval_context
 def _ngettext(eval_context: EvalContext, singular: str, plural: str, num: int, /, **values: Any) -> str:
     """Translate a template message with plural forms, escaping it and filling its placeholders."""
     translated = catalogue().ngettext(singular, plural, num)
-    return _filled(eval_context, translated, {"num": num, **values})
+    return _escape_and_fill(eval_context, translated, {"num": num, **values})
 
 
 @pass_eval_context
 def _pgettext(eval_context: EvalContext, context: str, message: str, /, **values: Any) -> str:
     """Translate a template message within a context, escaping it and filling its placeholders."""
-    return _filled(eval_context, str(catalogue().pgettext(context, message)), values)
+    return _escape_and_fill(eval_context, str(catalogue().pgettext(context, message)), values)
 
 
 @pass_eval_context
@@ -40,21 +40,21 @@ def _npgettext(
 ) -> str:
     """Translate a template message with a context and plural forms, escaping and filling it."""
     translated = str(catalogue().npgettext(context, singular, plural, num))
-    return _filled(eval_context, translated, {"num": num, **values})
+    return _escape_and_fill(eval_context, translated, {"num": num, **values})
 
 
-def _filled(eval_context: EvalContext, translated: str, values: dict[str, Any]) -> str:
+def _escape_and_fill(eval_context: EvalContext, translated: str, values: dict[str, Any]) -> str:
     """Resolve a translated message's inline plurals, escape it and fill its placeholders."""
-    if type(translated) is Counted:
+    if type(translated) is PluralMessage:
         translated = translated.agreeing(values)
-    text = _safe(translated) if eval_context.autoescape else translated
+    text = _escape_message(translated) if eval_context.autoescape else translated
     if "%" not in translated:
         return text
     return text % values if values else text.replace("%%", "%")
 
 
 @lru_cache(maxsize=4096)
-def _safe(message: str) -> Markup:
+def _escape_message(message: str) -> Markup:
     """Escape a message id as text, since user content may be passed to `_()`."""
     return Markup(str(escape(message)).replace("&#39;", "'"))  # nosec B704 - attributes stand in double quotes
 

@@ -11,7 +11,7 @@ from flask import Flask, current_app, has_request_context, request
 from micro_projects.db.transactions import write_transaction
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import read_unmoved_time
-from micro_projects.kernel.clock_jump import Steady
+from micro_projects.kernel.clock_jump import ClockJumpDetector
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.web import sole_community
 from micro_projects.web.context import now
@@ -34,7 +34,7 @@ def begin_write(*, shared: bool = False, once: str = "") -> Iterator[datetime]:
 
     Commits on exit and rolls back on any exception. Rows loaded earlier are reloaded under the write lock. `shared`
     is only for casting ballots: shared transactions may run alongside each other, but not alongside other writes.
-    `once` (`PAGE` or `WORDS`, see `web.idempotency`) raises `SentBefore` for a duplicate submission. Raises
+    `once` (`PAGE` or `WORDS`, see `web.idempotency`) raises `DuplicateSubmission` for a duplicate submission. Raises
     `Refused` (503) after a clock jump.
     """
     with write_transaction(db.session(), shared=shared):
@@ -72,7 +72,7 @@ def begin_attempt() -> Iterator[datetime]:
 
 def measure_clock_jump(app: Flask) -> timedelta | None:
     """Return the size of an unconfirmed system clock jump, which blocks writes; None if the clock is trusted."""
-    clock_monitor: Steady | None = app.extensions.get("steady")
+    clock_monitor: ClockJumpDetector | None = app.extensions.get("steady")
     return clock_monitor.leapt(read_unmoved_time(app.extensions["clock"])) if clock_monitor else None
 
 

@@ -6,7 +6,7 @@ from urllib.parse import quote, urlencode
 
 from flask import Response, current_app, make_response, render_template, request
 
-_ANYWAY = "in_wechat"
+_DOWNLOAD_ANYWAY_ARG = "in_wechat"
 
 
 def is_wechat() -> bool:
@@ -19,7 +19,12 @@ def explain_download(response: Response) -> Response:
 
     The answer to a form is left alone: it may hold codes that cannot be fetched again.
     """
-    if not is_wechat() or request.method != "GET" or response.status_code != 200 or _ANYWAY in request.args:
+    if (
+        not is_wechat()
+        or request.method != "GET"
+        or response.status_code != 200
+        or _DOWNLOAD_ANYWAY_ARG in request.args
+    ):
         return response
     is_download = response.headers.get("Content-Disposition", "").startswith("attachment") or (
         response.mimetype == "application/pdf" and "Android" in request.user_agent.string  # no PDF viewer
@@ -31,6 +36,6 @@ def explain_download(response: Response) -> Response:
     page = render_template(
         "_frame/wechat_download.html",
         file_url=f"{current_app.extensions['settings'].base_url}{path}?{urlencode(query)}".rstrip("?"),
-        anyway_url=f"{path}?{urlencode([*query, (_ANYWAY, '1')])}",
+        anyway_url=f"{path}?{urlencode([*query, (_DOWNLOAD_ANYWAY_ARG, '1')])}",
     )
     return make_response(page, {"Cache-Control": "no-store"})

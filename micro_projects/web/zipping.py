@@ -13,7 +13,7 @@ A_FILE = 0o100644 << 16
 UNIX = 3
 
 
-class _Outlet(io.RawIOBase):
+class _DrainableBuffer(io.RawIOBase):
     """A non-seekable write buffer that is drained as the archive is streamed."""
 
     def __init__(self) -> None:
@@ -38,32 +38,32 @@ class _Outlet(io.RawIOBase):
 
 def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
     """Stream an uncompressed ZIP of (path, content) pairs in the given order, one chunk per file."""
-    buffer = _Outlet()
+    buffer = _DrainableBuffer()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED, allowZip64=True) as archive:
         for path, body in files:
-            archive.writestr(_member(path), body)
+            archive.writestr(_build_zip_info(path), body)
             yield buffer.emptied()
     yield buffer.emptied()
 
 
-def _member(path: str) -> zipfile.ZipInfo:
+def _build_zip_info(path: str) -> zipfile.ZipInfo:
     """Return a ZIP entry with a fixed timestamp and permissions."""
     member = zipfile.ZipInfo(path, BEGINNING)
     member.create_system, member.external_attr = UNIX, A_FILE
     return member
 
 
-class Growing:
+class StreamingZip:
     """A compressed ZIP that is written and streamed incrementally, so that no file has to fit in memory."""
 
     def __init__(self) -> None:
         """Start an empty ZIP archive whose bytes are streamed as files are added."""
-        self._outlet = _Outlet()
+        self._outlet = _DrainableBuffer()
         self._archive = zipfile.ZipFile(self._outlet, "w", allowZip64=True)
 
     def begin(self, path: str) -> IO[bytes]:
         """Open the next member for writing; the previous one must be closed first."""
-        member = _member(path)
+        member = _build_zip_info(path)
         member.compress_type = zipfile.ZIP_DEFLATED
         return self._archive.open(member, "w", force_zip64=True)
 

@@ -2687,7 +2687,7 @@ def _sealed_quotations() -> None:
         # keys are files of the installation that is brought up, in the form its present program reads
         from micro_projects.execution.procurement import keys as procurement_keys
         from micro_projects.execution.procurement import sealing as procurement_sealing
-        from micro_projects.execution.procurement.receipt import Quoted
+        from micro_projects.execution.procurement.receipt import QuotationContent
 
         key = procurement_keys.pairs().make()
         say("UPDATE procurement SET public_key = :key WHERE id = :id", key=key, id=invitation["id"])
@@ -2697,7 +2697,7 @@ def _sealed_quotations() -> None:
         ):
             words = row["text"][: procurement_sealing.MOST_TEXT]
             about = (invitation["code"], invitation["number"], row["credit_code"])
-            quoted = Quoted(*about, fen=row["amount"], days=0, text=words, salt=procurement_sealing.salt())
+            quoted = QuotationContent(*about, fen=row["amount"], days=0, text=words, salt=procurement_sealing.salt())
             say(
                 "UPDATE quotation SET sealed = :sealed, receipt = :receipt, amount = NULL, text = NULL, salt = NULL WHERE id = :id",
                 sealed=procurement_sealing.seal(key, quoted),

@@ -28,7 +28,7 @@ def story(inside, clock, founded):
 @pytest.fixture
 def voting(inside, clock, founded, request):
     """An open round of three projects; its parameter changes the cycle rules."""
-    story = voting_support.Story(inside, clock, founded)
+    story = voting_support.VotingScenario(inside, clock, founded)
     story.open_cycle(receipts=True, min_turnout=0, **getattr(request, "param", {}))
     story.advance({"长者饭堂": 60000, "夜间照明": 45000, "健身角": 30000})
     story.freeze()

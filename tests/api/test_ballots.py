@@ -31,7 +31,7 @@ def test_a_late_retry_does_not_undo_a_changed_vote(voting, connect):
     assert api.get(BALLOT) == {"eligible": True, "channel": None}
     assert cast({"choices": ["x"]}, status=422)["type"].endswith(":not_on_ballot")
     receipt = cast({"choices": [first]}, key="1")["receipt"]
-    assert receipts.is_whole(receipt)
+    assert receipts.is_well_formed(receipt)
     assert cast({"choices": [first]}, key="1") == {"receipt": receipt}
     changed = cast({"choices": [second], "word": "桂花"}, key="2")["receipt"]
     assert cast({"choices": [first]}, key="1") == {"receipt": None}
@@ -43,7 +43,7 @@ def test_a_late_retry_does_not_undo_a_changed_vote(voting, connect):
     cast({"choices": [first]}, key="3", status=409)
 
 
-def test_what_is_stored_with_a_key_does_not_depend_on_the_choices(voting, connect):
+def test_idempotency_record_does_not_depend_on_choices(voting, connect):
     api, stored = connect("resident01"), set()
     for code in voting.codes:
         receipt = api.post(BALLOT, {"choices": [code]}, 200, key="1")

@@ -11,7 +11,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.demo import snapshot
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import migrations
-from support.statements import VISITOR, counted
+from support.statements import VISITOR, record_statements
 
 pytestmark = pytest.mark.slow
 LISTS = ("communities", "batches", "proposals", "sessions", "notices", "rounds", "projects")
@@ -48,7 +48,7 @@ def read_all(api, name, limit):
     """Follow a list's cursors; return its items and the distinct query counts of its pages."""
     items, counts, cursor = [], set(), ""
     while cursor is not None:
-        with counted() as statements:
+        with record_statements() as statements:
             page = api.get(f"/{name}?limit={limit}" + (f"&cursor={cursor}" if cursor else ""))
         items += page["items"]
         counts.add(len(statements))
@@ -68,7 +68,7 @@ def test_lists_page_with_constant_queries_and_every_record_fits_its_schema(conne
         argument = "place" if name == "communities" else "code"
         operation = schema[f"/api/v1/{name}/{{{argument}}}"]["GET"]
         for item in items:
-            with counted() as statements:
+            with record_statements() as statements:
                 response = operation.Case(path_parameters={argument: item["code"]}).call()
             operation.validate_response(response)
             assert response.json().items() >= item.items()

@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import select
 
-from makers.objecting import newest
+from makers.objecting import latest_notice
 from makers.projects import settled
 from makers.proposals import TEXT
 from micro_projects.disclosure.log import queries as notices
@@ -29,7 +29,7 @@ def redact(founded, notice, wanted):
 
 def test_redacted_text_leaves_the_proposal_and_the_notice(story, connect, founded):
     proposal, api = story.deliberating(), connect()
-    notice = newest(proposal, "D1")
+    notice = latest_notice(proposal, "D1")
     paths = (f"/proposals/{proposal.code}", f"/notices/{notice.code}")
     assert all(TEXT.problem in str(api.get(path)) for path in paths)
     redact(founded, notice, lambda part: part.body == TEXT.problem.encode())

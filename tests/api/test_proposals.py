@@ -10,13 +10,13 @@ from makers.pictures import picture
 from makers.proposals import TEXT
 from micro_projects.api.models import ApiRequest
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as points
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.api import IDEA
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -115,24 +115,24 @@ def test_a_hidden_comment_loses_its_text_and_photo(story, connect, client):
     (before,) = other.get(path)["items"]
     assert (before["text"], before["stance"], before["replies"]) == ("他住三栋。", "against", 1)
     with begin_write() as now:
-        review = db.session.scalar(select(WordsReview))
+        review = db.session.scalar(select(ModerationReview))
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的住址。", now)
     assert connect("moderator").get(path)["items"] == [before | {"text": None, "photo": None}]
     assert client.get(before["photo"]).status_code == 404
     assert other.get(f"{path}/{code}/replies")["items"][0]["text"] == "请删掉。"
 
 
-def test_comments_take_the_same_queries_however_many(story, connect):
+def test_comment_list_query_count_is_constant(story, connect):
     path, counts = f"/proposals/{story.submitted().code}/comments", set()
     for n in range(1, 4):
         connect(f"resident0{n}").post(path, {"text": "赞成。"})
-        with counted() as statements:
+        with record_statements() as statements:
             assert len(connect().get(path)["items"]) == n
         counts.add(len(statements))
     assert len(counts) == 1
 
 
-def test_a_report_that_sounds_dangerous_asks_as_the_page_does(story, connect, client):
+def test_report_with_danger_keywords_requires_danger_answer(story, connect, client):
     api, path, body = connect("resident01"), "/communities/FT-LH/reports", {"text": "墙快倒了，很危险"}
     assert set(api.post(path, body | {"grid": "x"}, 422)["errors"]) == {"grid", "dangerous"}
     grid = api.get("/communities/FT-LH")["grids"][0]["code"]

@@ -79,7 +79,7 @@ def test_a_token_carries_no_role_and_opens_no_page(app, client, connect):
 
 
 @pytest.mark.parametrize("end", ["password", "resident", "app", "expiry", "operator"])
-def test_what_ends_a_token(app, connect, clock, settings, end):
+def test_token_is_rejected_after_revocation_expiry_or_password_change(app, connect, clock, settings, end):
     api, neighbour = connect("resident01"), connect("resident02")
     assert api.get("/me")["community"] == "FT-LH"
     assert "/account/apps" in api.browser.get("/account").text

@@ -18,7 +18,7 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import open_round
 from support.databases import Databases
-from support.voting import Story
+from support.voting import VotingScenario
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -40,25 +40,25 @@ def clock(database_url: str, run_folder: Path) -> ManualClock:
     """Stands at the opening minute."""
     from micro_projects.kernel.clock import ManualClock
 
-    return ManualClock(open_round.opened(run_folder, database_url))
+    return ManualClock(open_round.opened_at(run_folder, database_url))
 
 
 @pytest.fixture
-def story(app: Flask, clock: ManualClock, live_server: str) -> Iterator[Story]:
+def story(app: Flask, clock: ManualClock, live_server: str) -> Iterator[VotingScenario]:
     """The round is open, and the application is served."""
     from micro_projects.demo.founding import again
 
     with app.app_context():
-        yield Story(app, clock, again())
+        yield VotingScenario(app, clock, again())
 
 
-def entry(story: Story) -> int:
+def entry(story: VotingScenario) -> int:
     found = story.actor("resident01").roll_entry(story.founded.community)
     assert found is not None
     return found
 
 
-def tablet(story: Story) -> tuple[str, str]:
+def tablet(story: VotingScenario) -> tuple[str, str]:
     """The tablet's address and a one-time code."""
     worker, round_ = story.actor("worker1"), story.round
     with begin_write() as now:
@@ -78,12 +78,12 @@ def choose(page: Page, start: str, code: str) -> None:
     page.wait_for_load_state()  # its scripts have run: a test may turn the page's clock now
 
 
-def channels(story: Story) -> dict[str, int]:
+def channels(story: VotingScenario) -> dict[str, int]:
     db.session.rollback()
     return dict(queries.turnout(story.round.id))
 
 
-def test_an_untouched_tablet_goes_back_and_keeps_nothing(page: Page, story: Story) -> None:
+def test_idle_tablet_resets_without_casting_ballot(page: Page, story: VotingScenario) -> None:
     start, code = tablet(story)
     page.clock.install()
     choose(page, start, code)
@@ -104,7 +104,7 @@ def test_an_untouched_tablet_goes_back_and_keeps_nothing(page: Page, story: Stor
     assert channels(story) == {}
 
 
-def test_so_does_one_too_old_for_modules(page: Page, story: Story) -> None:
+def test_idle_reset_works_without_es_modules(page: Page, story: VotingScenario) -> None:
     start, code = tablet(story)
     page.clock.install()
     choose(page, start, code)
@@ -115,7 +115,7 @@ def test_so_does_one_too_old_for_modules(page: Page, story: Story) -> None:
     page.wait_for_url(f"**{start}")
 
 
-def test_back_shows_nothing_of_the_last_voter(page: Page, story: Story) -> None:
+def test_back_shows_nothing_of_the_last_voter(page: Page, story: VotingScenario) -> None:
     from playwright.sync_api import Error
 
     start, code = tablet(story)
@@ -135,7 +135,7 @@ def test_back_shows_nothing_of_the_last_voter(page: Page, story: Story) -> None:
 
 
 def test_without_scripts_the_tablet_works_and_goes_back_by_itself(
-    browser: Browser, story: Story, live_server: str
+    browser: Browser, story: VotingScenario, live_server: str
 ) -> None:
     start, code = tablet(story)
     context = browser.new_context(base_url=live_server, java_script_enabled=False, locale="zh-CN")
@@ -149,7 +149,7 @@ def test_without_scripts_the_tablet_works_and_goes_back_by_itself(
     context.close()
 
 
-def test_the_square_code_fills_itself_in_and_leaves_no_trace(page: Page, story: Story) -> None:
+def test_qr_link_prefills_voting_code_without_leaking_it(page: Page, story: VotingScenario) -> None:
     code = base32.generate_code(18)
     with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {entry(story): code}, now)

@@ -6,7 +6,7 @@ import os
 from typing import TYPE_CHECKING
 
 import pytest
-from browser.test_session import arrive, council, open_page, says
+from browser.test_session import arrive, council, open_page, wait_for_text
 
 from micro_projects.extensions import db
 
@@ -63,14 +63,12 @@ class Tablet:
         return taps
 
 
-def test_a_session_in_few_taps_and_nothing_needed_is_below_the_screen(
-    council: Council, arrive: Arrive
-) -> None:
+def test_chair_runs_session_in_few_taps_without_scrolling(council: Council, arrive: Arrive) -> None:
     """Twenty-one members: check-in, an amendment with two against, a unanimous vote."""
     council.clock.move_to(council.session.starts_at)
     chair = Tablet(arrive("moderator"), f"/sessions/{council.code}/chair")
     chair.tap("全部到了")
-    says(chair.page, "到会21人")
+    wait_for_text(chair.page, "到会21人")
     assert chair.since() == 1
     chair.tap("宣布开会")
     chair.tap("开始第1项")
@@ -83,17 +81,17 @@ def test_a_session_in_few_taps_and_nothing_needed_is_below_the_screen(
     chair.tap("付表决")  # the amendment first
     chair.tick(council.member(7).name, council.member(12).name)
     chair.tap("登记为反对")
-    says(chair.page, "已表决2人")
+    wait_for_text(chair.page, "已表决2人")
     chair.tap("其余都赞成")
-    says(chair.page, "已表决21人")
+    wait_for_text(chair.page, "已表决21人")
     chair.tap("宣布结果（由系统计算）")
-    says(chair.page, "待表决")
+    wait_for_text(chair.page, "待表决")
     assert chair.since() == 6
     chair.tap("付表决")
     chair.tap("全体赞成")
-    says(chair.page, "已表决21人")
+    wait_for_text(chair.page, "已表决21人")
     chair.tap("宣布结果（由系统计算）")
-    says(chair.page, "请宣布下一项")
+    wait_for_text(chair.page, "请宣布下一项")
     assert chair.since() == 3
     db.session.rollback()
     assert [m.ayes for m in council.hall.motions if m.declared_at] == [19, 21]

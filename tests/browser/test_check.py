@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from verification.verifying.bench import Bench
-from verification.witnessing.test_new_keys import rotate, stolen
+from verification.verifying.bench import LogBuilder
+from verification.witnessing.test_new_keys import forge_with_retired_key, rotate
 
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.kernel.tlog import cosignature, merkle, note, tiles
@@ -214,7 +214,7 @@ def in_json(**changes: Any) -> Callable[[bytes], bytes]:
     return lambda body: json.dumps(json.loads(body) | changes, ensure_ascii=False).encode()
 
 
-def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) -> None:
+def test_matching_printout_verifies_and_page_is_accessible(page: Page, world: World) -> None:
     page.set_viewport_size({"width": 390, "height": 844})
     verdict, states = checked(page, f"/v/QH/{world.picked}#{world.paper()}")
     assert verdict == "same"
@@ -229,10 +229,10 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     assert world.key.public.hex() in page.inner_text("[data-step=signed]")
     for step in page.locator("[data-step] summary").all():
         step.click()
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
 
     page.emulate_media(color_scheme="dark")
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     page.context.add_cookies([{"name": "lang", "value": "en", "url": page.url.split("/v/")[0]}])
     verdict, _ = checked(page, f"/v/QH/{world.picked}")
     assert verdict == "noPaper"
@@ -243,7 +243,7 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     assert "Without the QR code" in english_text
     assert not [letter for letter in english_text if "\u3400" <= letter <= "\u9fff" or letter in "，。：；"]
     page.emulate_media(color_scheme="light")
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
 
 
 def ways_of_cheating(world: World) -> dict[str, tuple[Answers, set[str]]]:
@@ -306,7 +306,7 @@ def ways_of_cheating(world: World) -> dict[str, tuple[Answers, set[str]]]:
     }
 
 
-def test_every_way_of_cheating_is_red_at_its_step(page: Page, world: World) -> None:
+def test_each_tampering_fails_expected_verification_step(page: Page, world: World) -> None:
     found = {}
     for what, (answers, steps) in ways_of_cheating(world).items():
         tamper(page, answers)
@@ -317,7 +317,7 @@ def test_every_way_of_cheating_is_red_at_its_step(page: Page, world: World) -> N
     assert not found
 
 
-def test_what_cannot_be_checked_is_grey_never_green(page: Page, world: World) -> None:
+def test_unverifiable_steps_stay_undecided(page: Page, world: World) -> None:
     paper = world.paper()
     tamper(page, {})
     page.route("**/log/QH/key", lambda route: route.abort())
@@ -351,7 +351,7 @@ def test_what_cannot_be_checked_is_grey_never_green(page: Page, world: World) ->
     assert checked(page, f"/v/QH/{world.picked}#{paper}")[0] == "different"
 
 
-def test_another_key_counts_only_when_the_papers_key_handed_over(page: Page, world: World) -> None:
+def test_new_log_key_requires_handover_from_printed_key(page: Page, world: World) -> None:
     paper = world.paper()
     successor = note.Signer(world.origin, b"the log's next seed, 32 bytes!!!")
     answers = world.forged(world.entries, successor)
@@ -381,11 +381,11 @@ def test_another_key_counts_only_when_the_papers_key_handed_over(page: Page, wor
     assert wrong(checked(page, f"/v/QH/{world.picked}#{paper}")[1]) == {"paper_key"}
 
 
-def test_the_papers_key_does_not_hand_over_to_an_older_one(page: Page, world: World) -> None:
+def test_handover_to_older_key_is_rejected(page: Page, world: World) -> None:
     with world.app.app_context():
         rotate(world.app)
         rotate(world.app)
-        changes = stolen(world.app, 2)[1]
+        changes = forge_with_retired_key(world.app, 2)[1]
     head = checkpoint_of(note.split(world.get("/log/QH/checkpoint"))[0])
     key = note.parse_key(world.get("/log/QH/key").decode().strip())
     content = bytes.fromhex(json.loads(world.entries[world.picked])["content"][7:])
@@ -394,7 +394,7 @@ def test_the_papers_key_does_not_hand_over_to_an_older_one(page: Page, world: Wo
     assert wrong(checked(page, address)[1]) == {"paper_key"}
 
 
-def test_a_saved_bundle_shows_that_the_papers_key_handed_over(world: World, saved: Saved) -> None:
+def test_bundle_with_handovers_verifies_after_key_rotation(world: World, saved: Saved) -> None:
     with world.app.app_context():
         rotate(world.app)
     world.now = int(world.get("/log/QH/checkpoint").split(b"\n")[1])
@@ -404,7 +404,7 @@ def test_a_saved_bundle_shows_that_the_papers_key_handed_over(world: World, save
     assert saved.given(bundle, saved.paper)[0] == "same"
 
 
-def test_a_log_that_was_succeeded_says_by_which_and_still_holds(page: Page, world: World) -> None:
+def test_superseded_log_verifies_and_links_to_successor(page: Page, world: World) -> None:
     """A sheet from before a loss: everything holds, and one grey line shows the way on."""
     logs = [
         {"id": "QH", "current": False, "successor": "QH-2"},
@@ -416,13 +416,13 @@ def test_a_log_that_was_succeeded_says_by_which_and_still_holds(page: Page, worl
     way = page.locator(".check-succeeded a")
     assert "这本日志（QH）后来由QH-2接着" in way.inner_text()
     assert way.get_attribute("href") == "/log/QH-2"
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     tamper(page, {"/log": lambda _: b"no list"})
     assert checked(page, f"/v/QH/{world.picked}#{world.paper()}")[0] == "same"
     assert page.locator(".check-succeeded").count() == 0
 
 
-def test_without_ed25519_in_the_browser_the_page_checks_with_its_own(page: Page, world: World) -> None:
+def test_verifier_falls_back_to_bundled_ed25519(page: Page, world: World) -> None:
     page.add_init_script(
         """const known = globalThis.SubtleCrypto?.prototype.importKey;
         if (known) SubtleCrypto.prototype.importKey = function (format, key, algorithm, ...rest) {
@@ -479,9 +479,7 @@ class Quiet(http.server.SimpleHTTPRequestHandler):
         """Nothing is printed."""
 
 
-def test_the_same_file_hosted_elsewhere_asks_the_log(
-    page: Page, live_server: str, world: World, elsewhere: str
-) -> None:
+def test_verifier_works_from_another_host(page: Page, live_server: str, world: World, elsewhere: str) -> None:
     page.set_viewport_size({"width": 390, "height": 844})
     assert world.get("/check.html") == checking.page_bytes()
     page.goto(elsewhere)
@@ -492,10 +490,10 @@ def test_the_same_file_hosted_elsewhere_asks_the_log(
     page.get_by_role("button", name="开始核对").click()
     verdict, states = done(page)
     assert (verdict, wrong(states)) == ("same", set())
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     page.get_by_role("button", name="English").click()
     page.get_by_text("It is the same, and has not been changed.").wait_for()
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     page.goto("about:blank")
     page.goto(f"{elsewhere}#{live_server}/v/QH/{world.picked}#{world.paper()}")
     assert done(page)[0] == "same"
@@ -576,7 +574,7 @@ def emptied(world: World) -> bytes:
     return json.dumps(form | {"parts": dict.fromkeys(form["parts"])}, ensure_ascii=False).encode()
 
 
-def test_withheld_without_a_redaction_in_the_signed_log_is_red(page: Page, world: World) -> None:
+def test_withheld_part_without_signed_redaction_fails(page: Page, world: World) -> None:
     form, last = f"/disclosures/QH/{world.cut}.json", world.now - 1
     names = json.loads(emptied(world))["parts"]
     every = {"log": "QH", "index": world.cut, "parts": {name: {"log": "QH", "index": last} for name in names}}
@@ -605,7 +603,7 @@ def test_withheld_without_a_redaction_in_the_signed_log_is_red(page: Page, world
         assert (verdict, wrong(states)) == ("different", {"parts"}), what
 
 
-def test_a_saved_bundle_with_a_disclosure_emptied_is_red(world: World, saved: Saved) -> None:
+def test_bundle_with_emptied_disclosure_fails(world: World, saved: Saved) -> None:
     name = f"logs/QH/disclosures/{world.cut}.json"
     forged = replaced(saved.packed, saved.folder / "emptied.zip", name, emptied(world))
     address = f"https://gone.example/v/QH/{world.cut}#{world.paper(world.cut)}"
@@ -616,7 +614,7 @@ def test_a_saved_bundle_with_a_disclosure_emptied_is_red(world: World, saved: Sa
     assert (verdict, wrong(states)) == ("different", {"parts"})
 
 
-def test_a_saved_bundle_whose_page_or_ledger_says_otherwise_is_red(world: World, saved: Saved) -> None:
+def test_bundle_with_altered_index_or_ledger_fails(world: World, saved: Saved) -> None:
     """What people read there of this entry is held against the signed original, whatever the manifest says."""
     way = f"logs/QH/disclosures/{world.picked}.json"
     original = json.loads(world.get(f"/disclosures/QH/{world.picked}.json"))["parts"]["text"]["text"]
@@ -639,7 +637,7 @@ def test_a_saved_bundle_whose_page_or_ledger_says_otherwise_is_red(world: World,
         assert (found, wrong(states)) == (verdict, {"parts"} if verdict == "different" else set()), what
 
 
-def test_a_saved_copy_knows_the_witnesses_it_is_told_of(page: Page, world: World, saved: Saved) -> None:
+def test_offline_verifier_checks_supplied_witness_keys(page: Page, world: World, saved: Saved) -> None:
     page.add_init_script("delete DataView.prototype.getBigUint64")  # as on iOS 14
     packed, paper = saved.packed, saved.paper
     signed = world.get("/log/QH/checkpoint").decode()
@@ -678,7 +676,7 @@ def form_of(log: str, index: int, kind: str, **facts: Any) -> dict[str, str]:
     return {f"logs/{log}/disclosures/{index}.json": json.dumps(form)}
 
 
-def test_an_unpacked_bundle_whose_page_says_otherwise_is_red(page: Page, saved: Saved) -> None:
+def test_unpacked_bundle_with_altered_index_fails(page: Page, saved: Saved) -> None:
     with zipfile.ZipFile(added(saved, {"index.html": "<ol></ol>", "manifest.json": "{}"})) as packed:
         packed.extractall(saved.folder / "unpacked")
     page.goto((saved.folder / "check.html").as_uri())
@@ -690,16 +688,14 @@ def test_an_unpacked_bundle_whose_page_says_otherwise_is_red(page: Page, saved: 
     assert (verdict, wrong(states)) == ("different", {"parts"})
 
 
-def test_a_sheet_from_before_a_new_key_is_no_forgery_beside_a_saved_bundle(
-    world: World, saved: Saved
-) -> None:
+def test_printout_predating_key_rotation_is_undecided_offline(world: World, saved: Saved) -> None:
     old = saved.paper.replace(checking.fingerprint(world.key.public), "ab" * 16)
     assert wrong(saved.given(saved.packed, old)[1]) == {"paper_key"}
     verdict, states = saved.given(added(saved, form_of("QH", world.now, "log.key_added")), old)
     assert (verdict, states["paper_key"], wrong(states)) == ("undecided", "open", set())
 
 
-def test_a_witness_of_the_log_that_goes_on_is_not_held_against_the_one_before(saved: Saved) -> None:
+def test_successor_log_cosignature_does_not_fail_predecessor(saved: Saved) -> None:
     text, seed = Checkpoint("x/log/QH-2", 1, bytes(32)).text(), b"a witness's seed, 32 bytes long!"
     seen = saved.folder / "more.zip.cosignatures"
     seen.write_text(cosignature.sign(text, "witness.example/w", seed, 1_800_000_000))
@@ -709,13 +705,13 @@ def test_a_witness_of_the_log_that_goes_on_is_not_held_against_the_one_before(sa
     assert (verdict, states["witnessed"]) == ("same", "open")
 
 
-def test_a_redaction_that_was_overturned_accounts_for_nothing(world: World, saved: Saved) -> None:
+def test_overturned_redaction_does_not_justify_withheld_part(world: World, saved: Saved) -> None:
     appeal = form_of("QH", world.now, "redaction.appeal_decided", redaction="QH-1-R1", upheld=True)
     address = f"https://gone.example/v/QH/{world.cut}#{world.paper(world.cut)}"
     assert wrong(saved.given(added(saved, appeal | {"manifest.json": "{}"}), address)[1]) == {"parts"}
 
 
-def test_an_entry_that_its_log_never_signed_is_not_promised_a_signature(page: Page, world: World) -> None:
+def test_unsigned_entry_of_superseded_log_is_shown_as_never_signed(page: Page, world: World) -> None:
     old = world.get(f"/log/QH/checkpoint?size={world.old}")
     logs = json.dumps([{"id": "QH", "successor": "QH-2"}]).encode()
     tamper(page, {"/log": lambda _: logs, "/log/QH/checkpoint": lambda _: old})
@@ -726,7 +722,7 @@ def test_an_entry_that_its_log_never_signed_is_not_promised_a_signature(page: Pa
     assert "不会再签" in page.inner_text("[data-step=leaf]")
 
 
-def test_the_sheet_of_an_entry_that_its_log_never_signed_is_no_forgery(page: Page, world: World) -> None:
+def test_printout_of_unsigned_entry_in_superseded_log_is_undecided(page: Page, world: World) -> None:
     last = world.get(f"/log/QH/checkpoint?size={world.printed}")
     address = f"/v/QH/{world.printed}#{world.paper(world.printed)}"
     logs = json.dumps([{"id": "QH", "successor": "QH-2"}]).encode()
@@ -737,9 +733,9 @@ def test_the_sheet_of_an_entry_that_its_log_never_signed_is_no_forgery(page: Pag
     assert wrong(checked(page, address)[1]) == {"paper_log"}
 
 
-def test_a_redaction_in_another_log_is_not_proved_by_the_papers_key(world: World, saved: Saved) -> None:
+def test_redaction_signed_by_another_log_is_undecided(world: World, saved: Saved) -> None:
     """Anybody can begin another log with a key of their own."""
-    other = Bench("QH-2", (note.Signer("example.org/log/QH-2", bytes(32)),))
+    other = LogBuilder("QH-2", (note.Signer("example.org/log/QH-2", bytes(32)),))
     name = f"logs/QH/disclosures/{world.picked}.json"
     facts = REDACTION | {"index": world.picked, "parts": ["text"]}
     other.add("redaction", facts, "place:QH", "2026-12-02T09:00:00+08:00")
@@ -751,7 +747,7 @@ def test_a_redaction_in_another_log_is_not_proved_by_the_papers_key(world: World
     assert "公开日志QH-2第0条" in (saved.page.text_content("[data-step=parts]") or "")
 
 
-def test_a_witness_of_the_servers_does_not_pass_for_one_named_with_the_same_id(
+def test_witness_with_colliding_key_id_is_not_trusted(
     page: Page, world: World, elsewhere: str, live_server: str
 ) -> None:
     """An id has four bytes: names can be tried until it fits."""
@@ -817,7 +813,7 @@ TREES = """async ({ included, extended, tiles, sizes }) => {
 """Every proof as it is and changed; roots out of tiles."""
 
 
-def test_the_script_agrees_with_the_program_about_trees(page: Page, live_server: str) -> None:
+def test_javascript_merkle_proofs_match_python(page: Page, live_server: str) -> None:
     page.goto("/check.html")
     sizes = 33
     leaves = [hashlib.sha256(bytes([n])).digest() for n in range(sizes)]

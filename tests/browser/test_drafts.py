@@ -27,7 +27,7 @@ def story(inside: Flask, clock: ManualClock, founded: Founded, live_server: str)
     return Story(inside, clock, founded).begin()
 
 
-def comes(page: Page, login: str, to: str) -> None:
+def sign_in_and_open(page: Page, login: str, to: str) -> None:
     """The sign-in before has run out; somebody signs in, in the same tab."""
     page.context.clear_cookies()
     page.goto("/sign-in")
@@ -38,18 +38,18 @@ def comes(page: Page, login: str, to: str) -> None:
     page.goto(to)
 
 
-def test_the_next_to_sign_in_gets_nothing_of_it(story: Story, page: Page) -> None:
-    comes(page, "resident01", NEW)
+def test_draft_is_restored_only_for_its_author(story: Story, page: Page) -> None:
+    sign_in_and_open(page, "resident01", NEW)
     page.fill("[name=title]", "楼上的空调滴水")
-    comes(page, "resident02", NEW)
+    sign_in_and_open(page, "resident02", NEW)
     assert page.input_value("[name=title]") == ""
-    comes(page, "resident01", NEW)
+    sign_in_and_open(page, "resident01", NEW)
     assert page.input_value("[name=title]") == "楼上的空调滴水"
 
 
-def test_the_next_at_the_counter_gets_nothing_of_it(story: Story, page: Page) -> None:
+def test_assisted_draft_is_restored_only_for_same_resident(story: Story, page: Page) -> None:
     first, second = people.roll(story.founded.community)[40:42]
-    comes(page, "worker1", f"{NEW}?resident={first.code}")
+    sign_in_and_open(page, "worker1", f"{NEW}?resident={first.code}")
     page.fill("[name=title]", "楼上的空调滴水")
     page.goto(f"{NEW}?resident={second.code}")
     assert page.input_value("[name=title]") == ""
@@ -68,11 +68,11 @@ def test_a_visitors_name_and_number_are_not_kept(page: Page) -> None:
     assert [page.input_value(f"[name={one}]") for one in ("name", "contact", "text")] == ["", "", "路灯不亮"]
 
 
-def test_what_was_changed_in_a_filled_field_comes_back(story: Story, page: Page) -> None:
+def test_unsaved_edit_is_restored_unless_saved_elsewhere(story: Story, page: Page) -> None:
     edit = f"/proposals/{story.draft().code}/edit"
-    comes(page, "resident01", edit)
+    sign_in_and_open(page, "resident01", edit)
     page.fill("[name=title]", "改过的标题")
-    comes(page, "resident01", edit)
+    sign_in_and_open(page, "resident01", edit)
     assert page.input_value("[name=title]") == "改过的标题"
 
     other = page.context.new_page()  # what was saved meanwhile is newer
@@ -85,9 +85,9 @@ def test_what_was_changed_in_a_filled_field_comes_back(story: Story, page: Page)
     assert page.input_value("[name=title]") == "在别处存下的标题"
 
 
-def test_what_was_taken_does_not_come_back_on_an_older_phone(story: Story, page: Page) -> None:
+def test_submitted_draft_is_not_restored_in_old_browser(story: Story, page: Page) -> None:
     page.add_init_script("performance.getEntriesByType = () => []")
-    comes(page, "resident01", NEW)
+    sign_in_and_open(page, "resident01", NEW)
     page.fill("[name=title]", "楼上的空调滴水")
     with page.expect_navigation():
         page.click("[name=save]")
@@ -96,7 +96,7 @@ def test_what_was_taken_does_not_come_back_on_an_older_phone(story: Story, page:
 
 
 def test_the_sign_in_page_is_not_shown_as_a_similar_proposal(story: Story, page: Page) -> None:
-    comes(page, "resident01", NEW)
+    sign_in_and_open(page, "resident01", NEW)
     page.context.clear_cookies()
     page.evaluate("""() => {
       const whole = fetch;
@@ -112,8 +112,8 @@ def test_the_sign_in_page_is_not_shown_as_a_similar_proposal(story: Story, page:
     assert page.inner_html("[data-similar]") == ""
 
 
-def test_the_name_of_whom_a_worker_helps_is_not_kept(page: Page) -> None:
-    comes(page, "worker1", TROUBLE)
+def test_draft_omits_assisted_residents_name(page: Page) -> None:
+    sign_in_and_open(page, "worker1", TROUBLE)
     page.get_by_text("代居民填写").click()
     page.fill("[name=name]", "王秀兰")
     page.goto("/")

@@ -20,10 +20,10 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.founded]
 OWN = "三只猫坐在旧沙发上看雨停"
 
 
-def test_scanned_chosen_seen_and_in(page: Page, app: Flask) -> None:
+def test_activation_by_qr_code_sets_password_and_allows_sign_in(page: Page, app: Flask) -> None:
     with app.app_context(), begin_write() as at:
         person = people.add_person(CLOCK_ACTOR, "何新来", at, in_full=True)
-        drawn = actions.draw([person.id])
+        drawn = actions.generate_codes([person.id])
         actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, drawn, at)
     page.goto(f"/activate#{drawn[person.id]}")
     assert page.input_value("#code") == drawn[person.id]

@@ -22,7 +22,7 @@ NEW = f"{CYCLE}/proposals/new"
 EITHER_WAY = pytest.mark.parametrize("script", [True, False], ids=["script", "plain"])
 
 
-def write(page: Page, title: str) -> None:
+def fill_proposal_form(page: Page, title: str) -> None:
     """Fill in the form of a proposal as somebody who never saw it before would: from top to bottom."""
     page.goto(NEW)
     page.get_by_label("标题").fill(title)
@@ -35,7 +35,7 @@ def write(page: Page, title: str) -> None:
     page.get_by_label("大约要多少钱").fill("86000")
 
 
-def send(page: Page, clicks: int = 1) -> None:
+def submit_proposal(page: Page, clicks: int = 1) -> None:
     """Submit the form, and confirm if an earlier test left a similar proposal."""
     page.get_by_role("button", name="提交提案").click(click_count=clicks)
     page.wait_for_url(re.compile("/(submit|receipt)$"))
@@ -44,9 +44,9 @@ def send(page: Page, clicks: int = 1) -> None:
     page.wait_for_url("**/receipt")
 
 
-def test_a_draft_outlasts_a_refusal_and_not_signing_out(person: Person) -> None:
+def test_draft_survives_rejected_submission_but_not_sign_out(person: Person) -> None:
     page = person("proposing", "resident53").new_page()
-    write(page, "没有送到的提案")
+    fill_proposal_form(page, "没有送到的提案")
     page.evaluate("document.querySelector('main [name=csrf_token]').value = 'of yesterday'")
     page.get_by_role("button", name="提交提案").click()
     page.get_by_role("link", name="返回上一页").click()
@@ -67,8 +67,8 @@ def test_a_resident_drafts_submits_and_gets_a_receipt_and_a_neighbour_seconds(
     author.goto("/")
     author.get_by_role("link", name="我要提案").click()
     assert author.url.endswith(NEW)
-    write(author, title)
-    send(author)
+    fill_proposal_form(author, title)
+    submit_proposal(author)
     assert author.get_by_role("heading", level=1).inner_text() == "提案已收到"
     code = re.search(r"FT-LH-2026-\d{3}", author.inner_text("main"))
     assert code is not None
@@ -82,7 +82,7 @@ def test_a_resident_drafts_submits_and_gets_a_receipt_and_a_neighbour_seconds(
     assert "您已经附议过这件提案" in neighbour.inner_text("main")
 
 
-def test_half_a_form_keeps_what_was_typed(person: Person) -> None:
+def test_incomplete_form_keeps_input(person: Person) -> None:
     page = person("proposing", "resident53", script=False).new_page()
     page.goto(NEW)
     page.get_by_label("标题").fill("楼下装一排晾衣架")
@@ -95,14 +95,14 @@ def test_half_a_form_keeps_what_was_typed(person: Person) -> None:
 
 def test_a_double_click_files_once_and_the_back_button_leads_to_the_receipt(person: Person) -> None:
     page = person("proposing", "resident54").new_page()
-    write(page, "健身角换一张乒乓球台")
-    send(page, clicks=2)
+    fill_proposal_form(page, "健身角换一张乒乓球台")
+    submit_proposal(page, clicks=2)
     page.goto(f"{CYCLE}/proposals?q=乒乓球台")
     assert page.locator("main .card").count() == 1
 
     plain = person("proposing", "resident54", script=False).new_page()
-    write(plain, "健身角加一盏灯")
-    send(plain)
+    fill_proposal_form(plain, "健身角加一盏灯")
+    submit_proposal(plain)
     plain.wait_for_load_state()
     receipt = plain.url
     plain.go_back()
@@ -116,7 +116,7 @@ def test_a_double_click_files_once_and_the_back_button_leads_to_the_receipt(pers
 
 
 @EITHER_WAY
-def test_a_resident_votes_looks_again_and_changes_their_mind(person: Person, script: bool) -> None:
+def test_resident_votes_and_then_changes_vote(person: Person, script: bool) -> None:
     page = person("voting", "resident41" if script else "resident42", script=script).new_page()
     page.goto("/")
     page.get_by_role("link", name="去投票").click()
@@ -169,7 +169,7 @@ def test_a_visitor_finds_where_a_projects_money_went(person: Person, script: boo
     assert page.locator("main table tbody tr").count() > 5
 
 
-def test_a_form_that_was_printed_can_still_be_sent_once(person: Person) -> None:
+def test_form_can_be_submitted_once_after_printing(person: Person) -> None:
     page = person("proposing").new_page()
     page.set_content('<form data-once><button formtarget="_blank">print</button><button>send</button></form>')
     page.add_script_tag(path=ROOT / "static/js/once.js")
@@ -181,7 +181,7 @@ def test_a_form_that_was_printed_can_still_be_sent_once(person: Person) -> None:
     assert page.evaluate("went") == [True, True, False]
 
 
-def test_a_contracts_sums_are_told_as_the_server_reads_them(person: Person) -> None:
+def test_contract_totals_in_browser_match_server_parsing(person: Person) -> None:
     page = person("proposing").new_page()
     page.set_content(
         '<form><input name="amount" value="５万"><input name="advance" value="1.5千">'

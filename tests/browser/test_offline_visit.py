@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import picture
 from micro_projects.community.files.models import File
 from micro_projects.demo.founding import again
@@ -37,7 +37,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.browser, pytest.mark.slow]
 
 
 @dataclass
-class Line:
+class Connection:
     """The connection between the phone and the application."""
 
     phone: BrowserContext
@@ -57,19 +57,19 @@ class Line:
 
 
 @pytest.fixture
-def works(app: Flask, clock: ManualClock) -> Iterator[Watched]:
+def works(app: Flask, clock: ManualClock) -> Iterator[SupervisionScenario]:
     """A project with its supervisors, its first milestone shown."""
     with app.app_context():
-        scenario = Watched(app, clock, again())
+        scenario = SupervisionScenario(app, clock, again())
         scenario.begin()
         scenario.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
         yield scenario
 
 
 @pytest.fixture
-def line(app: Flask, page: Page) -> Line:
+def line(app: Flask, page: Page) -> Connection:
     """It can be cut between the two, and so that only answers are lost."""
-    connection, served = Line(page.context), app.wsgi_app
+    connection, served = Connection(page.context), app.wsgi_app
 
     def unreliable_app(environ: Any, start: Any) -> Any:
         answer = served(environ, start) if connection.up else None
@@ -83,7 +83,7 @@ def line(app: Flask, page: Page) -> Line:
 
 
 @pytest.fixture
-def phone(works: Watched, page: Page, line: Line) -> Page:
+def phone(works: SupervisionScenario, page: Page, line: Connection) -> Page:
     """A supervisor's phone with today's tasks open, kept for where there is no connection."""
     page.set_viewport_size({"width": 390, "height": 844})
     page.goto("/sign-in?next=/supervise")
@@ -95,7 +95,7 @@ def phone(works: Watched, page: Page, line: Line) -> Page:
     return page
 
 
-def photo(page: Page, name: str, alt: str, description: str) -> None:
+def attach_photo(page: Page, name: str, alt: str, description: str) -> None:
     page.set_input_files(f"[name={name}]", {"name": "a.jpg", "mimeType": "image/jpeg", "buffer": picture()})
     page.fill(f"[name={alt}]", description)
     page.wait_for_function(f"() => document.querySelector('[name={name}]').hidden")
@@ -104,8 +104,8 @@ def photo(page: Page, name: str, alt: str, description: str) -> None:
 def fill_in_a_visit(page: Page) -> None:
     page.locator("fieldset", has_text=rules.CHECKS["safety"]).get_by_label("不符合", exact=True).check()
     page.fill("[name=text]", "围挡倒了一段")
-    photo(page, "photo1", "alt1", "倒下的围挡")
-    photo(page, "photo2", "alt2", "旁边的通道")
+    attach_photo(page, "photo1", "alt1", "倒下的围挡")
+    attach_photo(page, "photo2", "alt2", "旁边的通道")
 
 
 def send(page: Page) -> None:
@@ -113,16 +113,16 @@ def send(page: Page) -> None:
     page.get_by_role("button", name="发送并公开").click()
 
 
-def said(page: Page, text: str) -> None:
+def wait_for_status(page: Page, text: str) -> None:
     page.wait_for_selector(f"[data-waiting] :text('{text}')")
 
 
-def kept(works: Watched) -> list[tuple[str, int, int]]:
+def saved_visits(works: SupervisionScenario) -> list[tuple[str, int, int]]:
     db.session.rollback()
     return [(visit.inspection.text, visit.wrong, visit.photos) for visit in queries.visits(works.project.id)]
 
 
-def test_a_visit_without_a_connection_arrives_once(works: Watched, phone: Page, line: Line) -> None:
+def test_offline_visit_is_synced_once(works: SupervisionScenario, phone: Page, line: Connection) -> None:
     phone.get_by_role("link", name="到现场看看").click()
     phone.wait_for_url("**/visit")
     line.cut()
@@ -133,31 +133,31 @@ def test_a_visit_without_a_connection_arrives_once(works: Watched, phone: Page, 
     assert "1项看过，1项不符合，照片2张" in shown
     assert "围挡倒了一段" in shown
     phone.get_by_role("button", name="发送并公开").click()
-    said(phone, "等有网络时自动发出")
+    wait_for_status(phone, "等有网络时自动发出")
     assert phone.locator("[data-offline]").is_visible()
     phone.close()
     tabs = [phone.context.new_page() for _ in range(2)]
     for tab in tabs:
         tab.goto("/supervise")
-        said(tab, "等有网络时自动发出")
-    assert kept(works) == []
+        wait_for_status(tab, "等有网络时自动发出")
+    assert saved_visits(works) == []
     line.restore()  # both tabs hear of it and send at once
     for tab in tabs:
-        said(tab, "已经收到")
-    assert kept(works) == [("围挡倒了一段", 1, 2)]
+        wait_for_status(tab, "已经收到")
+    assert saved_visits(works) == [("围挡倒了一段", 1, 2)]
     assert db.session.scalar(db.select(db.func.count()).select_from(File)) == 2
     tabs[0].get_by_role("link", name="查看", exact=True).click()
     assert "看到1项不符合" in tabs[0].inner_text("main")
 
 
-def test_an_inspection_whose_answer_was_lost_is_sent_again_and_there_once(
-    works: Watched, phone: Page, line: Line
+def test_inspection_retry_after_lost_response_is_saved_once(
+    works: SupervisionScenario, phone: Page, line: Connection
 ) -> None:
     line.cut()
     phone.get_by_role("link", name="查验节点").click()
     phone.get_by_label("合格", exact=True).check()
     phone.fill("[name=text]", "四张都装好了")
-    photo(phone, "photo", "alt", "装好的座椅")
+    attach_photo(phone, "photo", "alt", "装好的座椅")
     phone.wait_for_selector("[data-saved]")
     phone.reload()  # the phone was put away and taken out again: what was filled in is there
     phone.wait_for_selector(".photo img")
@@ -165,41 +165,41 @@ def test_an_inspection_whose_answer_was_lost_is_sent_again_and_there_once(
     line.restore()
     line.answers = False
     send(phone)
-    said(phone, "等有网络时自动发出")
+    wait_for_status(phone, "等有网络时自动发出")
     line.restore()
     phone.reload()
-    said(phone, "已经收到")
+    wait_for_status(phone, "已经收到")
     db.session.rollback()
     [check] = db.session.scalars(db.select(MilestoneCheck)).all()
     assert (check.passed, check.text, check.file_id is not None) == (True, "四张都装好了", True)
 
 
-def test_what_comes_too_late_stays_on_the_phone_and_becomes_a_visit(
-    works: Watched, phone: Page, line: Line
+def test_late_offline_inspection_is_kept_as_visit(
+    works: SupervisionScenario, phone: Page, line: Connection
 ) -> None:
     line.cut()
     phone.get_by_role("link", name="查验节点").click()
     phone.get_by_label("合格", exact=True).check()
     phone.fill("[name=text]", "看过了")
-    photo(phone, "photo", "alt", "装好的座椅")
+    attach_photo(phone, "photo", "alt", "装好的座椅")
     send(phone)
-    said(phone, "等有网络时自动发出")
+    wait_for_status(phone, "等有网络时自动发出")
     with begin_write() as now:
         other, milestone = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
         milestone_actions.inspect(other, works.project, milestone, True, "", now)
     line.restore()
-    said(phone, "提交失败")
+    wait_for_status(phone, "提交失败")
     phone.get_by_role("button", name="改记成一次现场查看").click()
     phone.wait_for_url("**/visit#*")
     phone.wait_for_selector(".photo img")
     assert phone.input_value("[name=text]") == "看过了"
     send(phone)
-    said(phone, "已经收到")
-    assert kept(works) == [("看过了", 0, 1)]
+    wait_for_status(phone, "已经收到")
+    assert saved_visits(works) == [("看过了", 0, 1)]
 
 
-def test_signing_out_takes_the_copies_away_and_keeps_what_was_not_sent(
-    works: Watched, phone: Page, line: Line
+def test_sign_out_clears_cache_but_keeps_unsent_records(
+    works: SupervisionScenario, phone: Page, line: Connection
 ) -> None:
     phone.goto(f"/supervise/{works.code}/visit")
     phone.fill("[name=text]", "写到一半")
@@ -218,21 +218,21 @@ def test_signing_out_takes_the_copies_away_and_keeps_what_was_not_sent(
     assert not phone.locator("[data-waiting]").is_visible()  # another's
 
 
-def test_an_older_phone_sends_a_visit_and_signs_out(works: Watched, phone: Page, line: Line) -> None:
+def test_an_older_phone_sends_a_visit_and_signs_out(
+    works: SupervisionScenario, phone: Page, line: Connection
+) -> None:
     phone.add_init_script(OLDER)
     phone.goto(f"/supervise/{works.code}/visit")
     fill_in_a_visit(phone)
     send(phone)
-    said(phone, "已经收到")
-    assert kept(works) == [("围挡倒了一段", 1, 2)]
+    wait_for_status(phone, "已经收到")
+    assert saved_visits(works) == [("围挡倒了一段", 1, 2)]
     phone.goto("/account")
     phone.get_by_role("button", name="退出登录").click()
     phone.wait_for_url("**/")
 
 
-def test_a_photo_that_a_slow_phone_still_works_on_is_shown_before_it_is_sent(
-    works: Watched, phone: Page
-) -> None:
+def test_slowly_processed_photo_is_previewed_before_sending(works: SupervisionScenario, phone: Page) -> None:
     phone.goto(f"/supervise/{works.code}/visit")
     phone.evaluate("""() => {
       const whole = createImageBitmap;
@@ -247,11 +247,11 @@ def test_a_photo_that_a_slow_phone_still_works_on_is_shown_before_it_is_sent(
     phone.get_by_role("button", name="发送并公开").wait_for()
     assert phone.locator("[data-pictures] img").count() == 1
     phone.get_by_role("button", name="发送并公开").click()
-    said(phone, "已经收到")
-    assert kept(works) == [("围挡倒了一段", 0, 1)]
+    wait_for_status(phone, "已经收到")
+    assert saved_visits(works) == [("围挡倒了一段", 0, 1)]
 
 
-def test_a_phone_of_another_zone_dates_a_visit_by_ours(browser: Browser, live_server: str) -> None:
+def test_visit_date_uses_server_time_zone(browser: Browser, live_server: str) -> None:
     elsewhere = browser.new_context(timezone_id="America/Los_Angeles")
     try:
         page = elsewhere.new_page()
@@ -266,32 +266,36 @@ def test_a_phone_of_another_zone_dates_a_visit_by_ours(browser: Browser, live_se
         elsewhere.close()
 
 
-def test_going_back_does_not_offer_what_was_sent_again(works: Watched, phone: Page) -> None:
+def test_back_button_does_not_offer_resubmission(works: SupervisionScenario, phone: Page) -> None:
     phone.goto(f"/supervise/{works.code}/visit")
     phone.fill("[name=text]", "围挡倒了一段")
     send(phone)
-    said(phone, "已经收到")
+    wait_for_status(phone, "已经收到")
     phone.go_back()
     assert phone.url.endswith("/supervise")
 
 
-def test_whose_seat_is_gone_reads_why(works: Watched, phone: Page, line: Line) -> None:
+def test_removed_supervisor_sees_refusal_reason(
+    works: SupervisionScenario, phone: Page, line: Connection
+) -> None:
     line.cut()
     phone.goto(f"/supervise/{works.code}/visit")
     phone.fill("[name=text]", "最后一次")
     send(phone)
-    said(phone, "等有网络时自动发出")
+    wait_for_status(phone, "等有网络时自动发出")
     with begin_write() as now:
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
     line.restore()
-    said(phone, "提交失败")
+    wait_for_status(phone, "提交失败")
     assert "您的角色无权办理" in phone.inner_text("[data-waiting]")
     phone.get_by_role("button", name="删除").click()
     phone.get_by_role("button", name="确定永久删除").click()
     phone.wait_for_function("() => document.querySelector('[data-waiting]').hidden")
 
 
-def test_the_phones_pages_are_accessible_and_narrow(works: Watched, phone: Page, line: Line) -> None:
+def test_supervisor_pages_are_accessible_and_fit_narrow_screen(
+    works: SupervisionScenario, phone: Page, line: Connection
+) -> None:
     phone.set_viewport_size({"width": 320, "height": 700})
     here = f"/supervise/{works.code}"
     for address in (
@@ -310,5 +314,5 @@ def test_the_phones_pages_are_accessible_and_narrow(works: Watched, phone: Page,
     assert axe.violations(phone) == []
     line.cut()
     phone.get_by_role("button", name="发送并公开").click()
-    said(phone, "等有网络时自动发出")
+    wait_for_status(phone, "等有网络时自动发出")
     assert axe.violations(phone) == []

@@ -155,7 +155,7 @@ def templates() -> Iterator[dict[str, str]]:
         yield by_path
 
 
-class Asked:
+class AxeCoverage:
     """What axe was asked about. A page of a known template, made of elements that all passed, is not asked again."""
 
     def __init__(self) -> None:
@@ -172,9 +172,9 @@ class Asked:
 
 
 @pytest.fixture(scope="module")
-def asked() -> Asked:
+def asked() -> AxeCoverage:
     """Nothing yet."""
-    return Asked()
+    return AxeCoverage()
 
 
 def _page(person: Person, station: str, login: str) -> Page:
@@ -185,7 +185,7 @@ def _page(person: Person, station: str, login: str) -> Page:
 
 @pytest.mark.parametrize("station", PAGES)
 def test_pages_are_accessible_and_fit(
-    person: Person, station: str, templates: dict[str, str], asked: Asked
+    person: Person, station: str, templates: dict[str, str], asked: AxeCoverage
 ) -> None:
     problems: list[str] = []
     for login, path in PAGES[station]:
@@ -209,7 +209,7 @@ def test_pages_are_accessible_and_fit(
 
 
 @pytest.mark.parametrize("look", ["en", "large", "dark", "narrow"])
-def test_main_pages_in_every_look(person: Person, look: str) -> None:
+def test_main_pages_are_accessible_and_fit_in_every_display_mode(person: Person, look: str) -> None:
     problems: list[str] = []
     for station, login, path in LOOKED_AT:
         page = _page(person, station, login)
@@ -228,7 +228,9 @@ def test_main_pages_in_every_look(person: Person, look: str) -> None:
             text = page.inner_text("body").replace("中文", "")
             ours = page.evaluate("document.documentElement.lang") == "en"
             chinese = [
-                line for line in text.splitlines() if re.search(r"[，。；：？！]", line) and _ours(line)
+                line
+                for line in text.splitlines()
+                if re.search(r"[，。；：？！]", line) and _is_interface_text(line)
             ]
             problems += [f"en {path}: still Chinese: {line[:60]}" for line in chinese if ours]
         if look in cookies:
@@ -237,7 +239,7 @@ def test_main_pages_in_every_look(person: Person, look: str) -> None:
 
 
 @lru_cache
-def _said() -> list[str]:
+def _load_chinese_messages() -> list[str]:
     """What the program says in Chinese, as far as nothing is filled in."""
     found = (
         read_po(path.open("rb")) for path in (ROOT / "micro_projects" / "translations" / "en").rglob("*.po")
@@ -245,6 +247,6 @@ def _said() -> list[str]:
     return [m.id for po in found for m in po if isinstance(m.id, str) and len(m.id) > 5 and "%(" not in m.id]
 
 
-def _ours(line: str) -> bool:
+def _is_interface_text(line: str) -> bool:
     """Whether the program says it: what people typed stays as they typed it."""
-    return any(message in line for message in _said())
+    return any(message in line for message in _load_chinese_messages())

@@ -15,7 +15,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.voting.paper.models import PaperEntry
 from micro_projects.web.transactions import begin_write
 from support import axe, papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
@@ -30,7 +30,7 @@ def serials(app: Flask, clock: ManualClock) -> list[str]:
     with app.app_context():
         with begin_write() as now:
             founded = found(now, hash_password(PASSWORD))
-        story = Story(app, clock, founded)
+        story = VotingScenario(app, clock, founded)
         story.open_cycle(min_turnout=0)
         story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
         story.freeze()
@@ -63,11 +63,11 @@ def entered(app: Flask) -> list[tuple[str, str, bool]]:
         return [(row.serial, row.content or row.reason, row.undone_at is None) for row in rows]
 
 
-def said(page: Page, text: str) -> None:
+def wait_for_status(page: Page, text: str) -> None:
     page.wait_for_selector(f"[data-paper-entry] [role=status]:has-text('{text}')")
 
 
-def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Page) -> None:
+def test_ballots_can_be_entered_and_undone_by_keyboard(app: Flask, serials: list[str], page: Page) -> None:
     sign_in(page)
     page.goto("/rounds/FT-LH-2026-R1/paper/entry")
     page.wait_for_selector("[name=serial]:focus")  # the cursor comes with the first frame drawn
@@ -75,7 +75,7 @@ def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Pa
     keys.type(serials[0])  # eight right digits go on by themselves
     keys.type("1 3")
     keys.press("Enter")
-    said(page, f"{serials[0][:4]} {serials[0][4:]}")
+    wait_for_status(page, f"{serials[0][:4]} {serials[0][4:]}")
     keys.type(serials[1][:4] + " " + serials[1][4:])
     keys.type("7")
     keys.press("Enter")
@@ -85,10 +85,10 @@ def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Pa
     keys.press("Control+A")
     keys.type("2")
     keys.press("Enter")
-    said(page, f"{serials[1][:4]} {serials[1][4:]}")
+    wait_for_status(page, f"{serials[1][:4]} {serials[1][4:]}")
     keys.type("-")
     keys.press("Enter")
-    said(page, "已撤回上一张")
+    wait_for_status(page, "已撤回上一张")
     wrong = serials[2][:7] + str((int(serials[2][7]) + 1) % 10)
     keys.type(wrong)
     assert page.evaluate("document.activeElement.name") == "serial"
@@ -96,12 +96,12 @@ def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Pa
     keys.type(serials[2])
     keys.type("0")
     keys.press("Enter")
-    said(page, "空白票")
+    wait_for_status(page, "空白票")
     entries = [(serial, kept) for serial, _content, kept in entered(app)]
     assert entries == [(serials[0], True), (serials[1], False), (serials[2], True)]
 
 
-def test_the_same_without_scripts(app: Flask, serials: list[str], plain: Page) -> None:
+def test_ballot_entry_works_without_javascript(app: Flask, serials: list[str], plain: Page) -> None:
     sign_in(plain)
     plain.goto("/rounds/FT-LH-2026-R1/paper/entry")
     plain.wait_for_selector("[name=serial]:focus")
@@ -111,14 +111,14 @@ def test_the_same_without_scripts(app: Flask, serials: list[str], plain: Page) -
     plain.wait_for_selector(".error:has-text('没有输入选了哪几号')")
     keys.type("2 3")
     keys.press("Enter")
-    said(plain, "2 3")
+    wait_for_status(plain, "2 3")
     keys.type("-")
     keys.press("Enter")
-    said(plain, "已撤回上一张")
+    wait_for_status(plain, "已撤回上一张")
     assert [kept for _serial, _content, kept in entered(app)] == [False]
 
 
-def test_every_page_of_paper_is_accessible_and_narrow(serials: list[str], page: Page) -> None:
+def test_paper_ballot_pages_are_accessible_and_fit_narrow_screen(serials: list[str], page: Page) -> None:
     sign_in(page)
     page.set_viewport_size({"width": 320, "height": 700})
     for at in ("", "/hand-in", "/stacks", "/upload", "/differences", "/finish"):

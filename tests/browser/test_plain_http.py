@@ -35,7 +35,7 @@ def phone(browser: Browser, live_server: str) -> Iterator[Page]:
     started.close()
 
 
-def test_people_sign_out(phone: Page) -> None:
+def test_sign_out_works_over_plain_http(phone: Page) -> None:
     phone.goto("/sign-in")
     assert phone.evaluate("isSecureContext") is False
     phone.fill("[name=login]", "resident01")
@@ -49,7 +49,7 @@ def test_people_sign_out(phone: Page) -> None:
     assert "/sign-in" in phone.url
 
 
-def test_the_list_of_tasks_promises_nothing_that_the_phone_cannot_keep(phone: Page) -> None:
+def test_task_list_promises_no_offline_mode_over_plain_http(phone: Page) -> None:
     phone.goto("/sign-in?next=/supervise")
     phone.fill("[name=login]", "worker1")
     phone.fill("[name=password]", PASSWORD)

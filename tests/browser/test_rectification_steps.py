@@ -58,7 +58,7 @@ def repack(files, *, rewrite_manifest=True):
 
 
 @pytest.mark.parametrize("language", ["zh", "en"] if FOLDER else ["zh"])
-def test_from_finding_to_recovery(page, live_server, works, language):
+def test_finding_is_raised_answered_and_partly_recovered_in_browser(page, live_server, works, language):
     reader, url = Reader(page, live_server, language), f"/findings/{works.code}-F1"
     reader.open_as("auditor", f"/findings/new/project/{works.code}")
     page.check("[name=severity][value=defect]")

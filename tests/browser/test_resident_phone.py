@@ -62,11 +62,11 @@ def test_proposes_with_photos_and_a_position_in_one_form(phone, inside, clock, f
     phone.get_by_label("大约要多少钱").fill("3万5")
     phone.get_by_text("理解为 ¥35,000").wait_for()
     phone.get_by_text("相似的已有提案").wait_for()
-    assert axe.wrong(phone) == []
+    assert axe.find_problems(phone) == []
     click(phone, "提交提案")
     phone.wait_for_url("**/receipt")
     proposal = queries.by_code("FT-LH-2026-002")
-    assert (proposal.estimate, len(photos.of(proposal.id))) == (Money.yuan(35_000), 2)
+    assert (proposal.estimate, len(photos.list_photos(proposal.id))) == (Money.yuan(35_000), 2)
     assert points.newest(proposal.id).grid == "FT-LH-G1"
 
 
@@ -83,12 +83,12 @@ def test_large_print_asks_one_question_per_screen(phone, inside, clock, founded,
         click(phone, "下一题")
     phone.go_back()
     phone.get_by_label("地点", exact=True).wait_for()
-    assert axe.wrong(phone) == []
+    assert axe.find_problems(phone) == []
     phone.get_by_label("地点", exact=True).press("Enter")
     click(phone, "下一题")
     click(phone, "下一题")
     expect(phone.locator("[data-answers] dd")).to_have_text(list(ANSWERS.values()))
-    assert axe.wrong(phone) == []
+    assert axe.find_problems(phone) == []
     click(phone, "提交提案")
     phone.get_by_text("待社区估算").wait_for()
 
@@ -109,7 +109,7 @@ def test_following_an_approved_proposal_brings_news_of_its_payment(phone, inside
     sign_in(phone, "/letters")
     group = phone.get_by_role("listitem").filter(has=phone.get_by_role("heading", name=TEXT.title))
     expect(group.get_by_text("拨付¥4,000.00")).to_be_visible()
-    assert axe.wrong(phone) == []
+    assert axe.find_problems(phone) == []
     group.get_by_role("button", name="打开").click()
     phone.wait_for_url(f"**/projects/{works.code}")
     expect(phone.get_by_role("button", name="取消关注")).to_be_visible()
@@ -128,6 +128,6 @@ def test_a_report_keeps_pasted_text_and_asks_about_danger(phone, inside, clock, 
     click(phone, "发给社区")
     phone.get_by_label("有危险，1 个工作日内答复").check()
     expect(phone.get_by_role("link", name="火警 119")).to_have_attribute("href", "tel:119")
-    assert axe.wrong(phone) == []
+    assert axe.find_problems(phone) == []
     click(phone, "发给社区")
     phone.get_by_text("提交成功").wait_for()

@@ -11,7 +11,7 @@ from makers import conditions
 from makers.council import Council
 from makers.pictures import picture
 from makers.proposals import OTHER, Story
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.extensions import db
 from micro_projects.proposals.conditions.queries import unmet
 from micro_projects.web.formatting import ZONE
@@ -22,13 +22,18 @@ pytestmark = [pytest.mark.founded, pytest.mark.browser]
 
 
 @pytest.mark.parametrize("language", ["zh", "en"] if FOLDER else ["zh"])
-def test_conditions_table_joint_vote_and_paper_record(page, live_server, inside, clock, founded, language):
-    story, council = Story(inside, clock, founded).begin(Pack(by_kind=True)), Council(inside, clock, founded)
+def test_bulk_conditions_joint_vote_and_paper_record_work_in_browser(
+    page, live_server, inside, clock, founded, language
+):
+    story, council = (
+        Story(inside, clock, founded).begin(Ruleset(by_kind=True)),
+        Council(inside, clock, founded),
+    )
     both = story.screened(), story.screened(True, OTHER, "resident02")
     story.pass_until(both[1], "deliberating")
     with begin_write() as now:
         for proposal in both:
-            conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+            conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     reader = Reader(page, live_server, language)
 
     reader.open_as("worker1", "/bulk/FT-LH-2026/conditions")

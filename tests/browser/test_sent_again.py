@@ -62,12 +62,12 @@ def count(table: type) -> int:
     return db.session.scalar(sa.select(sa.func.count()).select_from(table)) or 0
 
 
-def reads(page: Page, text: str) -> None:
+def wait_for_text_or_duplicate_notice(page: Page, text: str) -> None:
     """What was said is on the page, or that it arrived."""
     page.get_by_text(text).or_(page.get_by_text(NOT_TWICE)).first.wait_for()
 
 
-def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page]) -> None:
+def test_resubmitted_comment_is_saved_once(proposal: Proposal, plain: Callable[[str], Page]) -> None:
     page, here = plain("resident05"), f"/proposals/{proposal.code}/discussion"
 
     def type_comment(at: Page, words: str) -> None:
@@ -76,7 +76,7 @@ def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page
     page.goto(here)
     type_comment(page, "支持，越快越好。")
     page.get_by_role("button", name="发表", exact=True).dblclick()
-    reads(page, "支持，越快越好。")
+    wait_for_text_or_duplicate_notice(page, "支持，越快越好。")
     assert count(Comment) == 1
     page.goto(here)
     other = page.context.new_page()
@@ -87,7 +87,7 @@ def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page
     page.go_back()  # the form as it was sent
     type_comment(page, "请装扶手。")
     page.get_by_role("button", name="发表", exact=True).click()
-    reads(page, "请装扶手。")
+    wait_for_text_or_duplicate_notice(page, "请装扶手。")
     page.reload()
     assert count(Comment) == 2
     type_comment(other, "晚上要有灯。")  # opened before all that, and another sentence
@@ -96,7 +96,7 @@ def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page
     assert count(Comment) == 3
 
 
-def test_what_is_published_is_shown_again_and_published_once(
+def test_opinion_is_published_once_despite_reload_and_double_click(
     proposal: Proposal, plain: Callable[[str], Page]
 ) -> None:
     page = plain("officer")
@@ -110,7 +110,7 @@ def test_what_is_published_is_shown_again_and_published_once(
     confirm.wait_for()
     assert count(Opinion) == 0
     confirm.dblclick()
-    reads(page, "到现场看过，做法可行。")
+    wait_for_text_or_duplicate_notice(page, "到现场看过，做法可行。")
     page.goto(f"/proposals/{proposal.code}/opinion")
     assert page.get_by_text("到现场看过，做法可行。").count() == 1
     assert count(Opinion) == 1

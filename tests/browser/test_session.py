@@ -76,23 +76,23 @@ def press(page: Page, name: str | re.Pattern[str]) -> None:
     page.locator("form:not([data-new])").get_by_role("button", name=name).first.click()
 
 
-def says(page: Page, text: str) -> None:
+def wait_for_text(page: Page, text: str) -> None:
     """Wait until the page shows it."""
     page.locator("main").get_by_text(text).first.wait_for()
 
 
-def test_a_session_with_a_wall_two_phones_and_a_chair(council: Council, arrive: Arrive) -> None:
+def test_live_session_syncs_wall_display_phones_and_chair(council: Council, arrive: Arrive) -> None:
     at = f"/sessions/{council.code}"
     wall = open_page(arrive(), f"{at}/projector")
-    says(wall, "正在签到")
+    wait_for_text(wall, "正在签到")
     first, second, chair = arrive("council01"), arrive("council02"), arrive("moderator")
     checks_in(council, wall, first, second)
     open_page(chair, f"{at}/chair").get_by_role("button", name="宣布开会").click()
     press(chair, "开始第1项")
-    says(wall, "楼道堆物怎么办")
-    says(wall, "够法定人数：到会16人")
+    wait_for_text(wall, "楼道堆物怎么办")
+    wait_for_text(wall, "够法定人数：到会16人")
     speaks(wall, first, chair)
-    loses_the_line(council, wall, first)
+    check_input_survives_disconnection(council, wall, first)
     votes(council, wall, first, second)
 
 
@@ -102,76 +102,74 @@ def checks_in(council: Council, wall: Page, first: Page, second: Page) -> None:
     open_page(first, f"/sessions/{council.code}/door/{code}")
     press(first, "我到了，签到")
     first.wait_for_url("**/seat")
-    says(wall, council.member(1).name)
+    wait_for_text(wall, council.member(1).name)
     open_page(second, f"/sessions/{council.code}/seat").get_by_role("button", name="线上签到").click()
-    says(second, "您已签到")
+    wait_for_text(second, "您已签到")
     council.come(*range(3, 17))
-    says(wall, "够法定人数：到会16人，需要14人")
+    wait_for_text(wall, "够法定人数：到会16人，需要14人")
 
 
 def speaks(wall: Page, first: Page, chair: Page) -> None:
     """Asked on a phone, given by the chair, shown on the wall with its time."""
     press(first, "我要发言")
-    says(first, "排第1位")
-    says(wall, "等候发言")
+    wait_for_text(first, "排第1位")
+    wait_for_text(wall, "等候发言")
     press(chair, re.compile("请.+发言"))
-    says(wall, "正在发言")
+    wait_for_text(wall, "正在发言")
     wall.locator(".live-floor .timer", has_text="还剩").wait_for()
-    says(first, "请您发言")
+    wait_for_text(first, "请您发言")
     press(first, "我讲完了")
     wall.locator(".live-floor").wait_for(state="detached")
-    says(chair, "现在没有人等候发言")
+    wait_for_text(chair, "现在没有人等候发言")
 
 
-def loses_the_line(council: Council, wall: Page, first: Page) -> None:
+def check_input_survives_disconnection(council: Council, wall: Page, first: Page) -> None:
     """What is being typed outlives a poll that brings news, a broken line and a press without it."""
     typed = "请物业每周清理楼道。"
     first.get_by_text("我要动议").click()
     box = first.locator("textarea#text")
     box.fill(typed)
     council.come(17)
-    says(first, "到会17人")
+    wait_for_text(first, "到会17人")
     assert box.input_value() == typed
     first.context.set_offline(True)
     first.get_by_text("连接断开，正在重连…").wait_for()
     council.come(18)
     press(first, "提出动议")
-    says(first, "未能提交")
+    wait_for_text(first, "未能提交")
     assert box.input_value() == typed
     first.context.set_offline(False)
     first.get_by_text("连接断开，正在重连…").wait_for(state="hidden")
-    says(first, "到会18人")
+    wait_for_text(first, "到会18人")
     assert box.input_value() == typed
     press(first, "提出动议")
-    says(first, "等待附议")
-    says(wall, typed)
+    wait_for_text(first, "等待附议")
+    wait_for_text(wall, typed)
     assert len(council.hall.motions) == 1
 
 
 def votes(council: Council, wall: Page, first: Page, second: Page) -> None:
     """Seconded on a phone, voted on phones, seen on the wall; a press on a stale page is refused with words."""
-    says(second, "等待附议")
+    wait_for_text(second, "等待附议")
     press(second, "附议")
-    says(wall, "待表决")
+    wait_for_text(wall, "待表决")
     council.call()
-    says(wall, "正在表决")
-    says(first, "正在表决")
+    wait_for_text(wall, "正在表决")
+    wait_for_text(first, "正在表决")
     press(first, "赞成")
-    says(first, "您投了：赞成")
-    says(wall, "已表态1人，共18人可以表决")
+    wait_for_text(first, "您投了：赞成")
+    wait_for_text(wall, "已表态1人，共18人可以表决")
     council.vote(1, yes=range(3, 13))
     second.context.set_offline(True)
     council.declare()
     second.get_by_text("连接断开，正在重连…").wait_for()
     second.context.set_offline(False)
-    says(second, "通过")
-    says(wall, "通过")
+    wait_for_text(second, "通过")
+    wait_for_text(wall, "通过")
     wall.get_by_text("赞成", exact=False).first.wait_for()
 
 
-def test_a_press_on_what_has_changed_is_refused_with_words_on_a_fresh_page(
-    council: Council, arrive: Arrive
-) -> None:
+def test_stale_action_shows_error_on_refreshed_page(council: Council, arrive: Arrive) -> None:
     council.come(*range(1, 17))
     council.clock.move_to(council.session.starts_at)
     chair = open_page(arrive("moderator"), f"/sessions/{council.code}/chair")
@@ -183,12 +181,12 @@ def test_a_press_on_what_has_changed_is_refused_with_words_on_a_fresh_page(
     open_on_another_device(council)
     button.click()
     chair.locator("[data-said]").wait_for()
-    says(chair, "这一步现在不能办")
+    wait_for_text(chair, "这一步现在不能办")
     assert "回到首页" not in chair.locator("[data-said]").inner_text()
     chair.get_by_role("button", name="开始第1项").wait_for()
 
 
-def test_a_text_that_was_refused_outlasts_what_others_do_meanwhile(council: Council, arrive: Arrive) -> None:
+def test_rejected_input_survives_live_updates(council: Council, arrive: Arrive) -> None:
     council.come(*range(1, 17))
     council.clock.move_to(council.session.starts_at)
     open_on_another_device(council)
@@ -196,14 +194,14 @@ def test_a_text_that_was_refused_outlasts_what_others_do_meanwhile(council: Coun
     member.get_by_text("我要临时提出一个议题").click()
     member.fill("#new-text", "长" * 401)
     press(member, "列入议程末尾")
-    says(member, "最多 400 个字")
+    wait_for_text(member, "最多 400 个字")
     member.locator("h1").click()
     press(open_page(arrive("moderator"), f"/sessions/{council.code}/chair"), "开始第1项")
-    says(member, "正在议第1项")
+    wait_for_text(member, "正在议第1项")
     assert member.input_value("#new-text") == "长" * 401
 
 
-def test_whose_sign_in_has_ended_is_asked_to_sign_in_and_comes_back(council: Council, arrive: Arrive) -> None:
+def test_expired_login_prompts_sign_in_and_returns(council: Council, arrive: Arrive) -> None:
     member = open_page(arrive("council01"), f"/sessions/{council.code}/seat")
     member.context.clear_cookies()
     council.come(2)
@@ -213,7 +211,7 @@ def test_whose_sign_in_has_ended_is_asked_to_sign_in_and_comes_back(council: Cou
     member.wait_for_url(f"**/sessions/{council.code}/seat")
 
 
-def test_a_press_whose_answer_was_lost_is_not_said_to_be_unsent(council: Council, arrive: Arrive) -> None:
+def test_lost_response_is_not_reported_as_unsent(council: Council, arrive: Arrive) -> None:
     def lost(route: Route) -> None:
         route.fetch()
         route.abort()
@@ -221,7 +219,7 @@ def test_a_press_whose_answer_was_lost_is_not_said_to_be_unsent(council: Council
     member = open_page(arrive("council01"), f"/sessions/{council.code}/seat")
     member.route("**/attendance", lost)
     press(member, "线上签到")
-    says(member, "您已签到")
+    wait_for_text(member, "您已签到")
     member.locator("[data-said]").wait_for()
     assert "无法确认是否提交成功" in member.inner_text("[data-said]")
 
@@ -234,7 +232,9 @@ def open_on_another_device(council: Council) -> None:
         actions.open_session(council.moderator, council.session, now)
 
 
-def test_the_wall_and_the_phone_without_scripts(council: Council, browser: Browser, live_server: str) -> None:
+def test_wall_display_refreshes_without_javascript(
+    council: Council, browser: Browser, live_server: str
+) -> None:
     context = browser.new_context(base_url=live_server, java_script_enabled=False)
     page = context.new_page()
     page.goto(f"/sessions/{council.code}/projector")

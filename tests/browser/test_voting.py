@@ -11,7 +11,7 @@ from micro_projects.demo.founding import again
 from micro_projects.voting.rounds import queries
 from support import axe
 from support.founded import PASSWORD
-from support.voting import Story
+from support.voting import VotingScenario
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -25,12 +25,12 @@ TITLES = ("长者饭堂", "夜间照明", "健身角", "电梯扶手", "花园�
 
 
 @pytest.fixture
-def ballot(app: Flask, clock: ManualClock, page: Page) -> Callable[[str], Story]:
+def ballot(app: Flask, clock: ManualClock, page: Page) -> Callable[[str], VotingScenario]:
     """Somebody signed in stands before a ballot of that form, with seven projects."""
 
-    def opened(form: str) -> Story:
+    def opened(form: str) -> VotingScenario:
         with app.app_context():
-            story = Story(app, clock, again())
+            story = VotingScenario(app, clock, again())
             story.open_cycle(ballot_form=form, ballot_points=6)
             story.advance({title: 20_000 + 1_000 * n for n, title in enumerate(TITLES)})
             story.freeze()
@@ -51,7 +51,7 @@ def item(page: Page, title: str):  # type: ignore[no-untyped-def]
     return page.locator("li.choice", has_text=title)
 
 
-def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], Story]) -> None:
+def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], VotingScenario]) -> None:
     ballot("ranked")
     item(page, "雨棚").get_by_role("button", name="加入排序").click()
     add = item(page, "健身角").get_by_role("button", name="加入排序")
@@ -63,7 +63,7 @@ def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], 
     item(page, "花园座椅").locator("input").fill("2")
     assert page.locator("[data-say]").inner_text() == "有两项排在同一位，请改一项"
     item(page, "花园座椅").locator("input").fill("")
-    assert axe.wrong(page) == [], "ranked"
+    assert axe.find_problems(page) == [], "ranked"
     page.get_by_role("button", name="下一步：核对").click()
     chosen = page.locator("ol.cast-list li strong").all_inner_texts()
     assert chosen == ["健身角", "雨棚"]
@@ -71,7 +71,9 @@ def test_ranking_by_buttons_and_by_keyboard(page: Page, ballot: Callable[[str], 
     assert item(page, "健身角").locator("input").input_value() == "1"
 
 
-def test_points_add_up_and_the_filter_keeps_what_is_given(page: Page, ballot: Callable[[str], Story]) -> None:
+def test_points_are_totalled_and_survive_filtering(
+    page: Page, ballot: Callable[[str], VotingScenario]
+) -> None:
     ballot("points")
     more = item(page, "夜间照明").get_by_role("button", name="加 1 分")
     for _ in range(4):
@@ -86,13 +88,13 @@ def test_points_add_up_and_the_filter_keeps_what_is_given(page: Page, ballot: Ca
     page.get_by_label("搜索名称或地点").fill("扶手")
     shown = page.locator("li.choice:visible label").all_inner_texts()
     assert {text.splitlines()[0] for text in shown} == {"电梯扶手", "夜间照明", "雨棚"}
-    assert axe.wrong(page) == [], "points, filtered"
+    assert axe.find_problems(page) == [], "points, filtered"
     page.get_by_role("button", name="下一步：核对").click()
     assert "6 分都给完了" in page.inner_text("main")
 
 
-def test_a_ballot_within_the_budget_cast_twice_then_closed(
-    page: Page, ballot: Callable[[str], Story]
+def test_budgeted_ballot_counts_once_on_double_click_and_is_refused_after_close(
+    page: Page, ballot: Callable[[str], VotingScenario]
 ) -> None:
     story = ballot("budgeted")
     page.get_by_label("长者饭堂").check()
@@ -109,7 +111,7 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     page.go_forward()
     assert page.locator(".receipt-code").inner_text() == receipt
     assert page.get_by_role("button", name="打印这一页").is_visible()
-    assert axe.wrong(page) == [], "cast"
+    assert axe.find_problems(page) == [], "cast"
     stored = "[localStorage.length, Object.keys(sessionStorage).filter((key) => !key.startsWith('draft-sent')).length]"
     assert page.evaluate(stored) == [0, 0]
     other = page.context.new_page()
@@ -124,7 +126,9 @@ def test_a_ballot_within_the_budget_cast_twice_then_closed(
     other.get_by_text("投票已经截止，这张选票没有计入").wait_for()
 
 
-def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str], Story]) -> None:
+def test_large_print_ballot_shows_one_project_at_a_time(
+    page: Page, ballot: Callable[[str], VotingScenario]
+) -> None:
     page.goto("/")
     page.get_by_role("button", name="大字").first.click()
     ballot("approval")
@@ -142,7 +146,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     assert sorted(titles) == sorted(TITLES)
     assert page.get_by_role("button", name="下一个").is_disabled()
     assert "已选 2 项" in page.locator("[data-say]").inner_text()
-    assert axe.wrong(page) == [], "one at a time"
+    assert axe.find_problems(page) == [], "one at a time"
     page.get_by_role("button", name="下一步：核对").click()
     assert sorted(page.locator(".cast-list li strong").all_inner_texts()) == ["健身角", "雨棚"]
     page.get_by_role("button", name="确认投票").click()
@@ -152,7 +156,7 @@ def test_one_project_at_a_time_for_the_elderly(page: Page, ballot: Callable[[str
     assert page.locator(".easy-acts a").count() <= 7
 
 
-def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Story]) -> None:
+def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], VotingScenario]) -> None:
     page.add_init_script("window.heard = []; speechSynthesis.speak = (one) => heard.push(one.text)")
     page.goto("/")
     page.get_by_role("button", name="大字").first.click()
@@ -162,8 +166,8 @@ def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Sto
     assert [sum(title in utterance for utterance in heard) for title in TITLES] == [1] * len(TITLES)
 
 
-def test_a_detour_keeps_ticks_and_order_but_not_for_the_next_voter(
-    page: Page, ballot: Callable[[str], Story]
+def test_selection_survives_navigation_but_not_voter_change(
+    page: Page, ballot: Callable[[str], VotingScenario]
 ) -> None:
     ballot("approval")
     url, titles = page.url, page.locator(".choice-head > span:first-child")
@@ -173,7 +177,7 @@ def test_a_detour_keeps_ticks_and_order_but_not_for_the_next_voter(
     item(page, "雨棚").get_by_text("查看全文").click()
     assert item(page, "雨棚").get_by_text("要解决的问题").is_visible()
     assert page.url == url
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     for come_back in (page.go_back, lambda: page.goto(url)):
         page.locator(".tab-bar").get_by_role("link", name="提案").click()
         page.wait_for_url("**/2026/proposals")
@@ -192,18 +196,18 @@ def test_a_detour_keeps_ticks_and_order_but_not_for_the_next_voter(
     assert page.evaluate("sessionStorage.getItem('ballot')") is None
 
 
-def test_large_print_offers_help_and_keeps_the_way_back_in_sight(
-    page: Page, ballot: Callable[[str], Story]
+def test_large_print_offers_phone_help_and_keeps_back_button_visible(
+    page: Page, ballot: Callable[[str], VotingScenario]
 ) -> None:
     ballot("approval")
     page.goto("/")
     page.get_by_role("button", name="大字").first.click()
     assert page.get_by_role("link", name="给社区打电话").get_attribute("href") == "tel:00001234567"
-    assert axe.wrong(page) == []
+    assert axe.find_problems(page) == []
     for label, path in (("反映问题", "/matters/new"), ("我的待办", "/desk")):
         page.get_by_role("link", name=label).click()
         page.wait_for_url(f"**{path}")
-        assert axe.wrong(page, label) == []
+        assert axe.find_problems(page, label) == []
         page.evaluate("scrollTo({top: 5000, behavior: 'instant'})")
         assert page.evaluate("scrollY") > 100
         assert 0 <= page.locator("[data-back]").bounding_box()["y"] < 30

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from typing import TYPE_CHECKING
 
 import pytest
-from browser.test_session import arrive, council, open_on_another_device, open_page, press, says
+from browser.test_session import arrive, council, open_on_another_device, open_page, press, wait_for_text
 
 from micro_projects.extensions import db
 from support.browser import OLDER
@@ -29,7 +29,7 @@ def form_of(page: Page, button: str) -> Locator:
     return page.locator("form", has=page.get_by_role("button", name=button)).first
 
 
-def voting(council: Council) -> None:
+def start_open_vote(council: Council) -> None:
     """A motion is voted on openly, 16 members present."""
     council.come(*range(1, 17))
     open_on_another_device(council)
@@ -40,7 +40,7 @@ def voting(council: Council) -> None:
 
 
 def test_a_vote_goes_to_the_member_whose_name_was_ticked(council: Council, arrive: Arrive) -> None:
-    voting(council)
+    start_open_vote(council)
     chair = open_page(arrive("moderator"), f"/sessions/{council.code}/chair")
     third, fifth = council.member(3).name, council.member(5).name
     form = form_of(chair, "登记为反对")
@@ -48,13 +48,13 @@ def test_a_vote_goes_to_the_member_whose_name_was_ticked(council: Council, arriv
     form.get_by_label(third, exact=True).wait_for(state="detached")
     form.get_by_label(fifth, exact=True).check()
     form.get_by_role("button", name="登记为反对").click()
-    says(chair, "已表决2人")
+    wait_for_text(chair, "已表决2人")
     votes = {vote.name: vote.choice for vote in council.hall.votes[council.motion().id]}
     assert votes == {third: "yes", fifth: "no"}
 
 
-def test_a_tick_goes_with_its_member_and_with_nobody_else(council: Council, arrive: Arrive) -> None:
-    voting(council)
+def test_checkbox_selection_stays_with_its_member(council: Council, arrive: Arrive) -> None:
+    start_open_vote(council)
     chair = open_page(arrive("moderator"), f"/sessions/{council.code}/chair")
     form = form_of(chair, "登记为反对")
     third = form.get_by_label(council.member(3).name, exact=True)
@@ -67,7 +67,9 @@ def test_a_tick_goes_with_its_member_and_with_nobody_else(council: Council, arri
     )
 
 
-def test_whoever_is_pressed_comes_or_goes_while_others_do(council: Council, arrive: Arrive) -> None:
+def test_attendance_click_targets_right_member_during_concurrent_changes(
+    council: Council, arrive: Arrive
+) -> None:
     """Members sign in and out by phone while the chair ticks others: each press does what was seen, or says why not."""
     chair = open_page(arrive("moderator"), f"/sessions/{council.code}/chair")
     chance, names = random.Random(20), {council.member(n).name: n for n in range(1, 22)}
@@ -110,7 +112,7 @@ PRESS = """(form, word) => {
 WORDS = {"赞成": "yes", "反对": "no", "弃权": "abstain"}
 
 
-def renews(page: Page) -> None:
+def force_refresh(page: Page) -> None:
     """It asks for news now instead of within a second, and shows what it is told."""
     with page.expect_response("**/state*") as asked:
         page.evaluate("dispatchEvent(new Event('online'))")
@@ -119,11 +121,11 @@ def renews(page: Page) -> None:
         page.locator(f"[data-live][data-tag={old}]").wait_for(state="detached")
 
 
-def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
+def test_concurrent_votes_from_chair_and_phones_are_recorded_as_displayed(
     council: Council, arrive: Arrive
 ) -> None:
     """The chair ticks somebody, three phones vote, the page renews itself under the chair's finger, the chair presses."""
-    voting(council)
+    start_open_vote(council)
     at = f"/sessions/{council.code}"
     wall, chair = open_page(arrive(), f"{at}/projector"), open_page(arrive("moderator"), f"{at}/chair")
     phones = {council.member(n).name: open_page(arrive(f"council{n:02d}"), f"{at}/seat") for n in range(1, 4)}
@@ -141,7 +143,7 @@ def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
                 phone.locator("form.vote-form:not([data-new])").evaluate(PRESS, own[name])
             if chance.random() < 0.5:  # late enough for the page to be another by now
                 assert [response.value.status for response in responses] == [303] * 3
-                renews(chair)
+                force_refresh(chair)
             word = chance.choice(list(WORDS))
             answer = answers.enter_context(chair.expect_response(f"**{at}/motions/1/votes"))
             seen = chair.locator("form[action$='/votes']:not([data-new])").first.evaluate(PRESS, f"为{word}")
@@ -151,38 +153,38 @@ def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
         db.session.rollback()
         recorded = {vote.name: vote.choice for vote in council.hall.votes[council.motion().id]}
         assert recorded == expected
-    says(wall, f"已表态{len(expected)}人")
+    wait_for_text(wall, f"已表态{len(expected)}人")
 
 
 def test_an_older_phone_votes(council: Council, arrive: Arrive) -> None:
-    voting(council)
+    start_open_vote(council)
     phone = arrive("council01")
     phone.add_init_script(OLDER)
     open_page(phone, f"/sessions/{council.code}/seat").get_by_role("button", name="赞成").click()
-    says(phone, "您投了：赞成")
+    wait_for_text(phone, "您投了：赞成")
     assert [vote.choice for vote in council.hall.votes[council.motion().id]] == ["yes"]
 
 
-def test_a_phone_without_our_script_votes(council: Council, arrive: Arrive) -> None:
-    voting(council)
+def test_member_can_vote_when_script_fails_to_load(council: Council, arrive: Arrive) -> None:
+    start_open_vote(council)
     phone = arrive("council01")
     phone.context.route("**/vendor/idiomorph*", lambda route: route.abort())
     open_page(phone, f"/sessions/{council.code}/seat").get_by_role("button", name="赞成").click()
-    says(phone, "您投了：赞成")
+    wait_for_text(phone, "您投了：赞成")
     assert [vote.choice for vote in council.hall.votes[council.motion().id]] == ["yes"]
 
 
-def test_lost_quorum_does_not_end_the_meeting_by_a_press(council: Council, arrive: Arrive) -> None:
-    voting(council)
+def test_lost_quorum_ends_session_only_after_explicit_adjournment(council: Council, arrive: Arrive) -> None:
+    start_open_vote(council)
     council.vote(yes=range(1, 17))
     chair = open_page(arrive("moderator"), f"/sessions/{council.code}/chair")
     council.go(14, 15, 16)
-    says(chair, "人数不够")
+    wait_for_text(chair, "人数不够")
     press(chair, "宣布结果")
-    says(chair, "什么也没有改动")
+    wait_for_text(chair, "什么也没有改动")
     assert council.session.state == "open"
     chair.locator("summary", has_text="人数不足，宣布休会").click()
-    says(chair, "会议就此结束，不能再开")
+    wait_for_text(chair, "会议就此结束，不能再开")
     press(chair, "人数不足，宣布休会")
     chair.wait_for_url(f"**/sessions/{council.code}")
     db.session.rollback()

@@ -12,8 +12,8 @@ from makers.pictures import picture
 from makers.pressing import Person
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.bulk_work.links import TABLES
-from micro_projects.community.journal.models import JournalEntry
-from micro_projects.cycles.pack import Pack
+from micro_projects.community.journal.models import AuditEntry
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.disclosure.log.models import PostingReport
 from micro_projects.disclosure.notices.actions import post_notice
@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.statements import SIGNED_IN, counted
+from support.statements import SIGNED_IN, record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -49,13 +49,13 @@ def seconded(story):
 
 @pytest.fixture
 def deliberating(story):
-    both = story.begin(Pack(by_kind=True)).screened(), story.screened(True, OTHER, "resident02")
+    both = story.begin(Ruleset(by_kind=True)).screened(), story.screened(True, OTHER, "resident02")
     story.pass_until(both[1], "deliberating")
     return both
 
 
 def list_audited(act):
-    return sorted(db.session.scalars(select(JournalEntry.subject_id).where(JournalEntry.act == act)))
+    return sorted(db.session.scalars(select(AuditEntry.subject_id).where(AuditEntry.act == act)))
 
 
 def upload():
@@ -64,7 +64,7 @@ def upload():
 
 def open_table(person, step, linked_from="/desk"):
     person.follow(linked_from, TABLES[step].title)
-    with counted() as statements:
+    with record_statements() as statements:
         page = person.open(URL + step)
     assert len(statements) <= SIGNED_IN
     return page
@@ -123,7 +123,7 @@ def test_long_table_is_paginated(app, seconded, monkeypatch):
 
 
 def test_simplified_screening_also_prices_and_fills_open_fields(app, story):
-    story.begin(Pack(procedure="simplified"))
+    story.begin(Ruleset(procedure="simplified"))
     both = story.seconded(), story.seconded(replace(OTHER, kind="", estimate=Money(0)), "resident02")
     typed = {f"{FIRST}-price": "1.5万", f"{SECOND}-kind": "service", f"{SECOND}-estimate": "6000"}
     Person(app, "officer").press(URL + "screening", SUBMIT, **typed)
@@ -137,7 +137,7 @@ def test_opinions_share_their_author_and_document(app, deliberating):
     shared = {"capacity": "expert", "given_by": "区设计院", "explanation": "同意", "document": upload()}
     page = officer.press(open_table(officer, "opinions"), SUBMIT, 422, **typed, **shared)
     officer.press(page, SUBMIT, **{f"{SECOND}-explanation": "地面要先修"})
-    first, second = map(opinions.of, deliberating)
+    first, second = map(opinions.get_current_opinions, deliberating)
     assert (first.price, second.feasible) == (Money.yuan(16_000), False)
     assert [row.explanation for row in second.of.values()] == ["同意", "地面要先修"]
     assert {row.given_by for row in first.of.values()} == {"区设计院"}
@@ -173,10 +173,10 @@ def test_conditions_take_shared_own_and_not_applicable_answers(app, deliberating
 
 
 @pytest.mark.integration
-def test_posting_and_approval(app, story, deliberating):
+def test_notices_are_posted_and_proposals_approved_in_bulk(app, story, deliberating):
     for proposal in deliberating:
         with begin_write() as now:
-            conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+            conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
             conditions.meet(story.as_("officer"), proposal, now)
         story.advance(proposal)
     story.pass_days(2)
@@ -216,7 +216,7 @@ def test_posting_and_approval(app, story, deliberating):
 
 @pytest.mark.integration
 @pytest.mark.unhung
-def test_unposted_notice_is_ticked(app, story):
+def test_unposted_notice_is_preselected_in_posting_table(app, story):
     cycles.opened(story.founded, story.now, None)
     story.pass_days(2)
     while make_due(app):

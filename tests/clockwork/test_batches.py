@@ -9,7 +9,7 @@ from makers.cycles import opened
 from micro_projects.community.journal.models import DueWork
 from micro_projects.extensions import db
 from micro_projects.server import scheduler
-from support.statements import counted
+from support.statements import record_statements
 
 EVERY_ROUND, NEVER = 0, float("inf")
 """Heartbeat intervals. After a heartbeat every job is asked."""
@@ -20,7 +20,7 @@ EVERY_ROUND, NEVER = 0, float("inf")
 def test_batches_keep_their_order_with_fewer_listings(inside, founded, clock, pace, full_listings):
     opened(founded, clock.now())
     clock.forward(timedelta(days=12))
-    with counted() as statements:
+    with record_statements() as statements:
         scheduler.tick(inside, pace=pace)
     db.session.rollback()
     order = db.session.scalars(select(DueWork.job).order_by(text("rowid"))).all()

@@ -26,7 +26,7 @@ from micro_projects.proposals.proposal import actions, queries
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import MOST_ROUNDS, done_work, tick
 from micro_projects.web.transactions import begin_write
-from support.overtaken import carry_out, job_of, overtaken
+from support.overtaken import job_of, run_job_after_change, run_job_items
 
 pytestmark = [
     pytest.mark.founded,
@@ -52,11 +52,11 @@ def test_a_draft_submitted_in_the_last_second_does_not_lapse(story):
         with begin_write():  # it had its turn a second ago, and is written only now
             actions.submit(story.as_("resident01"), proposal, ends - timedelta(seconds=1), may_wait=True)
 
-    overtaken(story.app, "proposal.lapse_draft", submit)
+    run_job_after_change(story.app, "proposal.lapse_draft", submit)
     assert proposal.state == "pooled"
 
 
-def test_of_two_screenings_only_the_one_still_owed_is_called_late(story):
+def test_only_pending_screening_is_marked_overdue(story):
     proposal = story.seconded()
     story.seconded(who="resident02")
     story.clock.forward(timedelta(days=30))
@@ -65,7 +65,7 @@ def test_of_two_screenings_only_the_one_still_owed_is_called_late(story):
         with begin_write() as now:
             screening_actions.screen(story.as_("officer"), proposal, True, None, "形式要件齐备。", now)
 
-    assert overtaken(story.app, "proposal.screening_overdue", screen) == 1
+    assert run_job_after_change(story.app, "proposal.screening_overdue", screen) == 1
 
 
 def test_an_answered_question_is_not_disclosed_as_unanswered(story):
@@ -78,10 +78,10 @@ def test_an_answered_question_is_not_disclosed_as_unanswered(story):
         with begin_write() as now:
             question_actions.answer(story.as_("officer"), question, proposal, "物业", now)
 
-    assert overtaken(story.app, "deliberation.answer_late", answer) == 0
+    assert run_job_after_change(story.app, "deliberation.answer_late", answer) == 0
 
 
-def test_opinions_are_not_called_late_on_what_was_just_withdrawn(story):
+def test_just_withdrawn_proposal_gets_no_overdue_opinions(story):
     proposal = story.deliberating()
     story.clock.forward(timedelta(days=30))
 
@@ -89,11 +89,11 @@ def test_opinions_are_not_called_late_on_what_was_just_withdrawn(story):
         with begin_write() as now:
             actions.withdraw(story.as_("resident01"), proposal, now)
 
-    assert overtaken(story.app, "deliberation.opinion_overdue", withdraw) == 0
+    assert run_job_after_change(story.app, "deliberation.opinion_overdue", withdraw) == 0
 
 
 @pytest.mark.unhung
-def test_appeals_close_with_a_notice_that_the_same_tick_made_longer(story):
+def test_appeal_deadline_follows_notice_extended_in_same_tick(story):
     story.pass_days(10)  # the notice of the rules hangs nowhere either
     story.screened()
     story.clock.move_to(cycles.phases(story.cycle_id)["proposing"].ends_at)
@@ -121,7 +121,7 @@ def test_a_session_whose_record_was_just_entered_is_not_adjourned_as_forgotten(i
             file = attach_file(by, scan, session.ref, session.place_id, session.path, "记录", now)
             enter_record(by, session, start, start + timedelta(hours=1), proceedings, file.id, now)
 
-    overtaken(inside, "session.forgotten", enter)
+    run_job_after_change(inside, "session.forgotten", enter)
     assert council.session.state == "convened"
 
 
@@ -134,7 +134,7 @@ def leave_the_roll(founded, login: str, at: datetime) -> int:
     return person
 
 
-def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
+def test_newly_appointed_person_is_not_anonymized(inside, clock, founded):
     person = leave_the_roll(founded, "resident07", clock.now())
     clock.forward(timedelta(days=3 * 365 + 1))
 
@@ -143,11 +143,11 @@ def test_who_was_just_given_an_office_is_not_forgotten(inside, clock, founded):
             admin = founded.actor("admin", now)
             people_actions.give_role(admin, founded.place(), person, "worker", now.date(), None, now)
 
-    overtaken(inside, "people.forget", appoint)
+    run_job_after_change(inside, "people.forget", appoint)
     assert people.secret(person, "name")
 
 
-class Running:
+class AdvancingClock:
     """A clock that is further each time it is read."""
 
     def __init__(self, clock: ManualClock) -> None:
@@ -158,7 +158,7 @@ class Running:
         return self.clock.now()
 
 
-def test_work_is_done_though_others_act_without_a_gap(story):
+def test_jobs_complete_despite_continuous_user_writes(story):
     for who in ("resident01", "resident02", "resident03"):
         story.seconded(who=who)
     story.clock.forward(timedelta(days=30))
@@ -170,17 +170,17 @@ def test_work_is_done_though_others_act_without_a_gap(story):
             journal.write_audit_entry(officer, "people.sign_in", None, now)
         return job.due(at)
 
-    assert carry_out(story.app, replace(job, due=looks), list(job.due(story.now))) == 3
+    assert run_job_items(story.app, replace(job, due=looks), list(job.due(story.now))) == 3
     assert not asked, "all that is due is read once, not for each thing"
 
 
-def test_by_a_running_clock_one_tick_does_it_all_and_ends(story):
+def test_tick_finishes_all_jobs_with_running_clock(story):
     story.seconded()
     draft = story.draft(who="resident02")
     leave_the_roll(story.founded, "resident07", story.now)
     story.clock.forward(timedelta(days=3 * 365 + 1))
     began = story.now
-    story.app.extensions["clock"] = Running(story.clock)
+    story.app.extensions["clock"] = AdvancingClock(story.clock)
     tick(story.app)
     assert story.now - began < timedelta(milliseconds=MOST_ROUNDS), "each round reads the clock"
     assert tick(story.app) == 0

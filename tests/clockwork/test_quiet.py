@@ -21,60 +21,66 @@ LARGE |= {"notice", "lot", "minutes", "posting", "subject"}
 ALL_OF_A_SORT = re.compile(r"^SCAN (?!CONSTANT|\(subquery)|\((kind|subject_kind|state|job|act)=\?\)")
 
 
-def plan() -> list[tuple[int, int, int, str]]:
+def explain_due_query() -> list[tuple[int, int, int, str]]:
     """How SQLite answers the question whether anything is due: each step's number, that of its parent, its words."""
-    scheduler.awake()
+    scheduler.list_candidate_jobs()
     asked: list[tuple[str, object]] = []
     event.listen(db.engine, "before_cursor_execute", lambda *args: asked.append((args[2], args[3])))
-    scheduler.awake()
+    scheduler.list_candidate_jobs()
     question, parameters = max(asked, key=lambda statement: len(statement[0]))
     return db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", parameters).all()
 
 
-def test_the_clock_walks_through_no_large_table(inside: Flask) -> None:
-    walked = {re.sub(r"_\d+$", "", step.split()[1]) for *_ids, step in plan() if step.startswith("SCAN")}
+def test_scheduler_scans_no_large_table(inside: Flask) -> None:
+    walked = {
+        re.sub(r"_\d+$", "", step.split()[1])
+        for *_ids, step in explain_due_query()
+        if step.startswith("SCAN")
+    }
     assert "announcement" in walked  # so the plan does say it
     assert sorted(walked & LARGE) == []
 
 
-def test_nothing_is_read_whole_for_each_row_of_something_else(inside: Flask) -> None:
-    steps = plan()
+def test_no_query_runs_full_scan_per_row(inside: Flask) -> None:
+    steps = explain_due_query()
     again = {number for number, _parent, _, step in steps if step.startswith("CORRELATED")}
     each = [step for _number, parent, _, step in steps if parent in again]
     assert len(each) > 20
     assert [step for step in each if ALL_OF_A_SORT.search(step)] == []
 
 
-def test_what_is_asked_for_each_row_is_asked_while_few_tables_are_open(inside: Flask) -> None:
-    steps = [step for *_ids, step in plan()]
+def test_correlated_subqueries_run_with_few_tables_open(inside: Flask) -> None:
+    steps = [step for *_ids, step in explain_due_query()]
     last = max(n for n, step in enumerate(steps) if step.startswith("CORRELATED"))
     assert sum(step.startswith(("SCAN", "SEARCH")) for step in steps[last:]) > 80
 
 
-def test_open_cycles_are_gone_through_before_anything_else(inside: Flask) -> None:
-    ordered_jobs, _question, _names = scheduler._among("sqlite")
-    of_cycles = ["cycle.state = " in str(scheduler._there(job)) for job in ordered_jobs]
+def test_jobs_on_open_cycles_come_first_in_due_query(inside: Flask) -> None:
+    ordered_jobs, _question, _names = scheduler._compile_precondition_query("sqlite")
+    of_cycles = ["cycle.state = " in str(scheduler._build_precondition(job)) for job in ordered_jobs]
     assert of_cycles[0]
     assert of_cycles == sorted(of_cycles, reverse=True)
 
 
-def test_announcements_that_were_told_are_passed_by(inside: Flask) -> None:
-    read = [step for *_ids, step in plan() if step.split()[:2] == ["SCAN", "announcement"]]
+def test_sent_announcements_are_skipped(inside: Flask) -> None:
+    read = [step for *_ids, step in explain_due_query() if step.split()[:2] == ["SCAN", "announcement"]]
     assert read == ["SCAN announcement USING INDEX ix_announcement_open"]
 
 
-def test_the_subjects_of_notices_without_a_period_are_passed_by(inside: Flask) -> None:
-    unreleased = {step.partition(" USING ")[2] for *_ids, step in plan() if "released_at=?" in step}
+def test_subjects_of_notices_without_period_are_skipped(inside: Flask) -> None:
+    unreleased = {
+        step.partition(" USING ")[2] for *_ids, step in explain_due_query() if "released_at=?" in step
+    }
     assert unreleased == {"INDEX ix_notice_subject_waiting (released_at=? AND gated>? AND gated<?)"}
 
 
-def test_what_past_years_are_done_with_is_passed_by(inside: Flask) -> None:
-    steps = [step for *_ids, step in plan()]
+def test_finished_work_of_past_years_is_skipped(inside: Flask) -> None:
+    steps = [step for *_ids, step in explain_due_query()]
     assert not {"SCAN supervisor", "SCAN ledger_account"} & set(steps)
     assert sum("ix_ledger_account_with_money (kind=?)" in step for step in steps) == 2
 
 
-def test_where_nothing_was_due_it_is_asked_again_after_a_change_or_in_the_next_hour(inside, clock) -> None:
+def test_idle_job_is_rechecked_after_change_or_next_hour(inside, clock) -> None:
     due_of, hour = inspect.unwrap(scheduler.due_of), clock.now().replace(minute=0, second=0)
     asked, waiting, newest = [], [], [1]
     job = Job("years", lambda at: asked.append(at) or waiting, print, turns_on=lambda _at: newest[0])

@@ -17,12 +17,12 @@ from micro_projects.disclosure.signing.queries import head
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.clock import RehearsalClock, is_rehearsal
-from micro_projects.kernel.clock_jump import Steady, is_synchronised
+from micro_projects.kernel.clock_jump import ClockJumpDetector, is_synchronised
 from micro_projects.ops import rehearsal, startup
-from micro_projects.server.scheduler import Beat, done_work
+from micro_projects.server.scheduler import ClockCheckedWork, done_work
 from micro_projects.web.formatting import day
 from micro_projects.web.transactions import begin_write, measure_clock_jump
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PRODUCTION = {"PRODUCTION": "1", "BASE_URL": "https://projects.example.cn"}
@@ -36,7 +36,7 @@ def clock(home):
 
 @pytest.fixture
 def app(settings):
-    stamp(settings.database_url)
+    stamp_newest_migration(settings.database_url)
     application = create_app(settings)
     yield application
     with application.app_context():
@@ -62,10 +62,10 @@ def days_ahead(clock):
     return round((clock.now() - datetime.now(UTC)) / timedelta(days=1))
 
 
-def test_a_running_server_follows_and_jobs_run_on_their_day(inside, founded, clock, home, run):
+def test_running_server_follows_rehearsal_clock_and_runs_jobs_on_their_day(inside, founded, clock, home, run):
     due = notices.newest(opened(founded, clock.now()).id, "C1")[0].gate_unconfirmed_at
-    inside.extensions["steady"] = Steady(home / "clock", lambda: False)
-    Beat(inside, beat)()
+    inside.extensions["steady"] = ClockJumpDetector(home / "clock", lambda: False)
+    ClockCheckedWork(inside, beat)()
     assert "演练" not in inside.test_client().get("/").text
     result = run("rehearse", "--days", 30, typed="y\n")
     assert result.exit_code == 0, result.output
@@ -80,7 +80,7 @@ def test_a_running_server_follows_and_jobs_run_on_their_day(inside, founded, clo
     assert "printed sheet" not in run("doctor").output
 
 
-def test_an_open_outage_ends_before_the_move(inside, clock, run):
+def test_open_outage_ends_before_clock_is_moved(inside, clock, run):
     with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, True, now - timedelta(hours=1))
     beat(served=False)
@@ -103,14 +103,14 @@ def test_an_open_outage_ends_before_the_move(inside, clock, run):
         (["--days", "1", "--yes"], {"DEMO": "1"}, 2, "tick --until"),
     ],
 )
-def test_a_refused_move_changes_nothing(clock, run, words, more, code, why):
+def test_refused_rehearse_command_leaves_clock_unchanged(clock, run, words, more, code, why):
     result = run("rehearse", *words, typed="n\n", **more)
     assert (result.exit_code, why in result.output) == (code, True), result.output
     assert not is_rehearsal(clock)
     assert not rehearsal.read_offset(db.engine)
 
 
-def test_tick_until_leaves_the_clock_and_says_so(clock, run):
+def test_tick_until_warns_that_clock_is_not_moved(clock, run):
     result = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
     assert result.stdout.split()[1:] == ["done"]
     assert "not moved" in result.stderr
@@ -120,7 +120,7 @@ def test_tick_until_leaves_the_clock_and_says_so(clock, run):
 
 @pytest.mark.skipif(is_synchronised(), reason="a synchronised clock is never checked for jumps")
 def test_tick_until_on_served_data_runs_nothing_and_names_the_command(inside, clock, run):
-    Beat(inside, beat)()
+    ClockCheckedWork(inside, beat)()
     result = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
     assert result.exit_code == 1
     assert "no jobs were run" in result.stderr
@@ -128,7 +128,7 @@ def test_tick_until_on_served_data_runs_nothing_and_names_the_command(inside, cl
 
 
 @pytest.mark.each_database
-def test_production_refuses_the_data_and_its_backup(run, databases, database_kind, tmp_path):
+def test_production_refuses_rehearsal_data_and_its_backup(run, databases, database_kind, tmp_path):
     assert run("rehearse", "--days", 2, "--yes").exit_code == 0
     assert run("backup", tmp_path / "backup").exit_code == 0
     elsewhere = {"HOME": tmp_path / "home", "DATABASE_URL": databases.bare(database_kind)}

@@ -14,7 +14,7 @@ from micro_projects.cli.main import cli
 from micro_projects.community.journal.queries import history
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
-from micro_projects.server.scheduler import RELIED_ON, Unasked, done_work, jobs, tick
+from micro_projects.server.scheduler import RELIED_ON, JobListingError, done_work, jobs, tick
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
@@ -30,7 +30,7 @@ def test_nothing_is_due_before_its_time(inside, founded, clock):
     assert tick(inside) == 0
 
 
-def test_missed_work_is_done_once_and_both_times_are_kept(inside, founded, clock):
+def test_missed_job_runs_once_and_records_due_and_done_times(inside, founded, clock):
     cycle = opened(founded, clock.now())
     notice, _ = notices.newest(cycle.id, "C1")
     due = notice.gate_unconfirmed_at
@@ -46,7 +46,7 @@ def test_missed_work_is_done_once_and_both_times_are_kept(inside, founded, clock
     assert released[0].person_id is None
 
 
-def test_the_command_does_what_is_due_until_the_time_it_is_told(inside, founded, clock, environment):
+def test_tick_command_runs_jobs_until_given_time(inside, founded, clock, environment):
     def until(typed: str, **more: str) -> tuple[int, list[datetime]]:
         result = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)
         db.session.rollback()
@@ -71,7 +71,7 @@ def test_a_clock_set_back_changes_nothing(inside, founded, clock):
     assert tick(inside) == 0
 
 
-def test_ticks_at_once_do_nothing_twice(inside, founded, clock):
+def test_concurrent_ticks_run_each_job_once(inside, founded, clock):
     cycle = opened(founded, clock.now())
     clock.forward(timedelta(days=40))
     together = threading.Barrier(4)
@@ -92,7 +92,7 @@ def test_ticks_at_once_do_nothing_twice(inside, founded, clock):
     assert len(done_work("notice.gate")) == 1
 
 
-def test_a_long_tick_shows_life_between_two_things(inside, founded, clock):
+def test_long_tick_sends_heartbeat_between_jobs(inside, founded, clock):
     opened(founded, clock.now())
     clock.forward(timedelta(days=40))
     signs: list[None] = []
@@ -107,16 +107,16 @@ def unlistable(inside, home):
     (home / "files" / "aa" / ("a" * 24)).symlink_to(home / "gone")
 
 
-def test_a_kind_of_work_that_cannot_be_asked_holds_up_no_other(inside, founded, clock, unlistable):
+def test_failing_job_query_does_not_block_other_jobs(inside, founded, clock, unlistable):
     opened(founded, clock.now())
     clock.forward(timedelta(days=40))
-    with pytest.raises(Unasked, match=r"files\.sweep"):  # so that /readyz does not say ready
+    with pytest.raises(JobListingError, match=r"files\.sweep"):  # so that /readyz does not say ready
         tick(inside)
     db.session.rollback()
     assert len(done_work("notice.gate")) == 1
 
 
-def test_the_command_names_it_in_one_line(founded, environment, unlistable):
+def test_command_reports_failing_job_in_one_line(founded, environment, unlistable):
     result = CliRunner().invoke(cli, ["tick"], env=environment)
     assert result.exit_code == 1
     (line,) = result.output.splitlines()
@@ -125,7 +125,7 @@ def test_the_command_names_it_in_one_line(founded, environment, unlistable):
 
 
 @pytest.mark.unhung
-def test_no_gate_opens_while_it_cannot_be_said_which_notices_must_run_again(inside, founded, clock):
+def test_no_notice_takes_effect_while_extension_query_fails(inside, founded, clock):
     cycle = opened(founded, clock.now())
     with begin_write():
         notices.newest(cycle.id, "C1")[0].calendar_version = "99"

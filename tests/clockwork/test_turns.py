@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import NullPool, text
 from sqlalchemy.exc import OperationalError
 
-from micro_projects.db.advisory_locks import CLOCK, SIGNER, long_turn_if_free, turn, turn_if_free
+from micro_projects.db.advisory_locks import CLOCK, SIGNER, hold_lock, try_lock, try_long_lock
 from micro_projects.db.engine import create_engine
 
 LOSE = "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted AND objid = :whose"
@@ -17,37 +17,37 @@ WHERE locktype = 'advisory' AND granted AND objid = :whose AND datname = current
 
 
 @pytest.mark.postgres
-def test_one_at_a_time_until_it_is_lost(database_url: str) -> None:
+def test_leader_lock_is_exclusive_until_lost(database_url: str) -> None:
     engine, other = (create_engine(database_url, poolclass=NullPool) for _ in range(2))
-    first = turn_if_free(engine, CLOCK)
+    first = try_lock(engine, CLOCK)
     assert first.__enter__()
-    with turn_if_free(other, CLOCK) as second, turn(other, SIGNER):
+    with try_lock(other, CLOCK) as second, hold_lock(other, SIGNER):
         assert not second
     with other.begin() as connection:
         connection.execute(text(LOSE), {"whose": CLOCK})
-    with turn(other, CLOCK), turn_if_free(other, CLOCK) as third:
+    with hold_lock(other, CLOCK), try_lock(other, CLOCK) as third:
         assert not third
     with pytest.raises(OperationalError):
         first.__exit__(None, None, None)
 
 
 @pytest.mark.postgres
-def test_a_long_turn_is_heard_from(database_url: str) -> None:
+def test_long_running_leader_sends_heartbeats(database_url: str) -> None:
     engine = create_engine(database_url, poolclass=NullPool)
 
     def silent_since() -> datetime:
         with engine.connect() as connection:
             return connection.scalars(text(SILENT), {"whose": CLOCK}).one()
 
-    with long_turn_if_free(engine, CLOCK) as keep, long_turn_if_free(engine, CLOCK) as second:
+    with try_long_lock(engine, CLOCK) as keep, try_long_lock(engine, CLOCK) as second:
         assert second is None
         before = silent_since()
         keep()
         assert silent_since() > before
 
 
-def test_sqlite_has_one_machine(database_url: str) -> None:
+def test_leader_lock_is_always_granted_on_sqlite(database_url: str) -> None:
     engine = create_engine(database_url, poolclass=NullPool)
-    with turn_if_free(engine, CLOCK) as first, turn_if_free(engine, CLOCK) as second:
+    with try_lock(engine, CLOCK) as first, try_lock(engine, CLOCK) as second:
         assert first
         assert second

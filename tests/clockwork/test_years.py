@@ -16,7 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.server import scheduler
 from micro_projects.supervision.audits.flags.queries import same_origin
 from micro_projects.web.context import now
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
 
@@ -66,7 +66,7 @@ OVER = {
 }
 
 
-def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
+def insert_rows(numbers: range, tables: dict[str, dict[str, object]]) -> None:
     """Rows in bulk, past every guard: what is not said and must be given is long ago, or the row's number."""
     db.session.rollback()
     with closing(sqlite3.connect(str(db.engine.url.database))) as connection, connection:
@@ -88,11 +88,11 @@ def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
 
 def due() -> list[tuple[str, str]]:
     """What a tick finds, without the tests' own second look."""
-    awake, due_of = inspect.unwrap(scheduler.awake), inspect.unwrap(scheduler.due_of)
+    awake, due_of = inspect.unwrap(scheduler.list_candidate_jobs), inspect.unwrap(scheduler.due_of)
     return [(job.name, item.key) for job in awake() for item in due_of(job, now())]
 
 
-def steps(work: Callable[[], object] = due) -> int:
+def count_sqlite_steps(work: Callable[[], object] = due) -> int:
     """Of the second time that it finds nothing: of the second tick of an hour."""
     assert work() == []
     connection, taken = db.session.connection().connection.driver_connection, count()
@@ -105,24 +105,24 @@ def steps(work: Callable[[], object] = due) -> int:
 
 
 @pytest.mark.parametrize("what", OVER)
-def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str) -> None:
-    put(range(1, 3), OVER[what])
-    few = steps()
-    put(range(3, 300), OVER[what])
+def test_finished_records_add_no_cost_to_idle_tick(inside: Flask, clock, what: str) -> None:
+    insert_rows(range(1, 3), OVER[what])
+    few = count_sqlite_steps()
+    insert_rows(range(3, 300), OVER[what])
     clock.forward(timedelta(hours=1))
-    assert 1_000 < steps() <= few
+    assert 1_000 < count_sqlite_steps() <= few
 
 
 def steps_for_each(name: str, tables: dict[str, dict[str, object]]) -> float:
     """What it costs a kind of work to pass one more of these by."""
     (job,) = (candidate for candidate in scheduler.jobs() if candidate.name == name)
-    put(range(1, 3), tables)
-    few = steps(lambda: list(job.due(now())))
-    put(range(3, 103), tables)
-    return (steps(lambda: list(job.due(now()))) - few) / 100
+    insert_rows(range(1, 3), tables)
+    few = count_sqlite_steps(lambda: list(job.due(now())))
+    insert_rows(range(3, 103), tables)
+    return (count_sqlite_steps(lambda: list(job.due(now()))) - few) / 100
 
 
-def test_of_a_cycle_with_a_project_under_way_nothing_else_is_read(inside: Flask) -> None:
+def test_cycle_end_job_cheaply_skips_cycle_with_active_project(inside: Flask) -> None:
     under_way = {
         "cycle": {"state": "open"},
         "phase": {"name": "proposing", "ends_at": PAST},
@@ -185,13 +185,13 @@ def test_an_open_cycle_with_nothing_due_costs_every_tick_few_steps(inside: Flask
     most, tables = WAITING[what]
 
     def of_cycles() -> list[str]:
-        awake = inspect.unwrap(scheduler.awake)()
+        awake = inspect.unwrap(scheduler.list_candidate_jobs)()
         return [job.name for job in awake if job.name.startswith(("cycle.", "proposal.", "round.freeze"))]
 
-    put(range(1, 3), tables)
-    few = steps(of_cycles)
-    put(range(3, 103), tables)
-    assert 0 < (steps(of_cycles) - few) / 100 <= most
+    insert_rows(range(1, 3), tables)
+    few = count_sqlite_steps(of_cycles)
+    insert_rows(range(3, 103), tables)
+    assert 0 < (count_sqlite_steps(of_cycles) - few) / 100 <= most
 
 
 YEARS = """
@@ -212,7 +212,7 @@ ANALYZE notice, notice_subject, posting_report
 @pytest.mark.postgres
 @pytest.mark.parametrize("plans", ["force_generic_plan", "force_custom_plan"])
 def test_postgresql_reads_no_notice_of_past_years(inside: Flask, plans: str) -> None:
-    ask, awake = db.session.connection().exec_driver_sql, inspect.unwrap(scheduler.awake)
+    ask, awake = db.session.connection().exec_driver_sql, inspect.unwrap(scheduler.list_candidate_jobs)
     ask(f"SET LOCAL session_replication_role = replica; SET LOCAL plan_cache_mode = {plans}; {YEARS}")
     read = "SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_xact_user_tables WHERE starts_with(relname, 'notice')"
     for _ in range(3):  # from then on the statement is prepared
@@ -223,27 +223,27 @@ def test_postgresql_reads_no_notice_of_past_years(inside: Flask, plans: str) -> 
     assert ask(read).scalar_one() - before < 100
 
 
-def test_what_several_kinds_of_work_turn_on_is_read_once(inside: Flask) -> None:
-    put(range(1, 3), OVER["rounds"] | OVER["questions"])
+def test_data_shared_by_jobs_is_read_once(inside: Flask) -> None:
+    insert_rows(range(1, 3), OVER["rounds"] | OVER["questions"])
     scheduler.tick(inside)
-    with counted() as asked:
+    with record_statements() as asked:
         assert scheduler.tick(inside) == 0
     moved = [statement for statement in asked if statement.startswith("SELECT id, ")]
     assert len(moved) == len(set(moved)) == 2
 
 
-def test_the_auditor_reads_nothing_that_was_done_for_others_years_ago(inside: Flask) -> None:
+def test_auditor_query_skips_old_assisted_actions(inside: Flask) -> None:
     helped = {"journal": {"on_behalf_of": OWN}}
-    put(range(1, 3), helped)
-    few = steps(lambda: same_origin([""], now()))
-    put(range(3, 300), helped)
-    assert steps(lambda: same_origin([""], now())) <= few
+    insert_rows(range(1, 3), helped)
+    few = count_sqlite_steps(lambda: same_origin([""], now()))
+    insert_rows(range(3, 300), helped)
+    assert count_sqlite_steps(lambda: same_origin([""], now())) <= few
 
 
-def test_what_was_done_about_questions_is_not_read_while_none_waits(inside: Flask) -> None:
-    put(range(1, 3), OVER["questions"])
+def test_question_history_is_not_read_when_none_is_pending(inside: Flask) -> None:
+    insert_rows(range(1, 3), OVER["questions"])
     jobs = [job for job in scheduler.jobs() if job.name.startswith("deliberation.answer_")]
-    with counted() as asked:
+    with record_statements() as asked:
         assert [list(job.due(now())) for job in jobs] == [[], []]
     assert len(asked) == 2
 
@@ -256,20 +256,20 @@ def test_what_was_done_about_questions_is_not_read_while_none_waits(inside: Flas
         ("conversation.cut", "conversation", {"state": "closed"}),
     ],
 )
-class TestAmongWhatIsOver:
+class TestAmongFinishedRecords:
     @pytest.fixture(autouse=True)
     def years(self, inside: Flask) -> None:
-        put(range(1, 9), OVER["rounds"] | OVER["conversations"])
-        put(range(9, 10), {"subject": {}})
+        insert_rows(range(1, 9), OVER["rounds"] | OVER["conversations"])
+        insert_rows(range(9, 10), {"subject": {}})
 
     def test_what_was_left_undone_long_ago_is_found(self, job, table, row) -> None:
-        put(range(9, 10), {table: row})
+        insert_rows(range(9, 10), {table: row})
         assert job in dict(due())
 
     def test_a_step_is_found_at_once_also_by_a_clock_that_was_behind_it(self, clock, job, table, row) -> None:
         assert due() == []
         soon = clock.now() + timedelta(seconds=1)
-        put(range(9, 10), {table: row | {"state_since": f"{soon:%Y-%m-%d %H:%M:%S.%f}"}})
+        insert_rows(range(9, 10), {table: row | {"state_since": f"{soon:%Y-%m-%d %H:%M:%S.%f}"}})
         due()
         clock.move_to(soon)
         assert job in dict(due())

@@ -11,7 +11,7 @@ from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.kernel.subject import Subject
 
 
-def test_the_answer_is_per_kind():
+def test_hook_is_dispatched_by_kind():
     calls = Calls()
     calls.answer("title", "proposal", lambda subject, *, short: f"P{subject.id}{short}")
     calls.answer("title", "project", lambda subject, *, short: f"X{subject.id}{short}")
@@ -21,19 +21,19 @@ def test_the_answer_is_per_kind():
     assert not calls.knows("title", "round")
 
 
-def test_nobody_answering_is_said():
+def test_missing_hook_implementation_is_reported():
     with pytest.raises(LookupError, match="nobody answers title for round"):
         Calls()("title", "round")
 
 
-def test_a_lookup_error_inside_an_answer_is_not_taken_for_no_answer():
+def test_lookup_error_in_hook_is_not_treated_as_missing_hook():
     calls = Calls()
     calls.answer("title", "round", lambda: {}["missing"])
     with pytest.raises(KeyError, match="missing"):
         calls("title", "round")
 
 
-def test_registering_again_is_harmless_and_replacing_is_a_mistake():
+def test_reregistering_hook_is_allowed_but_replacing_fails():
     calls = Calls()
 
     def first():
@@ -46,7 +46,7 @@ def test_registering_again_is_harmless_and_replacing_is_a_mistake():
     assert calls("size", "round") == 1
 
 
-def test_an_event_reaches_every_listener_once_lowest_room_first():
+def test_event_reaches_each_listener_once_in_registration_order():
     calls = Calls()
     heard = []
 
@@ -62,7 +62,7 @@ def test_an_event_reaches_every_listener_once_lowest_room_first():
     assert calls.emit("opened", "round", "R1") == []
 
 
-def test_the_kinds_that_answer_are_listed_in_the_rooms_order():
+def test_hook_kinds_are_listed_in_registration_order():
     calls = Calls()
     for kind in ("proposal", "cycle"):
         calls.answer("facts", kind, dict)
@@ -70,7 +70,7 @@ def test_the_kinds_that_answer_are_listed_in_the_rooms_order():
     assert calls.kinds("facts") == ["proposal", "cycle"]
 
 
-def test_hooks_are_shared_in_both_directions(monkeypatch):
+def test_string_and_typed_hooks_share_registrations(monkeypatch):
     hook = letter_hooks.describe_subjects
     monkeypatch.setattr(hook, "functions", {})
     calls.answer("describe", "old", lambda ids: ("old", ids))
@@ -84,7 +84,7 @@ def test_hooks_are_shared_in_both_directions(monkeypatch):
         calls("describe", "round", [])
 
 
-def test_events_are_shared_in_both_directions_for_their_own_kind(monkeypatch):
+def test_string_and_typed_events_share_listeners_per_kind(monkeypatch):
     event = cycle_hooks.check_cycle_unfinished
     monkeypatch.setattr(event, "functions", {})
     event.bind(lambda cycle_id: cycle_id == 1).register()
@@ -93,7 +93,7 @@ def test_events_are_shared_in_both_directions_for_their_own_kind(monkeypatch):
     assert calls.emit("cycle_unfinished", "round", 2) == []
 
 
-def test_a_program_s_own_call_works_and_an_announcement_can_name_it(monkeypatch):
+def test_custom_string_hook_can_exclude_announcement_recipients(monkeypatch):
     hook = delivery_hooks.find_excluded_recipients
     monkeypatch.setattr(hook, "functions", {})
     calls.answer("away", "trip", lambda subject_id, entries: entries[:1])
@@ -102,7 +102,7 @@ def test_a_program_s_own_call_works_and_an_announcement_can_name_it(monkeypatch)
     assert calls.kinds("away") == ["trip"]
 
 
-def test_the_former_tables_name_the_same_functions():
+def test_legacy_hook_tables_list_current_functions():
     assert hook_tables.CYCLES_ANSWERS["describe", "cycle"] is hooks.describe
     assert ("need_not_vote", "round") in hook_tables.VOTING_ANSWERS
     assert ("lot_drawn", "tie") in [(name, kind) for name, kind, _ in hook_tables.VOTING_LISTENS]

@@ -6,14 +6,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.demo.old_signatures import accept_code_keyword, accept_single_claim
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.founded
-def test_what_takes_several_people_today_still_takes_one(inside, founded, clock) -> None:
+def test_bulk_functions_still_accept_single_person(inside, founded, clock) -> None:
     sys.modules.pop("micro_projects.voting.paper_letters", None)
     with pytest.warns(DeprecationWarning, match="is now"):
         letters = import_module("micro_projects.voting.paper_letters")
@@ -23,7 +23,9 @@ def test_what_takes_several_people_today_still_takes_one(inside, founded, clock)
         letters.handed_in(first, round_, now)
         letters.handed_in([other], round_, now)
     assert {
-        notification.person_id for notification in db.session.query(Letter) if round_.code in notification.url
+        notification.person_id
+        for notification in db.session.query(Notification)
+        if round_.code in notification.url
     } == {
         first,
         other,

@@ -9,7 +9,7 @@ import click
 import pytest
 from flask import Flask
 
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.compat.legacy.calls import EVENTS, HOOKS, calls
 
 HERE = Path(__file__).parent / "release_0_1_0"
@@ -21,7 +21,7 @@ def released(what: str) -> dict[str, list[str]]:
     return {name: values.split() for name, _, values in (line.rpartition(":") for line in lines)}
 
 
-def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
+def test_released_routes_keep_names_and_methods(app: Flask) -> None:
     # The cycle converter matches every year, and later batches too.
     there = {
         (r.rule.replace("<cycle:", "<int:"), f"{method}={r.endpoint}")
@@ -39,7 +39,7 @@ def test_every_refusal_has_its_code_and_status() -> None:
             assert f"{refusal.code},{refusal.status}" == was, (module, name)
 
 
-def test_every_call_is_answered_and_every_event_heard(app: Flask) -> None:
+def test_released_hooks_and_events_still_have_handlers(app: Flask) -> None:
     there = {(f"call {name}", kind) for name in HOOKS for kind in calls.kinds(name)}
     there |= {
         (f"event {name}", only or key) for name, (event, only) in EVENTS.items() for key in event.functions
@@ -47,9 +47,9 @@ def test_every_call_is_answered_and_every_event_heard(app: Flask) -> None:
     assert {(name, kind) for name, kinds in released("calls").items() for kind in kinds} - there == set()
 
 
-def test_every_command_takes_its_arguments_and_flags_and_needs_no_other() -> None:
+def test_commands_accept_released_arguments_and_require_no_new_ones() -> None:
     for name, took in released("commands").items():
-        command: click.Command = attach()
+        command: click.Command = register_commands()
         for word in name.split():
             assert isinstance(command, click.Group), name
             command = command.commands[word]

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from support.founded import PASSWORD
 
 
-def came(client: Any, part: str) -> tuple[RollEntry, str]:
+def find_counter_link(client: Any, part: str) -> tuple[RollEntry, str]:
     """A worker finds a resident; the first link of the page with `part` in its address."""
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
     entry = people.roll(places.place("FT-LH").id)[45]
@@ -29,7 +29,7 @@ def came(client: Any, part: str) -> tuple[RollEntry, str]:
 @pytest.mark.founded
 def test_an_objection_is_entered_for_the_resident(client, inside, founded, clock):
     opened(founded, clock.now())
-    entry, link = came(client, "/enter?resident=")
+    entry, link = find_counter_link(client, "/enter?resident=")
     form = client.get(link).get_data(as_text=True)
     assert f'name="resident" value="{entry.code}"' in form
     fields = {

@@ -10,11 +10,11 @@ from sqlalchemy import select, update
 
 from makers import counter
 from makers.cycles import opened
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -49,29 +49,29 @@ def never_signs_in(proposal):
         db.session.execute(update(Account).filter_by(person_id=proposal.author_id).values(password_hash=""))
 
 
-def asked(login="worker1"):
-    query = select(Letter).filter_by(person_id=counter.person_of(login)).order_by(Letter.id)
+def relay_notifications(login="worker1"):
+    query = select(Notification).filter_by(person_id=counter.person_of(login)).order_by(Notification.id)
     return [notification for notification in db.session.scalars(query) if "收不到消息" in notification.msgid]
 
 
 @pytest.mark.parametrize("reached_by", ["account", "sms", ""])
-def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story, inside, clock, reached_by):
+def test_worker_is_guided_to_offline_authors_appeal(story, inside, clock, reached_by):
     proposal, visits = story.seconded(), Visits(inside, clock)
     if reached_by != "account":
         never_signs_in(proposal)
     if reached_by == "sms":
         assert people.secret(proposal.author_id, "phone")
-        counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
+        counter.override_settings(visits, sms_url="http://127.0.0.1/never-asked")
     with begin_write() as now:
         screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
-    assert len(asked()) == (0 if reached_by else 1)
-    for notification in asked():
+    assert len(relay_notifications()) == (0 if reached_by else 1)
+    for notification in relay_notifications():
         assert notification.url == f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
         assert proposal.code in visits.sees("worker1", notification.url)
         assert "申诉" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 
-def test_the_workers_hear_when_and_where_an_appeal_is_heard(story, inside, clock):
+def test_workers_are_notified_of_offline_authors_appeal_hearing(story, inside, clock):
     proposal, visits = story.seconded(), Visits(inside, clock)
     with begin_write() as now:
         screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
@@ -85,13 +85,13 @@ def test_the_workers_hear_when_and_where_an_appeal_is_heard(story, inside, clock
     with begin_write() as now:
         convening.cancel(chair, session, "台风", now)
     at_counter = f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
-    assert [notification.url for notification in asked()] == [at_counter] * 3
+    assert [notification.url for notification in relay_notifications()] == [at_counter] * 3
     page = visits.sees("worker1", "/letters")
     for expected in ("在二楼会议室由议事会审议", "在一楼大厅由议事会审议", "这次不用到会"):
         assert expected in page
 
 
-def test_the_counter_lists_an_authors_proposal_and_offers_no_second_of_it(story, inside, clock):
+def test_counter_lists_own_proposal_without_offering_to_second_it(story, inside, clock):
     proposal = story.submitted()
     page = Visits(inside, clock).sees(
         "worker1", f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
@@ -100,19 +100,19 @@ def test_the_counter_lists_an_authors_proposal_and_offers_no_second_of_it(story,
     assert f"附议：{proposal.title}" not in page
 
 
-def test_the_workers_hear_of_an_author_who_must_amend(story):
+def test_workers_are_notified_when_offline_author_must_amend(story):
     proposal = story.screened()
     never_signs_in(proposal)
     story.pass_days(8)
     with begin_write() as now:
-        notice = newest(proposal, "D1")
+        notice = latest_notice(proposal, "D1")
         disclosure_hooks.apply_upheld_objection(
             "proposal", proposal.id, notice, "substance", story.as_("officer2"), now
         )
-    assert ["修改文本" in notification.msgid for notification in asked()] == [True]
+    assert ["修改文本" in notification.msgid for notification in relay_notifications()] == [True]
 
 
-def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(story):
+def test_merge_offer_is_relayed_by_workers_and_text_credited_to_author(story):
     first, second = story.screened(), story.screened(True, OTHER, "resident02")
     story.pass_until(first, "deliberating")
     first, second = proposals.by_id(first.id), proposals.by_id(second.id)
@@ -120,27 +120,27 @@ def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(sto
         never_signs_in(proposal)
     with begin_write() as now:
         offer = texts.offer_merge(story.as_("worker1"), first, [second], TEXT, now)
-    assert [OTHER.title in notification.facts for notification in asked()] == [True]
+    assert [OTHER.title in notification.facts for notification in relay_notifications()] == [True]
     with begin_write() as now:
         texts.answer_merge(story.as_("worker1"), offer, second, True, now)
-    assert [line.version.made_by for line in versions.of(first.id)] == [first.author_id] * 2
+    assert [line.version.made_by for line in versions.list_versions(first.id)] == [first.author_id] * 2
 
 
-def test_the_workers_hear_of_an_objector_who_may_appeal_but_not_who_it_is(story):
+def test_workers_are_notified_of_appeal_right_without_objectors_name(story):
     proposal = story.screened()
     story.pass_days(8)
-    visits, notice = Objecting(story), newest(proposal, "D1")
+    visits, notice = Objecting(story), latest_notice(proposal, "D1")
     story.pass_days(1)
     entered, own = visits.letter(notice, proposal.code), visits.objects("resident03", notice, proposal.code)
     assert re.search(r"答复后\d+个工作日内", visits.sees("worker2", f"{entered}/slip"))
     for at in (entered, own):
         visits.decides(visits.takes_up(at), "rejected")
-    (notification,) = asked()
+    (notification,) = relay_notifications()
     assert (notification.url, "赵" in notification.facts) == (entered, False)
     assert "为提出人代办" in visits.sees("worker1", notification.url)
 
 
-def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(story, inside, clock):
+def test_worker_is_guided_to_offline_authors_carry_over(story, inside, clock):
     proposal = story.deliberating()
     never_signs_in(proposal)
     with begin_write() as now:
@@ -152,14 +152,14 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
     opened(story.founded, story.now, year=2027)
     story.pass_days(1)
     story.pass_days(13)
-    (notification,) = asked()
+    (notification,) = relay_notifications()
     visits = Visits(inside, clock)
     assert "带到2027年第1批" in visits.sees("worker1", "/letters")
     assert proposal.code in visits.sees("worker1", notification.url)
     assert "带到下一批" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 
-def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, clock, founded):
+def test_workers_are_told_which_drawn_participants_to_contact(inside, clock, founded):
     with begin_write() as now:
         worker, soon = founded.actor("worker1", now), now + timedelta(hours=1)
         plan = forums.Plan(
@@ -187,6 +187,6 @@ def test_the_workers_hear_whom_of_those_drawn_for_a_forum_they_must_ask(inside, 
         part_actions.reply(
             worker, forum, "decline", now, participant_id=forum_queries.numbered(forum.id)[0].row.id
         )
-    drawn, next_ = asked()
+    drawn, next_ = relay_notifications()
     assert ('"1, 2, 3, 4, 5, 6"' in drawn.facts, '"7"' in next_.facts) == (True, True)
     assert drawn.url == f"/forums/{forum.code}/run"

@@ -6,7 +6,7 @@ import pytest
 
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll
@@ -39,14 +39,14 @@ def entry(here: Neighbourhood) -> RollEntry:
 
 
 @pytest.mark.each_database
-def test_a_worker_who_did_not_answer_enters_her_reply(
+def test_uninvolved_worker_enters_residents_reply(
     here: Neighbourhood, visits: Visits, entry: RollEntry
 ) -> None:
     counter, person = f"/c/FT-LH/counter/{entry.code}", entry.person_id
     form = visits.opens("worker1", counter).link("/c/FT-LH/matters/new?resident=")
     at = visits.presses("worker1", form, "/matters/new", text="井盖缺失").path
     db.session.rollback()
-    service_request = here.answer(queries.matter(at.rpartition("/")[2]), "worker1")
+    service_request = here.answer(queries.by_code(at.rpartition("/")[2]), "worker1")
     hers = visits.opens("worker2", counter).link(at)
     own = visits.opens("worker1", hers)
     assert "请换一位没有经办的工作人员" in own.text
@@ -60,11 +60,11 @@ def test_a_worker_who_did_not_answer_enters_her_reply(
     here.answer(here.read(service_request), "worker1")
     visits.presses("worker2", hers, "/reply", solved="yes")
     assert here.read(service_request).state == "solved"
-    line = db.session.scalars(db.select(JournalEntry).filter_by(act="matter.confirm")).one()
+    line = db.session.scalars(db.select(AuditEntry).filter_by(act="matter.confirm")).one()
     assert (line.person_id, line.on_behalf_of) == (here.as_("worker2").id, person)
 
 
-def test_nothing_is_entered_for_who_left_the_roll(
+def test_reply_for_departed_resident_is_refused(
     here: Neighbourhood, visits: Visits, entry: RollEntry
 ) -> None:
     service_request = here.answer(here.trouble("井盖缺失", "worker1", resident=entry), "worker1")
@@ -74,7 +74,7 @@ def test_nothing_is_entered_for_who_left_the_roll(
     visits.presses("worker2", page, "/reply", 403, solved="yes")
 
 
-def test_the_counter_does_not_tell_what_somebody_sent_themselves(here: Neighbourhood, visits: Visits) -> None:
+def test_counter_hides_self_submitted_reports(here: Neighbourhood, visits: Visits) -> None:
     service_request = here.answer(here.trouble("井盖缺失"), "worker1")
     entry = people.entry_of(service_request.reporter_id)
     assert entry is not None
@@ -85,7 +85,7 @@ def test_the_counter_does_not_tell_what_somebody_sent_themselves(here: Neighbour
     visits.sends("worker2", f"/matters/{service_request.code}/reply", 403, solved="yes", resident=entry.code)
 
 
-def test_a_grids_own_worker_is_not_led_to_an_empty_choice_of_counters(here: Neighbourhood) -> None:
+def test_grid_worker_is_not_shown_counter_link(here: Neighbourhood) -> None:
     visits = Visits(here.app, here.clock)
     led = ['href="/counter"' in visits.opens(who, "/").html for who in ("resident40", "worker1")]
     assert led == [False, True]

@@ -11,8 +11,8 @@ from micro_projects.kernel import base32
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -22,7 +22,7 @@ COUNTER = "/c/FT-LH/counter"
 @pytest.fixture
 def voting(inside, clock, founded):
     """Three proposals on the ballot of an open round."""
-    story = Story(inside, clock, founded)
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
@@ -30,10 +30,10 @@ def voting(inside, clock, founded):
     return story
 
 
-def test_every_way_to_vote_brings_the_voter_along(client, voting):
+def test_paper_and_voting_code_channels_prefill_voter(client, voting):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
     entry = people.roll(voting.founded.community)[200]
-    with counted() as asked:
+    with record_statements() as asked:
         page = client.get(f"{COUNTER}/{entry.code}").get_data(as_text=True)
     assert len(asked) <= 12, asked
     allowed = voting.round.channels.split()
@@ -58,8 +58,8 @@ def test_every_way_to_vote_brings_the_voter_along(client, voting):
 
 
 @pytest.mark.parametrize("channels", ["web", "web booth"])
-def test_a_vote_that_is_cast_elsewhere_is_not_denied(inside, clock, founded, channels):
-    story = Story(inside, clock, founded)
+def test_counter_mentions_open_round_that_has_no_counter_channel(inside, clock, founded, channels):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle(channels=channels)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
@@ -68,13 +68,13 @@ def test_a_vote_that_is_cast_elsewhere_is_not_denied(inside, clock, founded, cha
     assert ("现在没有投票" in page, "正在投票，但现在不能在窗口投" in page) == (False, True)
 
 
-def test_a_household_too_large_to_list_is_said_to_be(inside, clock, founded):
+def test_oversized_household_shows_truncation_note(inside, clock, founded):
     with begin_write() as now:
         by = founded.actor("admin", now)
         for _ in range(51):
             person = people_actions.add_person(by, "周一", now)
             people_actions.enrol(founded.community, None, person.id, "集体户", now)
-    story = Story(inside, clock, founded)
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()

@@ -54,7 +54,7 @@ def counter(inside: Flask, clock: ManualClock, founded: Founded) -> Counter:
     return Counter(inside, clock, founded)
 
 
-def test_a_telephone_of_two_residents_names_neither(counter: Counter) -> None:
+def test_shared_phone_number_matches_neither_resident(counter: Counter) -> None:
     here = counter.founded.place().id
     counter.lives("测试甲", "TEST00000001", here)
     second = counter.lives("测试乙", "TEST00000002", here)
@@ -80,7 +80,7 @@ def test_a_resident_is_found_though_somebody_elsewhere_has_their_telephone(
     assert counter.seconded() == [own]
 
 
-def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) -> None:
+def test_signature_sheet_is_refused_if_selected_resident_left_roll(counter: Counter) -> None:
     place, code = counter.founded.place(), counter.at.split("/")[2]
     both = [db.session.get_one(RollEntry, counter.lives("测试甲", f"TEST0000000{n}", place.id)) for n in "12"]
     ticked = [entry.code for entry in both]
@@ -91,9 +91,7 @@ def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) 
     assert counter.seconded() == []
 
 
-def test_in_a_large_house_a_household_is_found_whole_and_nobody_is_taken_for_the_only_one(
-    counter: Counter, client: FlaskClient
-) -> None:
+def test_large_building_search_returns_complete_household(counter: Counter, client: FlaskClient) -> None:
     here, code = counter.founded.place().id, counter.at.split("/")[2]
     doors = ["77-1-101", "77-2-909", *["77-1-202"] * search.LOOKED_AT, "77-1-101", "77-2-808"]
     with begin_write() as now:
@@ -117,7 +115,7 @@ def test_in_a_large_house_a_household_is_found_whole_and_nobody_is_taken_for_the
     assert " checked" not in sheet
 
 
-def test_who_is_found_stands_in_the_order_of_the_doors(counter: Counter) -> None:
+def test_results_are_sorted_by_door_number(counter: Counter) -> None:
     here, doors = counter.founded.place().id, ["2栋902", "2栋1001", "10栋101"]
     with begin_write() as now:
         by = counter.founded.actor("admin", now)

@@ -10,7 +10,7 @@ from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.cycles import actions, queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year.queries import find_available, load_year_totals
@@ -44,7 +44,7 @@ def end_batch(story):
     assert story.cycle.state == "ended"
 
 
-def test_one_form_repeats_the_rules_but_not_the_grant(story, visits):
+def test_next_batch_reuses_rules_without_granting_budget_again(story, visits):
     assert visits.sends("worker1", FORM, cut_off="2026-04-30") == "/c/FT-LH/2026B2"
     second = queries.cycle("FT-LH", "2026B2")
     assert (second.state, second.pack_hash) == ("open", story.cycle.pack_hash)
@@ -111,7 +111,7 @@ def test_officer_closes_the_year_early_once_every_batch_has_ended(story, visits)
 
 
 def test_doctor_finds_new_rules_that_skipped_the_council(story):
-    by, rules = story.as_("moderator"), Pack(seconders=1).frozen().decode()
+    by, rules = story.as_("moderator"), Ruleset(seconders=1).frozen().decode()
     with begin_write() as now:
         cycle = actions.save_plan(by, story.founded.place(), 2026, 2, rules, dates(now), now)
         for step in ("repeat", "open_batch"):

@@ -8,12 +8,12 @@ from makers import cycles
 from makers.visits import Visits
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions, desk, queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import OTHER
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.statements import counted
-from support.terms import leaves, takes_office
+from support.desks import find_task_lines
+from support.statements import record_statements
+from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
 NOBODY = "现在没有人担任"
@@ -25,16 +25,16 @@ def empty(founded, clock):
     cycles.opened(founded, clock.now())
 
     def vacancy_tasks(login):
-        lines = desk_lines(founded.actor(login, clock.now()), clock.now(), NOBODY)
+        lines = find_task_lines(founded.actor(login, clock.now()), clock.now(), NOBODY)
         return [(line["what"].partition("：")[0], line["url"], line["waits"]) for line in lines]
 
     return vacancy_tasks
 
 
 @pytest.mark.each_database
-def test_from_the_day_the_last_term_ends_until_a_successors_begins(inside, founded, clock, empty):
-    leaves(founded, "moderator", "moderator")
-    leaves(founded, "moderator2", "moderator", in_days=1)
+def test_vacancy_task_shows_between_terms(inside, founded, clock, empty):
+    end_staff_role(founded, "moderator", "moderator")
+    end_staff_role(founded, "moderator2", "moderator", in_days=1)
     takes_office(founded, "resident01", "moderator", "FT-LH", in_days=2)
     assert empty("admin") == []
     Visits(inside, clock).days(1)
@@ -61,39 +61,39 @@ def test_from_the_day_the_last_term_ends_until_a_successors_begins(inside, found
         ("auditor", "auditor", "QH"),
     ],
 )
-def test_each_leads_to_where_it_is_usually_held(founded, empty, role, logins, place):
+def test_vacancy_task_links_to_usual_area_of_office(founded, empty, role, logins, place):
     for login in logins.split():
-        leaves(founded, login, role)
+        end_staff_role(founded, login, role)
     assert [url for _said, url, _waits in empty("admin")] == [f"/people/{place}"]
     takes_office(founded, "resident01", role, "FT-LH")
     assert empty("admin") == []
 
 
-def test_an_administrator_is_asked_only_where_they_can_appoint(founded, empty):
+def test_vacancy_task_is_actionable_only_where_administrator_can_appoint(founded, empty):
     takes_office(founded, "resident01", "admin", "FT-LH")
-    leaves(founded, "finance", "finance")
-    leaves(founded, "affairs", "affairs")
+    end_staff_role(founded, "finance", "finance")
+    end_staff_role(founded, "affairs", "affairs")
     assert {url: waits for _said, url, waits in empty("resident01")} == {
         "/c/FT-LH": True,
         "/people/FT-LH": False,
     }
 
 
-def test_two_communities_are_one_statement_and_their_sub_district_one_line(founded, clock, empty):
+def test_vacancies_use_one_query_and_list_subdistrict_once(founded, clock, empty):
     with begin_write() as now:
         actions.plan(
-            founded.actor("moderator9", now), places.place(OTHER), 2026, Pack(), cycles.dates(now), now
+            founded.actor("moderator9", now), places.place(OTHER), 2026, Ruleset(), cycles.dates(now), now
         )
-    leaves(founded, "finance", "finance")
+    end_staff_role(founded, "finance", "finance")
     admin = founded.actor("admin", clock.now())
-    with counted() as asked:
+    with record_statements() as asked:
         items = desk.empty_offices(admin, clock.now())
     assert len(asked) == 1
     assert [item.facts["role"].msgid for item in items] == ["财务", "居务监督委员会"]
 
 
 @pytest.mark.each_database
-def test_no_more_is_read_where_more_people_hold_an_office(founded, clock):
-    before = queries.staffed(["QH/"], clock.now().date())
+def test_vacancy_query_cost_is_independent_of_holder_count(founded, clock):
+    before = queries.list_staff_terms(["QH/"], clock.now().date())
     takes_office(founded, "resident01", "worker", "FT-LH")
-    assert len(queries.staffed(["QH/"], clock.now().date())) == len(before)
+    assert len(queries.list_staff_terms(["QH/"], clock.now().date())) == len(before)

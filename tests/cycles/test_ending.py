@@ -16,9 +16,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_an_end_that_something_came_before_is_not_taken_for_done(
-    inside: Flask, clock: ManualClock, founded: Founded
-) -> None:
+def test_preempted_cycle_end_is_not_marked_done(inside: Flask, clock: ManualClock, founded: Founded) -> None:
     story = Story(inside, clock, founded).begin()
     with pytest.raises(Refused) as refused, begin_write() as now:
         jobs.end(Due(str(story.cycle_id), now), now)

@@ -13,8 +13,8 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles import desk
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.statements import counted
+from support.desks import find_task_lines
+from support.statements import record_statements
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside"), pytest.mark.integration]
@@ -36,23 +36,23 @@ def on(founded, clock):
 
     def tasks_on(day, login, text=NEW_YEAR):
         at = datetime.fromisoformat(f"{day}T00:30+08:00")
-        return desk_lines(founded.actor(login, at), at, text)
+        return find_task_lines(founded.actor(login, at), at, text)
 
     return tasks_on
 
 
-def where(lines):
+def urls_and_waiting(lines):
     return [(line["url"], line["waits"]) for line in lines]
 
 
 @pytest.mark.each_database
-def test_all_december_each_place_has_one_line(founded, on):
+def test_each_area_has_one_expiry_warning_in_december(founded, on):
     end_with_the_year("moderator", "worker", "affairs", "officer", "finance", "district", "auditor")
     assert on("2026-11-30", "admin") == []
     lines = on("2026-12-01", "admin")
-    assert where(lines) == [(f"/people/{code}", False) for code in ("QH", "FT", "FT-LH")]
+    assert urls_and_waiting(lines) == [(f"/people/{code}", False) for code in ("QH", "FT", "FT-LH")]
     assert "没有人担任“议事会召集人”“社区工作者”“居务监督委员会”：请登记续任" in lines[-1]["what"]
-    assert where(on("2026-12-01", "officer")) == [("/c/FT-LH", True)] * 3
+    assert urls_and_waiting(on("2026-12-01", "officer")) == [("/c/FT-LH", True)] * 3
     assert on("2026-12-01", "worker1") == []
     assert [(line["today"], line["late"]) for line in on("2026-12-31", "admin")] == [(True, False)] * 3
     assert on("2027-01-01", "admin") == []
@@ -68,54 +68,54 @@ def test_all_december_each_place_has_one_line(founded, on):
         ("FT-XM", "", True),
     ],
 )
-def test_it_goes_when_somebody_follows_there_without_a_day_between(inside, clock, on, place, first, stays):
+def test_expiry_warning_clears_when_successor_follows_without_gap(inside, clock, on, place, first, stays):
     end_with_the_year("finance")
-    counter.give(Visits(inside, clock), "resident01", "finance", place, first)
+    counter.grant_role(Visits(inside, clock), "resident01", "finance", place, first)
     assert bool(on("2026-12-01", "admin")) is stays
 
 
 @pytest.mark.each_database
-def test_each_firms_speaker_is_named_until_their_own_term_is_renewed(inside, founded, clock, on):
+def test_contractor_representative_is_listed_until_term_is_renewed(inside, founded, clock, on):
     end_with_the_year("contractor")
     takes_office(founded, "resident01", "contractor", "QH")
     takes_office(founded, "resident02", "admin", "FT")
     name = founded.actor("contractor1", clock.now()).name
     assert on("2026-11-30", "admin") == on("2026-12-01", "officer") == on("2026-12-01", "resident02") == []
-    assert where(on("2026-12-01", "admin")) == [("/people/QH", False)] * 4
+    assert urls_and_waiting(on("2026-12-01", "admin")) == [("/people/QH", False)] * 4
     assert len(on("2026-12-01", "admin", name)) == 1
-    counter.give(Visits(inside, clock), "contractor1", "contractor", "QH", "2027-01-01")
+    counter.grant_role(Visits(inside, clock), "contractor1", "contractor", "QH", "2027-01-01")
     assert len(on("2026-12-01", "admin")) == 3
     assert on("2026-12-01", "admin", name) == []
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("role", "place"), [("contractor", "QH"), ("finance", "FT-LH")])
-def test_a_renewal_that_was_taken_back_changes_no_line(inside, founded, clock, on, role, place):
+def test_revoked_renewal_does_not_change_warning(inside, founded, clock, on, role, place):
     end_with_the_year(role)
     before, visits = on("2026-12-01", "admin"), Visits(inside, clock)
-    counter.give(visits, "contractor1", role, place, "2027-01-01")
+    counter.grant_role(visits, "contractor1", role, place, "2027-01-01")
     renewal = db.session.scalar(select(RoleHolding.id).filter_by(from_on=date(2027, 1, 1)))
     visits.sends("admin", f"/people/{place}/end", **{"ending-holding": renewal, "ending-on": "2027-01-01"})
     assert on("2026-12-01", "admin") == before
 
 
-def test_the_last_administrator_is_told_first_and_renews_on_the_page(inside, founded, clock, on):
+def test_last_administrator_expiry_is_listed_first_and_clears_on_renewal(inside, founded, clock, on):
     end_with_the_year("admin", "finance", "contractor")
     takes_office(founded, "resident02", "admin", "FT")
     assert "没有管理员" in on("2026-12-01", "admin")[0]["what"]
-    assert where(on("2026-12-01", "admin", "没有管理员")) == [("/people/QH", False)]
+    assert urls_and_waiting(on("2026-12-01", "admin", "没有管理员")) == [("/people/QH", False)]
     for login in ("district", "resident02"):
-        assert where(on("2026-12-01", login, "“管理员”")) == [("/", True)]
-        assert where(on("2027-01-01", login, "现在没有管理员")) == [("/", True)]
-    counter.give(Visits(inside, clock), "admin", "admin", "QH", "2027-01-01")
+        assert urls_and_waiting(on("2026-12-01", login, "“管理员”")) == [("/", True)]
+        assert urls_and_waiting(on("2027-01-01", login, "现在没有管理员")) == [("/", True)]
+    counter.grant_role(Visits(inside, clock), "admin", "admin", "QH", "2027-01-01")
     assert on("2026-12-01", "admin", "没有管理员") == on("2027-01-01", "district", "没有管理员") == []
 
 
-def test_all_of_it_is_one_statement_and_reads_in_english(inside, founded, clock, on):
+def test_expiry_warnings_use_one_query_and_are_translated(inside, founded, clock, on):
     end_with_the_year(*db.session.scalars(select(RoleHolding.role).distinct()))
     clock.move_to(datetime.fromisoformat("2026-12-01T09:00+08:00"))
     admin = founded.actor("admin", clock.now())
-    with counted() as asked:
+    with record_statements() as asked:
         assert len(desk.empty_offices(admin, clock.now())) == 8
     assert len(asked) == 1
     visits = Visits(inside, clock)

@@ -9,7 +9,7 @@ import pytest
 
 from makers.cycles import opened
 from micro_projects.cycles import actions, queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
@@ -61,10 +61,10 @@ def plan(client, **changed):
     return client.post(NEW, data={**TYPED, "confirm": "1", **changed})
 
 
-def move(app, founded, clock):
+def approve_in_council(app, founded, clock):
 
     with app.app_context(), begin_write() as now:
-        actions.decided(
+        actions.apply_council_decision(
             queries.cycle("FT-LH", 2026).id, carried=True, by=founded.actor("moderator", clock.now()), now=now
         )
 
@@ -86,7 +86,7 @@ def test_back_from_the_preview_keeps_what_was_typed(client, founded):
     assert 'value="2026-04-20"' in page
 
 
-def test_planned_moved_opened(client, app, founded, clock):
+def test_cycle_is_planned_approved_and_opened(client, app, founded, clock):
     sign_in(client, "worker1")
     answer = plan(client)
     assert answer.status_code == 303
@@ -99,7 +99,7 @@ def test_planned_moved_opened(client, app, founded, clock):
     assert "现在不能启动" in client.get("/c/FT-LH/2026/open").get_data(as_text=True)
     assert client.post("/c/FT-LH/2026/open").status_code == 409
 
-    move(app, founded, clock)
+    approve_in_council(app, founded, clock)
     tasks = client.get("/desk").get_data(as_text=True)
     assert "核对并启动2026年度" in tasks
     assert "启动年度工作，公布规则" in client.get("/c/FT-LH/2026/open").get_data(as_text=True)
@@ -146,7 +146,7 @@ def test_planned_moved_opened(client, app, founded, clock):
         ({"rule": "whoever"}, "Not a valid choice"),
     ],
 )
-def test_wrong_numbers_are_said_and_what_was_typed_is_kept(client, founded, changed, said):
+def test_invalid_numbers_show_errors_and_keep_input(client, founded, changed, said):
     sign_in(client, "worker1")
     answer = plan(client, **changed)
     page = answer.get_data(as_text=True)
@@ -172,10 +172,10 @@ def test_only_moderators_and_workers_of_the_place_plan(client, founded, login):
     assert plan(client).status_code == 403
 
 
-def test_the_officer_of_the_place_opens_not_the_worker(client, app, founded, clock):
+def test_worker_cannot_open_cycle(client, app, founded, clock):
     sign_in(client, "worker1")
     plan(client)
-    move(app, founded, clock)
+    approve_in_council(app, founded, clock)
     assert client.get("/c/FT-LH/2026/open").status_code == 403
     assert client.post("/c/FT-LH/2026/open").status_code == 403
 
@@ -185,7 +185,7 @@ def test_proposing_begins_when_the_notice_is_over_and_the_day_has_come(client, a
 
     sign_in(client, "worker1")
     plan(client)
-    move(app, founded, clock)
+    approve_in_council(app, founded, clock)
     sign_in(client, "officer")
     client.post("/c/FT-LH/2026/open")
     clock.forward(timedelta(days=30))
@@ -197,7 +197,7 @@ def test_proposing_begins_when_the_notice_is_over_and_the_day_has_come(client, a
 
 def test_last_years_rules_are_filled_in_and_what_differs_is_marked(client, app, founded, clock):
     with app.app_context():
-        opened(founded, clock.now(), Pack(seconders=4), year=2025)
+        opened(founded, clock.now(), Ruleset(seconders=4), year=2025)
     sign_in(client, "worker1")
     page = client.get(NEW).get_data(as_text=True)
     assert re.search(r'name="seconders"[^>]*value="4"', page)
@@ -213,16 +213,16 @@ def test_last_years_rules_are_filled_in_and_what_differs_is_marked(client, app, 
     assert "75%" in page
 
 
-def test_what_one_person_typed_is_given_back_and_is_not_on_the_next_page(client, founded):
+def test_form_input_does_not_leak_into_next_request(client, founded):
     sign_in(client, "worker1")
     usual = client.get(NEW).text.partition('<details class="more fold"')[2].partition("</form>")[0]
-    assert re.search(rf'name="seconders"[^>]*value="{Pack().seconders}"', usual)
+    assert re.search(rf'name="seconders"[^>]*value="{Ruleset().seconders}"', usual)
     page = plan(client, seconders="03", year="x").text
     assert re.search(r'name="seconders"[^>]*value="03"', page)
     assert usual in client.get(NEW).text
 
 
-def test_the_usual_rules_are_in_the_language_of_who_asks(client, founded):
+def test_default_rules_use_request_language(client, founded):
     sign_in(client, "worker1")
     for lang in ("en", "zh", "en"):
         page = client.get(NEW, headers={"Accept-Language": lang}).text
@@ -230,14 +230,14 @@ def test_the_usual_rules_are_in_the_language_of_who_asks(client, founded):
         assert ("默认为" in hint) == (lang == "zh")
 
 
-def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
+def test_rejected_cycle_can_be_planned_again(client, app, founded, clock):
     sign_in(client, "moderator")
     assert "莲花社区还没有启动本年度" in client.get("/desk").get_data(as_text=True)
     assert plan(client, quorum="100").status_code == 303
     assert "还没有启动本年度" not in client.get("/desk").get_data(as_text=True)
     with app.app_context(), begin_write() as now:
         cycle = queries.cycle("FT-LH", 2026)
-        actions.decided(cycle.id, carried=False, by=founded.actor("moderator", now), now=now)
+        actions.apply_council_decision(cycle.id, carried=False, by=founded.actor("moderator", now), now=now)
     page = client.get(NEW).get_data(as_text=True)
     assert 'value="2026"' in page
     assert 'value="100"' in page
@@ -246,12 +246,12 @@ def test_what_the_council_refused_is_planned_again(client, app, founded, clock):
         cycle = queries.cycle("FT-LH", 2026)
         assert (cycle.state, cycle.pack.quorum) == ("planned", 6667)
         assert len(queries.phases(cycle.id)) == 4
-    move(app, founded, clock)
+    approve_in_council(app, founded, clock)
     sign_in(client, "officer")
     assert client.post("/c/FT-LH/2026/open").status_code == 303
 
 
-def test_a_planned_year_hides_none_that_runs_and_speaks_english(client, app, founded, clock):
+def test_planned_cycle_does_not_hide_running_one_and_is_translated(client, app, founded, clock):
     with app.app_context():
         opened(founded, clock.now(), year=2026)
     sign_in(client, "moderator")

@@ -6,15 +6,15 @@ from datetime import timedelta
 import pytest
 
 from makers import conditions
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER
 from makers.simplified import TEA, Batch
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import notice_period
 from micro_projects.cycles import pack_rules
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.pack_groups.simplified import SIMPLIFIED
-from micro_projects.cycles.presets import PRESETS, build_pack
+from micro_projects.cycles.presets import PRESETS, build_ruleset
 from micro_projects.deliberation.council.convening import moving, supplement
 from micro_projects.deliberation.council.convening.actions import due_motions
 from micro_projects.deliberation.discussion.opinions import queries as opinions
@@ -25,13 +25,13 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.flags.limit_rules import Part, find_split
-from micro_projects.supervision.audits.flags.shown import looked
+from micro_projects.supervision.audits.flags.shown import evaluate_flags
 from micro_projects.web.transactions import begin_write
 
 
 @pytest.fixture
 def batch(app, clock, founded, inside):
-    return Batch(app, clock, founded).begin(build_pack())
+    return Batch(app, clock, founded).begin(build_ruleset())
 
 
 def lasts(notice, days):
@@ -40,8 +40,8 @@ def lasts(notice, days):
 
 def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
     added = {entry.name for entry in SIMPLIFIED.entries}
-    stored = canonical.dump({name: value for name, value in asdict(Pack()).items() if name not in added})
-    ruleset = Pack.thawed(stored)
+    stored = canonical.dump({name: value for name, value in asdict(Ruleset()).items() if name not in added})
+    ruleset = Ruleset.thawed(stored)
     assert ruleset.frozen() == stored
     assert not ruleset.is_small(Money.yuan(100))
     assert not ruleset.by_kind
@@ -50,13 +50,13 @@ def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
 @pytest.mark.parametrize("preset", PRESETS)
 @pytest.mark.parametrize("yuan", [10_000, 2_000_000])
 def test_presets_are_valid_for_small_and_large_budgets(preset, yuan):
-    ruleset = build_pack(preset, Money.yuan(yuan))
+    ruleset = build_ruleset(preset, Money.yuan(yuan))
     assert pack_rules.faults(ruleset) == []
-    assert Pack.thawed(ruleset.frozen()) == ruleset
+    assert Ruleset.thawed(ruleset.frozen()) == ruleset
 
 
 def test_the_limit_is_disclosed_and_inclusive():
-    ruleset = build_pack()
+    ruleset = build_ruleset()
     assert canonical.load(ruleset.frozen())["simplified_limit"] == 20_000_00
     assert [ruleset.is_small(Money(fen)) for fen in (0, 20_000_00, 20_000_01)] == [False, True, False]
 
@@ -89,7 +89,7 @@ class TestInACommunity:
         assert "已询价。" in users.sends("officer", url, 422, **typed, price="0")
         assert proposal.state == "seconded"
         users.sends("officer", url, **typed, price="5800")
-        given = opinions.of(proposal)
+        given = opinions.get_current_opinions(proposal)
         assert (proposal.state, given.feasible, given.price) == ("screened_in", True, Money.yuan(5_800))
         assert "简易程序" in client.get(f"/proposals/{proposal.code}").text
 
@@ -97,9 +97,9 @@ class TestInACommunity:
         small = batch.review(OTHER, price=Money.yuan(9_000))
         large = batch.review(TEA, "resident02", price=Money.yuan(21_000))
         batch.close_window()
-        assert lasts(newest(small, "D1"), 3)
-        assert lasts(newest(large, "D1"), 5)
-        assert opinions.of(large).assessed is None
+        assert lasts(latest_notice(small, "D1"), 3)
+        assert lasts(latest_notice(large, "D1"), 5)
+        assert opinions.get_current_opinions(large).assessed is None
         assert "只看征集的日期" in client.get("/c/FT-LH/2026").text
         assert "一般程序" in client.get(f"/proposals/{large.code}").text
         assert [motion.due.code for motion in due_motions(small.place_id, batch.now)] == [small.code]
@@ -134,11 +134,11 @@ class TestInACommunity:
         batch.clear_notice(proposal, "D1")
         with begin_write() as now:
             if cause == "price":
-                conditions.opine(batch.as_("officer"), proposal, cost, now)
+                conditions.give_opinions(batch.as_("officer"), proposal, cost, now)
             else:
                 amend(batch.as_("resident01"), proposal, replace(TEA, estimate=cost), now)
         assert not proposal.simplified
-        assert lasts(newest(proposal, "D1"), 5)
+        assert lasts(latest_notice(proposal, "D1"), 5)
         assert "procedure.changed" in [entry.kind for entry in entries_of(proposal.ref)]
         assert due_motions(proposal.place_id, batch.now) == []
 
@@ -147,5 +147,5 @@ class TestInACommunity:
         assert "同一件事" not in client.get(f"/proposals/{first.code}").text
         batch.review(replace(TEA, title="长者茶话会（下半年）"), "resident02", price=Money.yuan(15_000))
         assert "合计¥21,000" in client.get(f"/proposals/{first.code}").text
-        rows = {flag.check.code: flag.rows for flag in looked([first.path], batch.now).flags}
+        rows = {flag.check.code: flag.rows for flag in evaluate_flags([first.path], batch.now).flags}
         assert [row.total for row in rows["limit_split"]] == [Money.yuan(21_000)]

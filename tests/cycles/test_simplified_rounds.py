@@ -6,14 +6,14 @@ import pytest
 from sqlalchemy import literal, select
 
 from makers import conditions
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.projects import Works
 from makers.proposals import OTHER, TEXT
-from makers.resolving import faults
+from makers.resolving import verify_bundle
 from makers.simplified import TEA, Batch
 from makers.visits import Visits
-from micro_projects.cycles.pack import Pack
-from micro_projects.cycles.presets import build_pack
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.presets import build_ruleset
 from micro_projects.cycles.queries import phases
 from micro_projects.deliberation.council.convening.actions import due_motions
 from micro_projects.execution.contracts import variation_actions as variations
@@ -41,15 +41,15 @@ def advance_pair(batch, second, ruleset):
     batch.close_window()
     batch.clear_notice(other, "D1")
     with begin_write() as now:
-        conditions.opine(batch.as_("officer"), other, other.estimate, now)
+        conditions.give_opinions(batch.as_("officer"), other, other.estimate, now)
     batch.meet_conditions(tea, other)
     batch.carry_all()
     return tea, other
 
 
 def select_small_beside_large(batch):
-    small, large = advance_pair(batch, OTHER, build_pack("standalone"))
-    assert newest(small, "D2").ends_at < newest(large, "D2").ends_at
+    small, large = advance_pair(batch, OTHER, build_ruleset("standalone"))
+    assert latest_notice(small, "D2").ends_at < latest_notice(large, "D2").ends_at
     batch.clear_notice(small, "D2")
     batch.carry_all()
     assert (small.state, large.state) == ("selected", "advanced")
@@ -75,7 +75,7 @@ def test_a_mixed_batch_decides_its_small_proposals_first(batch, tmp_path):
     batch.approve(large)
     assert not hooks.unfinished(batch.cycle_id)
     assert not db.session.scalar(select(due_queries.cycle_waits(literal(batch.cycle_id))))
-    assert faults(batch.council, "FT-LH/2026", tmp_path) == []
+    assert verify_bundle(batch.council, "FT-LH/2026", tmp_path) == []
     assert [
         finding for finding in examine(batch.app) if finding.check != "schema"
     ] == []  # tests do not migrate
@@ -84,7 +84,9 @@ def test_a_mixed_batch_decides_its_small_proposals_first(batch, tmp_path):
 def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
     small, large = select_small_beside_large(batch)
     users = Objecting(batch)
-    users.decides(users.takes_up(users.objects("resident20", newest(small, "D3"), small.code)), "procedure")
+    users.decides(
+        users.takes_up(users.objects("resident20", latest_notice(small, "D3"), small.code)), "procedure"
+    )
     batch.council.tick()
     assert [(round_.state, round_.simplified) for round_ in rounds.of_cycle(batch.cycle_id)] == [
         ("void", True),
@@ -95,10 +97,10 @@ def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
 
 
 def test_an_objection_holds_its_proposal_but_not_the_called_session(batch):
-    tea, seats = advance_pair(batch, TEXT, build_pack())
+    tea, seats = advance_pair(batch, TEXT, build_ruleset())
     council = batch.council
     session = council.convene(days=20)
-    Objecting(batch).objects("resident20", newest(seats, "D2"), seats.code)
+    Objecting(batch).objects("resident20", latest_notice(seats, "D2"), seats.code)
     batch.clear_notice(tea, "D2")
     assert rounds.of_cycle(batch.cycle_id) == []
     batch.go_to(session.starts_at)
@@ -109,7 +111,7 @@ def test_an_objection_holds_its_proposal_but_not_the_called_session(batch):
 
 
 def test_the_rules_can_ask_for_a_short_residents_vote(batch):
-    tea, _ = advance_pair(batch, TEXT, replace(build_pack(), simplified_resolve_by="residents"))
+    tea, _ = advance_pair(batch, TEXT, replace(build_ruleset(), simplified_resolve_by="residents"))
     assert due_motions(tea.place_id, batch.now) == []
     batch.clear_notice(tea, "D2")
     batch.pass_days(1)
@@ -121,7 +123,7 @@ def test_the_rules_can_ask_for_a_short_residents_vote(batch):
 def test_a_variation_beyond_the_limit_changes_the_procedure(
     app, clock, founded, inside, client, yuan, simplified
 ):
-    works = Works(app, clock, founded).begin(Pack(procedure="simplified")).born(Money.yuan(20_000))
+    works = Works(app, clock, founded).begin(Ruleset(procedure="simplified")).born(Money.yuan(20_000))
     with begin_write():
         works.project.simplified = True  # the maker skips screening
     works.registered(1, 2, 3).procuring().quoted(contractor1=19_000).awarded()
@@ -137,16 +139,19 @@ def test_a_variation_beyond_the_limit_changes_the_procedure(
 
 
 def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
-    batch.begin(build_pack())
+    batch.begin(build_ruleset())
     small, large = batch.review(), batch.review(OTHER, "resident02")
     batch.close_window()
     batch.clear_notice(large, "D1")
     with begin_write() as now:
-        conditions.opine(batch.as_("officer"), large, large.estimate, now)
+        conditions.give_opinions(batch.as_("officer"), large, large.estimate, now)
     batch.carry_all()
-    due = {task.facts["title"]: task.deadline for task in desk_queries.desk(batch.as_("worker1"), batch.now)}
-    assert due[small.title] == newest(small, "D2").ends_at
-    assert due[large.title] > newest(large, "D2").ends_at
+    due = {
+        task.facts["title"]: task.deadline
+        for task in desk_queries.list_tasks(batch.as_("worker1"), batch.now)
+    }
+    assert due[small.title] == latest_notice(small, "D2").ends_at
+    assert due[large.title] > latest_notice(large, "D2").ends_at
     visits = Visits(batch.app, batch.clock)
     assert "签字盖章的原件" in visits.sees("resident01", "/letters")
     assert "签字盖章的原件" not in visits.sees("resident02", "/letters")

@@ -19,10 +19,10 @@ from micro_projects.cycles.station_rules import (
     PROPOSE,
     RESOLVE,
     WORDS,
-    Posted,
+    NoticeSummary,
     Vote,
+    compute_progress,
     days_left,
-    standing,
 )
 
 T0 = datetime(2026, 3, 1, tzinfo=UTC)
@@ -42,7 +42,7 @@ PHASES = {
 
 
 def notice(kind, posted, *, released=0, objections=0, subjects=3, set_aside=0):
-    return Posted(kind, day(posted), day(posted + 7), subjects, released, objections, set_aside)
+    return NoticeSummary(kind, day(posted), day(posted + 7), subjects, released, objections, set_aside)
 
 
 PACK = notice("C1", 0, released=1, subjects=1)
@@ -98,17 +98,17 @@ OPEN = Vote(False, day(95), day(105))
         ("ended", [PACK, PASSED_1], None, 400, AFTER, "ended"),
     ],
 )
-def test_where_it_stands(state, notices, vote, at, expected, why):
-    found = standing(state, PHASES, notices, vote, day(at))
+def test_cycle_stage_follows_events(state, notices, vote, at, expected, why):
+    found = compute_progress(state, PHASES, notices, vote, day(at))
     assert (found.at, found.why) == (expected, why)
     assert found.why in WORDS
 
 
-def test_until_when():
-    assert standing("open", PHASES, [PACK], None, day(20)).until == day(40)
-    assert standing("open", PHASES, [PACK, notice("D1", 45)], None, day(46)).until == day(52)
-    assert standing("open", PHASES, [PACK, PASSED_1, PASSED_2], OPEN, day(96)).until == day(105)
-    assert standing("open", PHASES, [PACK], None, day(41)).until is None
+def test_cycle_stage_has_end_date():
+    assert compute_progress("open", PHASES, [PACK], None, day(20)).until == day(40)
+    assert compute_progress("open", PHASES, [PACK, notice("D1", 45)], None, day(46)).until == day(52)
+    assert compute_progress("open", PHASES, [PACK, PASSED_1, PASSED_2], OPEN, day(96)).until == day(105)
+    assert compute_progress("open", PHASES, [PACK], None, day(41)).until is None
 
 
 RETURNED = notice("D2", 70, released=3, set_aside=1)
@@ -127,12 +127,12 @@ RETURNED = notice("D2", 70, released=3, set_aside=1)
         ([PACK, PASSED_1, PASSED_2, notice("D3", 110, set_aside=1)], 112, (RESOLVE, "preparing", None)),
     ],
 )
-def test_what_is_run_again_gates_in_place_of_the_first(notices, at, expected):
-    found = standing("open", PHASES, notices, None, day(at))
+def test_repeated_notice_replaces_original_in_cycle_stage(notices, at, expected):
+    found = compute_progress("open", PHASES, notices, None, day(at))
     assert (found.at, found.why, found.until) == expected
 
 
-def test_days_left_count_local_days_and_the_last_is_nought():
+def test_days_left_counts_local_days_and_is_zero_on_last_day():
     end = datetime(2026, 4, 9, 16, tzinfo=UTC)  # 24:00 of the 9th in Shenzhen
     assert days_left(end, datetime(2026, 4, 9, 15, 59, tzinfo=UTC), ZONE) == 0
     assert days_left(end, datetime(2026, 4, 8, 16, tzinfo=UTC), ZONE) == 0

@@ -8,14 +8,14 @@ import pytest
 from flask import Flask
 
 from makers.cycles import dates, opened
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, Story
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import actions, queries
 from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.forums import actions as forums
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.open_data import producing
@@ -37,14 +37,14 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def opened_early(story: Story, ruleset: Pack | None = None) -> None:
+def opened_early(story: Story, ruleset: Ruleset | None = None) -> None:
     """The cycle of 2027 is open, long before it asks for ideas."""
     later = dates(story.now + timedelta(days=200))
     with begin_write() as now:
         cycle = actions.plan(
-            story.as_("moderator"), story.founded.place(), 2027, ruleset or Pack(), later, now
+            story.as_("moderator"), story.founded.place(), 2027, ruleset or Ruleset(), later, now
         )
-        actions.decided(cycle.id, True, story.as_("moderator"), now)
+        actions.apply_council_decision(cycle.id, True, story.as_("moderator"), now)
         actions.open_cycle(story.as_("officer"), cycle, now)
 
 
@@ -65,14 +65,14 @@ def carry(story: Story, proposal: Proposal) -> None:
     story.pass_days(1)
 
 
-def test_a_cycle_ends_when_all_that_was_left_is_carried_into_the_next(story: Story) -> None:
+def test_cycle_ends_when_remaining_proposals_are_carried_over(story: Story) -> None:
     proposal = story.deliberating()
     defer(story, proposal)
     carry(story, proposal)
     assert (story.cycle.state, proposal.state) == ("ended", "lapsed")
 
 
-def test_but_waits_for_what_its_council_may_still_vote_on(story: Story) -> None:
+def test_cycle_stays_open_while_council_can_still_vote(story: Story) -> None:
     other = story.screened(True, OTHER, "resident02")
     proposal = story.deliberating()
     defer(story, proposal)
@@ -86,11 +86,11 @@ def test_but_waits_for_what_its_council_may_still_vote_on(story: Story) -> None:
 
 
 @pytest.mark.parametrize("outcome", ["procedure", "substance"])
-def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: Story, outcome: str) -> None:
+def test_objection_does_not_revive_carried_over_proposal(story: Story, outcome: str) -> None:
     proposal, visits = story.advanced(), Objecting(story)
     later = opened(story.founded, story.now, year=2027)
     story.pass_days(5)
-    objection = visits.takes_up(visits.objects("resident05", newest(proposal, "D2"), proposal.code))
+    objection = visits.takes_up(visits.objects("resident05", latest_notice(proposal, "D2"), proposal.code))
     story.pass_days(9)
     with begin_write() as now:
         transition_proposal(proposal, "defer", by=CLOCK_ACTOR, at=now)
@@ -104,7 +104,7 @@ def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: 
 
 def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
     proposal = story.submitted()
-    opened(story.founded, story.now, Pack(feedback_days=20), 2027)
+    opened(story.founded, story.now, Ruleset(feedback_days=20), 2027)
     parts = (("moderator", "林主持"), ("notes", "周记录"))
     at = story.now + timedelta(days=5)
     plan = forums.Plan(
@@ -118,7 +118,7 @@ def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
     assert "会后10个工作日" in Objecting(story).sees("worker1", form)
 
 
-def test_the_counter_takes_proposals_and_seconds_for_the_year_that_asks_for_them(story: Story) -> None:
+def test_counter_uses_cycle_accepting_proposals(story: Story) -> None:
     proposal, visits = story.submitted(), Objecting(story)
     opened_early(story)
     counter = f"/c/FT-LH/counter/{people.roll(proposal.place_id)[45].code}"
@@ -128,7 +128,7 @@ def test_the_counter_takes_proposals_and_seconds_for_the_year_that_asks_for_them
         assert proposal.title in visits.sees("worker1", page)
 
 
-def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
+def test_service_request_becomes_proposal_in_accepting_cycle(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     near = Neighbourhood(inside, clock, founded)
@@ -136,13 +136,13 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
     service_request = near.listed().trouble()
     opened_early(near)
     with begin_write() as now:
-        proposing_actions.price(near.as_("officer"), service_request, "要换整条线路。", now)
+        proposing_actions.mark_needs_funding(near.as_("officer"), service_request, "要换整条线路。", now)
         draft = proposing_actions.propose(near.as_("resident05"), service_request, now)
     assert draft.cycle_id == queries.cycle("FT-LH", 2026).id
 
 
 @pytest.mark.parametrize(("day", "year"), [("2026-12-31T23:50", 2026), ("2027-01-01T00:10", 2027)])
-def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_ordered(
+def test_urgent_project_uses_reserve_of_order_year(
     inside: Flask, clock: ManualClock, founded: Founded, day: str, year: int
 ) -> None:
     near = Neighbourhood(inside, clock, founded)
@@ -156,24 +156,24 @@ def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_or
     assert urgent.cycle_id == queries.cycle("FT-LH", year).id
 
 
-def test_an_urgent_order_is_offered_by_the_reserve_that_would_pay_it(
+def test_urgent_order_is_offered_only_if_current_year_has_reserve(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     near = Neighbourhood(inside, clock, founded)
     near.begin()
     at = f"/matters/{near.listed().trouble().code}"
-    opened_early(near, Pack(urgent_reserve=0))
+    opened_early(near, Ruleset(urgent_reserve=0))
     assert "/urgent" in Visits(inside, clock).opens("officer", at).html
     clock.move_to(datetime.fromisoformat("2027-01-01T00:10+08:00"))
     assert "/urgent" not in Visits(inside, clock).opens("officer", at).html
 
 
-def test_the_plan_is_offered_for_a_year_that_has_none(story: Story) -> None:
+def test_planning_form_defaults_to_first_year_without_cycle(story: Story) -> None:
     opened_early(story)
     assert Objecting(story).opens("moderator", "/c/FT-LH/cycles/new").form("new").values["year"] == "2028"
 
 
-def test_and_at_the_years_end_for_that_in_which_its_dates_lie(inside, clock, founded) -> None:
+def test_year_end_plan_is_offered_for_year_of_its_dates(inside, clock, founded) -> None:
     clock.move_to(datetime.fromisoformat("2026-12-29T09:00+08:00"))
     typed = (
         Objecting(Story(inside, clock, founded)).opens("moderator", "/c/FT-LH/cycles/new").form("new").values

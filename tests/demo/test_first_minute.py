@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
-def test_five_presses_from_the_home_page_are_a_vote(page: Page) -> None:
+def test_visitor_can_vote_in_five_clicks_from_home_page(page: Page) -> None:
     page.goto("/")
     presses = 0
 

@@ -3,7 +3,7 @@
 from flask import Flask
 from sqlalchemy import func, select
 
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.places import queries as places
 from micro_projects.demo.browsing import browser
 from micro_projects.demo.visitor import Visitor
@@ -39,6 +39,6 @@ def test_the_auditor_arrives_at_one_late_screening(app: Flask) -> None:
 
 
 def test_nobody_starts_with_more_than_three_unread_notifications(app: Flask) -> None:
-    unread = select(func.count()).where(Letter.read_at.is_(None)).group_by(Letter.person_id)
+    unread = select(func.count()).where(Notification.read_at.is_(None)).group_by(Notification.person_id)
     with app.app_context():
         assert 1 <= max(db.session.scalars(unread)) <= 3

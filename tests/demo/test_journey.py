@@ -97,7 +97,7 @@ def test_a_proposal_with_only_the_required_fields_is_evaluated_after_eight_skips
         assert project.state == "closed"
         assert oversight.visits(project.id)
         assert evaluation is not None
-        assert evaluations.heard(evaluation.id).get("web", 0) + (evaluation.own_answers or 0) == 1
+        assert evaluations.count_by_channel(evaluation.id).get("web", 0) + (evaluation.own_answers or 0) == 1
         assert [str(finding) for finding in doctor.examine(app)] == []
 
 

@@ -22,7 +22,7 @@ from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.slow
-def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: Flask) -> None:
+def test_demo_advances_from_council_to_voting_and_answers_visitor_objection(app: Flask) -> None:
     home = app.extensions["settings"].home
     assert moving.begin(app, "FT-ML")
     assert not moving.begin(app, "FT-LH"), "one at a time"
@@ -48,7 +48,7 @@ def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: 
 
 
 @pytest.mark.slow
-def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) -> None:
+def test_demo_advances_to_repeat_vote_after_void_round(app: Flask) -> None:
     home = app.extensions["settings"].home
     code = next(position.url for position in positions.stands(home) if position.place == "FT-GY").split("/")[
         2
@@ -66,7 +66,7 @@ def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) 
     assert (stand.station, stand.url) == ("voting", f"/rounds/{code.removesuffix('1')}2/vote")
 
 
-def test_with_a_clock_that_was_set_nobody_is_offered_the_next_station(app: Flask) -> None:
+def test_next_stage_is_not_offered_with_overridden_clock(app: Flask) -> None:
     visitor = Visitor(browser(app), "")
     page = visitor.get("/demo")
     assert "/demo/FT-ML/next" in page.html
@@ -77,7 +77,7 @@ def test_with_a_clock_that_was_set_nobody_is_offered_the_next_station(app: Flask
     assert moving.played(app.extensions["settings"].home) is None
 
 
-def test_the_story_reads_chinese_pages_where_english_is_usual(app: Flask) -> None:
+def test_demo_script_gets_chinese_pages_when_default_locale_is_english(app: Flask) -> None:
     app.extensions["settings"] = replace(app.extensions["settings"], locale="en")
     with browser(app) as client:
         assert Visitor(client, "").get("/open-data").heading == "开放数据"

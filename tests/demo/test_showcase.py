@@ -12,20 +12,20 @@ from micro_projects.demo.visitor import Visitor
 IDEAS = (*known_ideas.KNOWN.values(), *batches.SECOND_BATCH, *batches.WAITING, *IN_DELIVERY, *ON_BALLOT)
 
 
-def test_every_idea_has_its_english_and_a_scene():
+def test_every_demo_idea_has_translation_and_picture():
     texts = {text for i in IDEAS for text in (i.title, i.problem, i.wish, i.location, i.beneficiaries)}
     assert texts - english.load_translations().keys() == set()
     keywords = " ".join(pictures.SCENES).split()
     assert [idea.title for idea in IDEAS if not any(word in idea.title for word in keywords)] == []
 
 
-def test_form_fields_and_visitors_own_sentences_stay_as_written():
+def test_demo_translation_leaves_form_fields_and_visitor_text_unchanged():
     kept = '<input value="全社区"><textarea>全社区</textarea><p>我希望全社区都来</p>'
     assert english.translate_html(f"<p>全社区</p>{kept}") == f"<p>The whole community</p>{kept}"
 
 
 @pytest.mark.slow
-def test_one_click_for_each_role_and_a_ballot_in_english(app):
+def test_demo_enters_each_role_in_one_click_and_translates_ballot(app):
     with browser(app) as client:
         visitor = Visitor(client, "")
         for role, ending in (("auditor", "/disclosures"), ("moderator", "/chair"), ("resident", "/vote")):

@@ -28,12 +28,12 @@ from micro_projects.web.transactions import begin_write
 RENEW = "renew it: .venv/bin/python scripts/snapshot.py"
 
 
-def test_it_is_migrated_and_whole(app: Flask) -> None:
+def test_snapshot_migrates_and_passes_integrity_checks(app: Flask) -> None:
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == [], RENEW
 
 
-def test_its_log_can_be_signed_further(app: Flask) -> None:
+def test_snapshot_log_can_be_signed_further(app: Flask) -> None:
     from micro_projects.disclosure.signing import queries
     from micro_projects.server.scheduler import tick
 
@@ -47,7 +47,7 @@ def test_its_log_can_be_signed_further(app: Flask) -> None:
     assert head.alarm is None
 
 
-def test_every_community_has_something_to_do(app: Flask) -> None:
+def test_demo_guide_opens_a_working_page_for_every_community(app: Flask) -> None:
     """Each button of the guide leads in, to a page that opens."""
     stands = positions.stands(app.extensions["settings"].home)
     assert {"proposing", "proposals_notice", "council", "voting"} <= {stand.station for stand in stands}, (
@@ -72,7 +72,7 @@ def test_every_community_has_something_to_do(app: Flask) -> None:
     assert work.payments
 
 
-def test_it_shows_a_second_batch_and_the_project_pool(app: Flask) -> None:
+def test_snapshot_has_second_batch_and_project_pool(app: Flask) -> None:
     client = app.test_client()
     assert batches.SECOND_BATCH[0].title in client.get(f"/c/{GUIYUAN.code}/2026B2/proposals").text, RENEW
     assert batches.WAITING[0].title in client.get(f"/c/{MEILIN.code}/pool").text, RENEW
@@ -83,7 +83,7 @@ def token(html: str) -> dict[str, str]:
     return {"csrf_token": html.split('name="csrf_token" value="', 1)[1].split('"', 1)[0]}
 
 
-def test_time_stands_still_while_nobody_serves_it(app: Flask) -> None:
+def test_demo_clock_pauses_while_not_served(app: Flask) -> None:
     clock, home = app.extensions["clock"], Path(app.extensions["settings"].home)
     mark = home / TICK_MARK
     mark.touch()
@@ -99,7 +99,7 @@ def test_time_stands_still_while_nobody_serves_it(app: Flask) -> None:
 
 
 @pytest.mark.parametrize(("unserved", "hours"), [(0, 2), (72, 2), (72, -2)])
-def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hours: int) -> None:
+def test_tick_until_advances_demo_clock(app: Flask, unserved: int, hours: int) -> None:
     clock, home = app.extensions["clock"], Path(app.extensions["settings"].home)
     with app.app_context(), begin_write() as left:
         uptime_actions.beat(CLOCK_ACTOR, True, left)
@@ -117,10 +117,10 @@ def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hou
     served = max(left, until)
     assert abs(clock.now() - served) < timedelta(hours=1)
     with app.app_context():
-        assert not uptime_actions.in_doubt(served), "the time that was skipped is no outage"
+        assert not uptime_actions.may_be_down(served), "the time that was skipped is no outage"
 
 
-def test_where_keys_are_shared_it_is_played_and_no_key_is_replaced(tmp_path: Path) -> None:
+def test_snapshot_is_not_loaded_over_shared_keys(tmp_path: Path) -> None:
     variables = {"HOME": str(tmp_path / "home"), "SHARED": str(tmp_path / "shared"), "DEMO": "1"}
     settings = from_environment({f"MICRO_PROJECTS_{name}": value for name, value in variables.items()})
     application = create_app(settings)

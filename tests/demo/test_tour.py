@@ -9,7 +9,7 @@ import pytest
 
 
 @pytest.mark.slow
-def test_it_plays_a_cycle_to_the_retention_and_succeeds():
+def test_tour_completes_cycle_through_retention():
     program = "from micro_projects.cli.main import cli; cli()"
     root = Path(__file__).parents[2]
     done = subprocess.run(

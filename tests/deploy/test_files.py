@@ -18,7 +18,7 @@ UNITS = sorted((DEPLOY / "etc" / "systemd" / "system").iterdir())
 PROGRAM = "/opt/micro-projects/bin/micro-projects"
 
 
-def test_systemd_takes_the_units(tmp_path: Path) -> None:
+def test_systemd_units_are_valid(tmp_path: Path) -> None:
     if shutil.which("systemd-analyze") is None:
         report_missing("systemd-analyze is not installed (Debian: systemd)")
     program = tmp_path / "program"
@@ -37,7 +37,7 @@ def test_systemd_takes_the_units(tmp_path: Path) -> None:
     assert not result.stderr
 
 
-def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
+def test_manual_backup_does_not_replace_nightly_backup() -> None:
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
     line = next(unit_line for unit_line in unit.splitlines() if PROGRAM in unit_line).removeprefix(
         "ExecStart="
@@ -60,7 +60,7 @@ def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
         ([0, *range(31, 38)], [0, 31, 32, 33]),  # none is 35 days old by the next night
     ],
 )
-def test_a_back_up_goes_when_it_is_a_week_old_and_seven_are_newer(tmp_path: Path, ages, left) -> None:
+def test_week_old_backup_is_pruned_when_seven_newer_exist(tmp_path: Path, ages, left) -> None:
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
     line = " && ".join(
         unit_line.removeprefix("ExecStart=") for unit_line in unit.splitlines() if " rm " in unit_line
@@ -76,7 +76,7 @@ def test_a_back_up_goes_when_it_is_a_week_old_and_seven_are_newer(tmp_path: Path
     assert sorted(int(folder.name.split()[0]) for folder in tmp_path.iterdir()) == list(left)
 
 
-def test_the_settings_are_right_once_name_and_secret_are_given() -> None:
+def test_shipped_environment_file_needs_only_base_url_and_secret() -> None:
     lines = (DEPLOY / "etc" / "micro-projects" / "environment").read_text().splitlines()
     given = dict(line.split("=", 1) for line in lines if line and not line.startswith("#"))
     given = {name: value.strip('"') for name, value in given.items()}
@@ -86,14 +86,14 @@ def test_the_settings_are_right_once_name_and_secret_are_given() -> None:
     assert settings.trusted_proxies == 1
 
 
-def test_the_manual_names_every_file_that_is_there() -> None:
+def test_install_manual_mentions_every_deploy_file() -> None:
     manual = (ROOT / "docs" / "admin" / "install.md").read_text()
     for path in DEPLOY.rglob("*"):
         if path.is_file():
             assert f"/{path.relative_to(DEPLOY)}" in manual, path
 
 
-def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_it(tmp_path: Path) -> None:
+def test_wrapper_script_reads_environment_like_systemd_and_allows_overrides(tmp_path: Path) -> None:
     standby = "postgresql+psycopg://district:a$b@/district?host=10.0.0.5:5432&host=10.0.0.6:5432"
     more = [
         f"MICRO_PROJECTS_DATABASE_URL={standby}",
@@ -156,7 +156,7 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         ("WECOM_ROBOTS", "FT-LH=hidden,FT-HL=hidden"),
     ],
 )
-def test_a_channel_that_could_never_send_stops_the_start(name: str, value: str) -> None:
+def test_misconfigured_channel_stops_startup(name: str, value: str) -> None:
     given = {"SECRET_KEY": "k", "SMTP_URL": "smtp://[::1]", "MAIL_FROM": "a@example.cn", name: value}
     with pytest.raises(WrongSetting, match=f"^MICRO_PROJECTS_{name}") as wrong:
         from_environment({f"MICRO_PROJECTS_{key}": setting for key, setting in given.items()})

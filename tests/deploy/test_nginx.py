@@ -23,7 +23,7 @@ SOON = 30
 HEAD = b"%s / HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: %d\r\n\r\n"
 
 
-def test_people_sign_in_over_https_under_one_name(proxied: Proxy) -> None:
+def test_proxy_serves_sign_in_over_https_and_rejects_other_hosts(proxied: Proxy) -> None:
     plain = httpx.get(f"{proxied.http}/c/FT-LH?show=all")
     assert (plain.status_code, plain.headers["Location"]) == (301, "https://127.0.0.1/c/FT-LH?show=all")
     with proxied.client() as client:
@@ -36,7 +36,7 @@ def test_people_sign_in_over_https_under_one_name(proxied: Proxy) -> None:
         assert "Content-Encoding" not in client.get("/").headers
 
 
-def test_residents_behind_it_do_not_share_one_limit(proxied: Proxy) -> None:
+def test_proxied_clients_have_separate_rate_limits(proxied: Proxy) -> None:
     with proxied.client("127.0.0.2") as first, proxied.client("127.0.0.3") as other:
         guessing = Visitor(first, "resident01")
         for n in range(ATTEMPTS):  # whoever guesses says each time that they are somebody else
@@ -46,7 +46,7 @@ def test_residents_behind_it_do_not_share_one_limit(proxied: Proxy) -> None:
         Visitor(other, "resident01").sign_in(PASSWORD)
 
 
-def test_what_is_away_or_too_large_is_said_in_words(tmp_path: Path) -> None:
+def test_outage_and_oversize_errors_have_readable_pages(tmp_path: Path) -> None:
     with proxy(tmp_path, 1) as alone, alone.client() as client:
         away = client.get("/")
         assert (away.status_code, away.headers["Retry-After"]) == (503, "60")
@@ -90,7 +90,7 @@ class Answer(BaseHTTPRequestHandler):
 
 
 @contextmanager
-def machine(port: int = 0) -> Iterator[Upstream]:
+def fake_upstream(port: int = 0) -> Iterator[Upstream]:
     """In place of the application: what a slow phone would hold there."""
     server = Upstream(("127.0.0.1", port), Answer)
     server.asked, server.taken = threading.Event(), threading.Event()
@@ -104,13 +104,13 @@ def machine(port: int = 0) -> Iterator[Upstream]:
         server.server_close()
 
 
-def test_a_machine_that_is_just_back_is_asked_when_the_other_goes(tmp_path: Path) -> None:
+def test_failover_uses_just_recovered_host(tmp_path: Path) -> None:
     with ExitStack() as first, ExitStack() as other:
-        ports = [each.enter_context(machine()).server_port for each in (first, other)]
+        ports = [each.enter_context(fake_upstream()).server_port for each in (first, other)]
         with proxy(tmp_path, *ports) as before, before.client() as client:
             first.close()
             assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
-            first.enter_context(machine(ports[0]))
+            first.enter_context(fake_upstream(ports[0]))
             other.close()
             assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
             first.close()
@@ -118,7 +118,7 @@ def test_a_machine_that_is_just_back_is_asked_when_the_other_goes(tmp_path: Path
 
 
 def test_slow_readers_and_writers_hold_no_worker(tmp_path: Path) -> None:
-    with machine() as upstream, proxy(tmp_path, upstream.server_port) as before:
+    with fake_upstream() as upstream, proxy(tmp_path, upstream.server_port) as before:
         with before.connect() as reader:
             reader.sendall(HEAD % (b"GET", 0))
             assert upstream.taken.wait(SOON), "the answer waits for whoever reads it"
@@ -131,7 +131,7 @@ def test_slow_readers_and_writers_hold_no_worker(tmp_path: Path) -> None:
             assert writer.recv(100).startswith(b"HTTP/1.1 204")
 
 
-def test_an_answer_with_a_long_address_or_cookie_comes_through(proxied: Proxy) -> None:
+def test_proxy_passes_response_with_long_redirect_header(proxied: Proxy) -> None:
     with proxied.client() as client:
         led = client.get("/c/FT-LH/proposals/similar", params={"problem": "路" * 400})
     assert (led.is_redirect, led.headers.get("Location", "")[:14]) == (True, "/sign-in?next=")

@@ -17,7 +17,7 @@ from flask import Flask
 
 from config import Settings
 from makers.pictures import PDF, picture
-from micro_projects.cli.main import attach, cli
+from micro_projects.cli.main import cli, register_commands
 from micro_projects.community.files import actions, checks, queries, stores
 from micro_projects.community.files import storage as stored
 from micro_projects.community.files.models import File
@@ -36,7 +36,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.xdist_group("storage")]
 @pytest.fixture
 def environment(environment: dict[str, str], storage: Storage) -> dict[str, str]:
     """Files lie in a corner of the bucket that is this test's own."""
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     return environment | storage.environment(f"district/{uuid.uuid4().hex}")
 
 
@@ -47,14 +47,14 @@ def keep(inside: Flask, founded: Founded, clock: ManualClock) -> Callable[[bytes
 
     def kept(body: bytes) -> File:
         ready = actions.prepare(BytesIO(body))
-        with actions.taken(ready), begin_write() as now:
+        with actions.discard_on_failure(ready), begin_write() as now:
             by = founded.actor("worker1", now)
             return actions.attach_file(by, ready, None, place.id, place.path, "路口积水", now)
 
     return kept
 
 
-def test_what_is_uploaded_is_shown_and_swept_as_ever(
+def test_bucket_uploads_are_served_and_cleaned_up(
     inside: Flask, client: Client, keep: Callable[[bytes], File]
 ) -> None:
     photo, document = keep(picture()), keep(PDF)
@@ -69,15 +69,15 @@ def test_what_is_uploaded_is_shown_and_swept_as_ever(
     assert queries.left_over(time.time() + 3600) == [shown_only.token]
     actions.discard(shown_only)
     assert set(stored.tokens()) == {photo.token, document.token}
-    assert list(checks.stored()) == []
+    assert list(checks.check_files_exist()) == []
 
     stored.discard(photo.token)
     assert client.get(f"/files/{photo.token}/480").status_code == 404
-    assert [finding.check for finding in checks.stored()] == ["files"]
+    assert [finding.check for finding in checks.check_files_exist()] == ["files"]
 
 
 @pytest.mark.logs_errors
-def test_a_storage_that_is_away_is_said_in_words(
+def test_unavailable_storage_gives_readable_error(
     inside: Flask, client: Client, keep: Callable[[bytes], File]
 ) -> None:
     photo = keep(picture())
@@ -91,7 +91,7 @@ def test_a_storage_that_is_away_is_said_in_words(
     assert "什么也没有改动" in page.text
 
 
-def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
+def test_bucket_files_are_backed_up_and_copied_to_folder_and_back(
     inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
 ) -> None:
     photo = keep(picture())
@@ -100,7 +100,7 @@ def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
     assert stores.Folder(tmp_path / "copy" / "files").read(photo.token, "480") == small
 
     db.session.remove()
-    run = partial(CliRunner().invoke, attach(), env=environment)
+    run = partial(CliRunner().invoke, register_commands(), env=environment)
     bucket = environment["MICRO_PROJECTS_STORAGE_URL"]
     out = run(["files", "copy", bucket, str(tmp_path / "files")])
     assert out.exit_code == 0, out.output
@@ -114,7 +114,7 @@ def test_a_back_up_holds_them_and_they_move_to_a_folder_and_back(
     assert f"{photo.token}/1920" in wrong.output
 
 
-def test_a_restore_mends_a_damaged_file_and_names_a_damaged_copy(
+def test_restore_repairs_damaged_file_and_reports_damaged_backup_copy(
     inside: Flask, keep: Callable[[bytes], File], environment: dict[str, str], tmp_path: Path
 ) -> None:
     here, there = keep(PDF).token, keep(PDF).token
@@ -138,7 +138,7 @@ def test_a_restore_mends_a_damaged_file_and_names_a_damaged_copy(
         ("ENDPOINT", "http://127.0.0.1:9", "127.0.0.1"),
     ],
 )
-def test_a_wrong_setting_stops_the_start(
+def test_invalid_storage_setting_stops_startup(
     environment: dict[str, str], name: str, value: str, said: str
 ) -> None:
     wrong = environment | {f"MICRO_PROJECTS_STORAGE_{name}": value}
@@ -148,15 +148,15 @@ def test_a_wrong_setting_stops_the_start(
     assert said.lower() in stopped.output.lower()
 
 
-def test_what_else_lies_in_the_bucket_is_passed_over(storage: Storage, settings: Settings) -> None:
+def test_foreign_bucket_objects_are_ignored(storage: Storage, settings: Settings) -> None:
     storage.client().put_object(NAME, "README", BytesIO(b"ours"), 4)
-    assert "README" not in set(stores.at(f"s3://{NAME}", settings).tokens())
+    assert "README" not in set(stores.open_store(f"s3://{NAME}", settings).tokens())
 
 
-def test_a_copy_without_the_settings_of_the_bucket_is_one_line(environment, tmp_path: Path) -> None:
+def test_copy_without_bucket_settings_gives_one_line_error(environment, tmp_path: Path) -> None:
     unset = {f"MICRO_PROJECTS_STORAGE_{name}": "" for name in ("URL", "KEY")}
     done = CliRunner().invoke(
-        attach(), ["files", "copy", str(tmp_path), f"s3://{NAME}"], env=environment | unset
+        register_commands(), ["files", "copy", str(tmp_path), f"s3://{NAME}"], env=environment | unset
     )
     assert (done.exit_code, len(done.output.splitlines())) == (2, 1)
     assert "MICRO_PROJECTS_STORAGE_KEY" in done.output

@@ -33,14 +33,14 @@ from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.neighbourhood.lists import actions as lists
-from micro_projects.neighbourhood.service_requests.models import MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequestEvent
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
 from support import ballot, network
 from support.bucket import Storage
 from support.founded import PASSWORD
 from support.proxy import Proxy, proxy
-from support.serving import COMMAND, PATIENCE, Served
+from support.serving import COMMAND, TIMEOUT, ServerProcess
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres, pytest.mark.xdist_group("storage")]
 MOST_AN_HOUR = 10
@@ -68,7 +68,7 @@ schema.MIGRATIONS = migrating.FOLDER / "versions"
 """
 
 
-class Host(Served):
+class Host(ServerProcess):
     """One machine: what is its own lies in `home`; `release` is where its migrations are."""
 
     release = migrations.FOLDER
@@ -92,7 +92,7 @@ class Host(Served):
         return *self.there, sys.executable, "-c", RELEASE.format(folder=str(self.release)) + COMMAND
 
 
-class Clicking:
+class SimulatedResidents:
     """Residents who sign in one after the other; each reports some small things, the first with a photo."""
 
     def __init__(self, behind: Proxy, names: Iterable[str]) -> None:
@@ -132,7 +132,7 @@ class Clicking:
 
     def goes_on(self) -> None:
         """Some more clicks are answered."""
-        until, many = time.monotonic() + PATIENCE, len(self.sent) + 3
+        until, many = time.monotonic() + TIMEOUT, len(self.sent) + 3
         while len(self.sent) < many:
             assert self._thread.is_alive(), self.refused
             assert time.monotonic() < until, self.refused
@@ -154,14 +154,14 @@ def hosts(
     request: pytest.FixtureRequest,
 ) -> Iterator[list[Host]]:
     """Two machines with the same keys, database and files; a failure shows what they said."""
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     variables = environment | storage.environment("two") | {"MICRO_PROJECTS_SHARED": str(home)}
     variables |= {"MICRO_PROJECTS_BASE_URL": "https://127.0.0.1", "MICRO_PROJECTS_TRUSTED_PROXIES": "1"}
     variables |= {"MICRO_PROJECTS_WORKERS": "1"}
     machines = [Host(variables, tmp_path / name, clock.now()) for name in ("one", "other")]
     with ExitStack() as end:
-        if network.possible():
-            lan = end.enter_context(network.own())
+        if network.can_create_namespaces():
+            lan = end.enter_context(network.isolated_network())
             files = lan.brought_in(storage.server)
             for host, address in zip(machines, ("10.0.0.5", "10.0.0.6"), strict=True):
                 host.move_to(lan, address)
@@ -183,7 +183,7 @@ def later(tmp_path: Path) -> Path:
     return folder
 
 
-def test_nobody_is_refused_and_nothing_is_done_twice(
+def test_failover_and_upgrade_lose_and_duplicate_no_requests(
     inside: Flask, hosts: list[Host], later: Path, tmp_path: Path
 ) -> None:
     first, other = hosts
@@ -191,9 +191,11 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
         first.start()
         other.start()
         with proxy(tmp_path, *(host.address.removeprefix("http://") for host in hosts)) as behind:
-            people = [Clicking(behind, [f"resident{n:02d}" for n in range(at, 60, 2)]) for at in (1, 2)]
+            people = [
+                SimulatedResidents(behind, [f"resident{n:02d}" for n in range(at, 60, 2)]) for at in (1, 2)
+            ]
             try:
-                _while_machines_come_and_go(first, other, later, lambda: [who.goes_on() for who in people])
+                _kill_upgrade_and_stop_hosts(first, other, later, lambda: [who.goes_on() for who in people])
             finally:
                 for who in people:
                     who.end()
@@ -201,7 +203,11 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
         first.stop()
         other.stop()
     assert [who.refused for who in people] == [[], []]
-    there = Counter(db.session.scalars(select(MatterTurn.text).where(MatterTurn.text.contains("盏灯不亮"))))
+    there = Counter(
+        db.session.scalars(
+            select(ServiceRequestEvent.text).where(ServiceRequestEvent.text.contains("盏灯不亮"))
+        )
+    )
     assert all(len(who.cut_off) <= 1 for who in people)
     cut_off = Counter(text for who in people for text in who.cut_off)
     assert there - cut_off == Counter(text for who in people for text in who.sent)
@@ -209,7 +215,7 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
     assert list(log_findings(db.session())) == []
 
 
-def _while_machines_come_and_go(first: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
+def _kill_upgrade_and_stop_hosts(first: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
     """One dies and comes back newer, its migration runs beside the older one; that one ends as soon as it is ready."""
     go_on()
     first.kill()
@@ -225,7 +231,7 @@ def _disclosed_and_signed() -> None:
     """The machine that is left signs what is disclosed."""
     with begin_write() as now:
         lists.publish(again().actor("officer", now), places.place("FT"), "duties", DUTIES, now)
-    until = time.monotonic() + PATIENCE
+    until = time.monotonic() + TIMEOUT
     while (head := log_queries.head()) is not None and head.signed < head.size:
         assert time.monotonic() < until, "nobody signs"
         db.session.rollback()

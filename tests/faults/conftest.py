@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from flask import Flask
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.projects import Works
 from micro_projects.community.journal import actions as journal
 from micro_projects.demo.founding import Founded
@@ -19,17 +19,17 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.web.transactions import begin_write
 from support import pooler, postgres
 from support.programs import report_missing
-from support.voting import Story
+from support.voting import VotingScenario
 
 
 @pytest.fixture
-def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
+def story(inside: Flask, clock: ManualClock, founded: Founded) -> VotingScenario:
     """The founded district; nothing else has happened."""
-    return Story(inside, clock, founded)
+    return VotingScenario(inside, clock, founded)
 
 
 @pytest.fixture
-def voting(story: Story) -> Story:
+def voting(story: VotingScenario) -> VotingScenario:
     """A round of three proposals, open."""
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -51,12 +51,12 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
 @pytest.fixture
 def council(
     inside: Flask, clock: ManualClock, founded: Founded, monkeypatch: pytest.MonkeyPatch
-) -> tuple[Council, Waiting]:
+) -> tuple[Council, FakeAgendaSource]:
     """The council, and one proposal that waits for its motion."""
     place = founded.place()
     with begin_write():
         subject = journal.new_subject("proposal", "X-1", place.id, place.path)
-    waiting = Waiting(Subject("proposal", subject.id)).answer("proposal.advance", monkeypatch)
+    waiting = FakeAgendaSource(Subject("proposal", subject.id)).answer("proposal.advance", monkeypatch)
     return Council(inside, clock, founded), waiting
 
 

@@ -23,7 +23,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.ops import backup
 from micro_projects.web.transactions import begin_write
 from support import ballot, founded
-from support.accounts import SIGNER, WEB, account, give
+from support.accounts import SIGNER, WEB, as_unix_user, change_owner
 from support.databases import Databases
 
 
@@ -38,12 +38,12 @@ class TestSigner:
         folder = home / "database"
         folder.mkdir()
         shutil.copyfile(url.removeprefix("sqlite:///"), folder / "district.sqlite3")
-        give(home, WEB)
+        change_owner(home, WEB)
         folder.chmod(0o2770)
         return f"sqlite:///{folder}/district.sqlite3"
 
     def test_both_write(self, settings: Settings, clock: ManualClock, run_folder: Path) -> None:
-        with account(WEB):
+        with as_unix_user(WEB):
             web = create_app(settings, clock)
             with web.app_context(), begin_write():
                 pass  # its connection stays: so do the files that it made beside the database
@@ -52,11 +52,11 @@ class TestSigner:
         own = settings.home / "signer"
         founded.copy_keys(run_folder, settings.database_url, own)
         own.chmod(0o700)
-        give(own, SIGNER)
-        with account(SIGNER):
+        change_owner(own, SIGNER)
+        with as_unix_user(SIGNER):
             signer = create_app(replace(settings, home=own), clock)
             assert sign_due(signer) == 1
-        with account(WEB), web.app_context():
+        with as_unix_user(WEB), web.app_context():
             head = queries.head()
             assert head is not None
             assert head.size == head.signed
@@ -67,7 +67,7 @@ class TestSigner:
 
 
 @pytest.mark.founded
-def test_a_restore_from_a_read_only_medium(
+def test_restore_from_read_only_medium_leaves_storage_writable(
     inside: Flask, settings: Settings, clock: ManualClock, home: Path
 ) -> None:
     medium, new = home / "medium", home / "new"
@@ -76,13 +76,13 @@ def test_a_restore_from_a_read_only_medium(
     photo.write_bytes(b"photo")
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
     db.session.remove()
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     backup.back_up(inside, medium)
     for path in (medium, *medium.rglob("*")):
         path.chmod(0o555 if path.is_dir() else 0o444)
     shutil.copytree(home / "keys", new / "keys")
-    give(new, WEB)
-    with account(WEB):
+    change_owner(new, WEB)
+    with as_unix_user(WEB):
         changed = replace(
             settings, home=new, database_url=f"sqlite:///{new}/district.sqlite3", storage_url=f"{new}/files"
         )

@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.pictures import picture
 from makers.projects import Works
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import checks as file_checks
 from micro_projects.community.files import queries as file_queries
 from micro_projects.community.files import storage
-from micro_projects.db.transactions import read_one_moment
+from micro_projects.db.transactions import begin_snapshot
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.signing import checks as signing_checks
 from micro_projects.disclosure.signing import keys as log_keys
@@ -26,9 +26,9 @@ from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import doctor
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 from support.founded import PASSWORD
-from support.meanwhile import meanwhile
+from support.meanwhile import run_before_statement
 
 pytestmark = pytest.mark.founded
 AT = "/sessions/FT-LH-2026-S01"
@@ -40,8 +40,8 @@ def poll(client: Any, tag: str = "") -> Any:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("watched", [False, True], ids=["alone", "a wall asks meanwhile"])
-def test_a_vote_that_is_called_while_a_members_page_is_drawn_reaches_them(
-    council: tuple[Council, Waiting], watched: bool
+def test_vote_called_during_page_render_is_delivered_by_next_poll(
+    council: tuple[Council, FakeAgendaSource], watched: bool
 ) -> None:
     sitting, _waiting = council
     sitting.convene()
@@ -55,7 +55,7 @@ def test_a_vote_that_is_called_while_a_members_page_is_drawn_reaches_them(
         if watched:
             poll(wall)
 
-    with meanwhile(call, at="FROM attendance"):
+    with run_before_statement(call, at="FROM attendance"):
         page = member.get(f"{AT}/seat").text
     [tag] = re.findall(r'data-tag="([^"]+)"', page)
     assert 'name="choice"' not in page
@@ -64,48 +64,48 @@ def test_a_vote_that_is_called_while_a_members_page_is_drawn_reaches_them(
 
 
 @pytest.mark.postgres
-def test_doctor_takes_money_that_moves_while_it_looks_for_no_fault(works: Works, database_url: str) -> None:
-    stamp(database_url)
-    with meanwhile(works.born, at="posting.number, posting.act"):
+def test_doctor_reports_no_ledger_fault_for_concurrent_posting(works: Works, database_url: str) -> None:
+    stamp_newest_migration(database_url)
+    with run_before_statement(works.born, at="posting.number, posting.act"):
         found = doctor.examine(works.app)
     assert [finding for finding in found if finding.check == "8 ledger"] == []
 
 
 @pytest.mark.each_database
-def test_doctor_takes_a_head_that_is_signed_while_it_looks_for_no_fault(works: Works) -> None:
+def test_doctor_reports_no_fault_for_concurrently_signed_checkpoint(works: Works) -> None:
     sign_due(works.app)
 
     def sign() -> None:
         works.born()
         assert sign_due(works.app)
 
-    with meanwhile(sign, at="log_checkpoint.note"):
+    with run_before_statement(sign, at="log_checkpoint.note"):
         assert list(signing_checks.signer()) == []
 
 
 @pytest.mark.each_database
-def test_doctor_does_not_wait_for_a_signer_that_stands_between_remembering_and_storing(works: Works) -> None:
+def test_doctor_is_not_blocked_by_signer_storing_checkpoint(works: Works) -> None:
     sign_due(works.app)
     works.born()
-    with meanwhile(lambda: list(signing_checks.signer()), at="INSERT INTO log_checkpoint") as looked:
+    with run_before_statement(
+        lambda: list(signing_checks.signer()), at="INSERT INTO log_checkpoint"
+    ) as looked:
         assert sign_due(works.app)
     assert looked[0].result() == []
 
 
 @pytest.mark.parametrize("memory", ["old", "damaged", "of more than is here"])
-def test_doctor_names_a_memory_that_is_not_the_logs_and_leaves_the_keys_as_they_are(
-    works: Works, memory: str
-) -> None:
+def test_doctor_reports_mismatched_signer_state_without_creating_files(works: Works, memory: str) -> None:
     folder = works.app.extensions["settings"].keys
     sign_due(works.app)
-    [code] = log_keys.remembered(folder)
-    old = log_keys.kept(folder, code)
+    [code] = log_keys.list_checkpointed_logs(folder)
+    old = log_keys.read_checkpoint(folder, code)
     works.born()
     sign_due(works.app)
-    last = signer.memory(log_queries.head(), folder)
+    last = signer.saved_checkpoint(log_queries.head(), folder)
     more = Checkpoint(last.origin, last.size + 1, last.root).text()
     signer_state = {"old": old, "damaged": "?"}.get(memory) or note.sign(more, log_keys.signers(folder, code))
-    log_keys.keep(folder, code, signer_state)
+    log_keys.save_checkpoint(folder, code, signer_state)
     (folder / "log.lock").unlink()  # as in a copy; one made under sudo would keep the signer out
     before = sorted(folder.iterdir())
     assert ["does not remember" in finding.what for finding in signing_checks.signer()] == [True]
@@ -118,8 +118,8 @@ def two_photos(founded: Founded) -> list[str]:
         ready = files.prepare(io.BytesIO(picture()))
         with begin_write() as now:
             files.attach_file(founded.actor("officer", now), ready, None, place.id, place.path, "公告栏", now)
-    read_one_moment()
-    return [file.token for file in file_queries.named()]
+    begin_snapshot()
+    return [file.token for file in file_queries.list_recorded_files()]
 
 
 def destroy(token: str) -> None:
@@ -130,17 +130,17 @@ def destroy(token: str) -> None:
 
 
 @pytest.mark.each_database
-def test_doctor_names_a_lost_file_but_none_that_is_destroyed_while_it_looks(inside, founded) -> None:
+def test_doctor_reports_missing_file_but_not_concurrently_destroyed_file(inside, founded) -> None:
     lost, destroyed = two_photos(founded)
     storage.discard(lost)
-    with meanwhile(lambda: destroy(destroyed), at="file.token"):
-        assert [lost in str(finding) for finding in file_checks.stored()] == [True]
+    with run_before_statement(lambda: destroy(destroyed), at="file.token"):
+        assert [lost in str(finding) for finding in file_checks.check_files_exist()] == [True]
 
 
-def test_nor_one_that_is_destroyed_while_it_reads_the_others(inside, founded) -> None:
+def test_file_content_check_skips_file_destroyed_mid_scan(inside, founded) -> None:
     damaged, destroyed = two_photos(founded)
     storage.store().sendable(damaged, "960").unlink()
-    reading = file_checks.whole()
+    reading = file_checks.check_file_hashes()
     assert damaged in str(next(reading))
     destroy(destroyed)
     assert list(reading) == []

@@ -29,12 +29,12 @@ from micro_projects.ops import backup, doctor, migrations
 from micro_projects.web.transactions import begin_write
 from support import ballot, founded, postgres
 from support.client import Client
-from support.crowd import at_once, codes
+from support.crowd import outcome_codes, run_concurrently
 from support.databases import Databases
 
 pytestmark = pytest.mark.postgres
 
-ODD = {
+UNUSUAL_SETTINGS = {
     "default_transaction_isolation": "repeatable read",
     "default_transaction_read_only": "on",
     "search_path": "nowhere",
@@ -47,11 +47,11 @@ ODD = {
     "synchronous_commit": "off",
     "lock_timeout": "1ms",
 }
-Say = Callable[..., None]
+RunAdminSql = Callable[..., None]
 
 
 @pytest.fixture
-def say(run_folder: Path) -> Say:
+def say(run_folder: Path) -> RunAdminSql:
     """Tell the run's server something as its administrator; names take the places of ``{}``."""
 
     def execute(statement: str, *names: str, database: str = "postgres") -> None:
@@ -65,12 +65,14 @@ class TestOddSettings:
     """A database whose administrator had other programs in mind."""
 
     @pytest.fixture
-    def database_url(self, databases: Databases, run_folder: Path, home: Path, way: Path, say: Say) -> str:
+    def database_url(
+        self, databases: Databases, run_folder: Path, home: Path, way: Path, say: RunAdminSql
+    ) -> str:
         """A founded district in it."""
         url = databases.fresh("postgres", "founded", partial(founded.fill, run_folder))
         founded.copy_keys(run_folder, url, home)
         name = str(make_url(url).database)
-        for setting, value in ODD.items():
+        for setting, value in UNUSUAL_SETTINGS.items():
             say(f"ALTER DATABASE {{}} SET {setting} = '{value}'", name)
         port = way.name.rpartition(".")[2]
         return f"postgresql+psycopg://tests@/{name}?host={way.parent}&port={port}"
@@ -87,7 +89,10 @@ class TestOddSettings:
             with begin_write() as now:
                 order_actions.make_order(finance, place, [code], now)
 
-        assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
+        assert sorted(outcome_codes(run_concurrently(bank.app, [order] * 4))) == [
+            "done",
+            *["not_to_order"] * 3,
+        ]
         assert [payment.amount for payment in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
         assert db.session.scalar(text("SHOW synchronous_commit")) == "on"
         assert db.session.scalar(text("SHOW jit")) == "off"
@@ -100,7 +105,7 @@ class TestOddSettings:
                 db.session.commit()
             return list(found)
 
-        first, *others = at_once(bank.app, [read] * 4)
+        first, *others = run_concurrently(bank.app, [read] * 4)
         assert others == [first] * 3
 
     def test_statements_are_prepared_unless_a_pooler_is_in_between(
@@ -113,7 +118,9 @@ class TestOddSettings:
         )
         assert (prepared_count > 0) is ("directly" in request.node.name)
 
-    def test_a_connection_that_the_server_ended_just_now_is_not_used(self, inside: Flask, say: Say) -> None:
+    def test_a_connection_that_the_server_ended_just_now_is_not_used(
+        self, inside: Flask, say: RunAdminSql
+    ) -> None:
         assert db.session.scalar(select(Place.code).order_by(Place.id).limit(1)) == "QH"
         pid = db.session.scalar(text("SELECT pg_backend_pid()"))
         db.session.rollback()
@@ -122,7 +129,7 @@ class TestOddSettings:
 
 
 @pytest.fixture
-def district(run_folder: Path, say: Say, databases: Databases) -> Iterator[str]:
+def district(run_folder: Path, say: RunAdminSql, databases: Databases) -> Iterator[str]:
     """The URL of an empty database that belongs to a role without any privilege of its own, called like it."""
     url = make_url(databases.bare("postgres"))
     name = str(url.database)
@@ -134,11 +141,11 @@ def district(run_folder: Path, say: Say, databases: Databases) -> Iterator[str]:
 
 
 @pytest.mark.founded
-def test_a_backup_comes_back_under_another_role(
-    inside: Flask, settings: Settings, clock: ManualClock, district: str, tmp_path: Path, say: Say
+def test_backup_can_be_restored_under_another_database_role(
+    inside: Flask, settings: Settings, clock: ManualClock, district: str, tmp_path: Path, say: RunAdminSql
 ) -> None:
     db.session.remove()
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     backup.back_up(inside, tmp_path / "copy")
     elsewhere = create_app(
         replace(settings, database_url=district, storage_url=str(tmp_path / "files")), clock
@@ -167,8 +174,8 @@ UNFIT = {
 
 
 @pytest.mark.parametrize("why", UNFIT)
-def test_what_cannot_be_right_is_named(
-    why: str, district: str, environment: dict[str, str], say: Say, run_folder: Path
+def test_init_rejects_unsuitable_database_with_one_line_error(
+    why: str, district: str, environment: dict[str, str], say: RunAdminSql, run_folder: Path
 ) -> None:
     name = str(make_url(district).database)
     if "TEMPLATE" in UNFIT[why]:
@@ -181,8 +188,8 @@ def test_what_cannot_be_right_is_named(
     assert len(stopped.output.splitlines()) == 1
 
 
-def test_serve_names_the_owner_of_tables_that_it_may_not_read(
-    district: str, environment: dict[str, str], say: Say
+def test_serve_reports_owner_of_unreadable_tables(
+    district: str, environment: dict[str, str], say: RunAdminSql
 ) -> None:
     for table in ("place (id int)", "person_key (person_id int, wrapped bytea)"):
         say(f"CREATE TABLE {table}", database=str(make_url(district).database))
@@ -191,7 +198,7 @@ def test_serve_names_the_owner_of_tables_that_it_may_not_read(
 
 
 @pytest.mark.parametrize("command", ["init", "doctor", "tick"])
-def test_a_command_without_a_server_is_one_line(
+def test_unreachable_database_gives_one_line_cli_error(
     command: str, environment: dict[str, str], home: Path
 ) -> None:
     nowhere = environment | {
@@ -204,10 +211,10 @@ def test_a_command_without_a_server_is_one_line(
 
 
 @pytest.mark.founded
-def test_a_standby_that_is_named_first_is_neither_backed_up_nor_restored_to(
+def test_backup_and_restore_skip_standby_listed_first_in_url(
     environment: dict[str, str], databases: Databases, cluster: Path, tmp_path: Path
 ) -> None:
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     behind = postgres.standby(cluster)
     for command, url in (
         ("backup", environment["MICRO_PROJECTS_DATABASE_URL"]),

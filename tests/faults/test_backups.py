@@ -27,7 +27,7 @@ from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from micro_projects.web.transactions import begin_write
 from support import ballot
-from support.crowd import at_once, forget
+from support.crowd import reset_session, run_concurrently
 from support.databases import Databases
 
 pytestmark = pytest.mark.each_database
@@ -42,7 +42,7 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(run_folder: Path, database_url: str) -> ManualClock:
     """While they vote."""
-    return ManualClock(ballot.opened(run_folder))
+    return ManualClock(ballot.current_time(run_folder))
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def elsewhere(
     )
 
 
-def caster(login: str, codes: list[str], now: object) -> Callable[[], int]:
+def make_ballot_caster(login: str, codes: list[str], now: object) -> Callable[[], int]:
     by = again().actor(login, now)  # type: ignore[arg-type]
 
     def cast() -> int:
@@ -68,11 +68,11 @@ def caster(login: str, codes: list[str], now: object) -> Callable[[], int]:
     return cast
 
 
-def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
+def test_backup_during_voting_contains_all_previously_acknowledged_ballots(
     inside: Flask, clock: ManualClock, elsewhere: Flask, tmp_path: Path
 ) -> None:
     codes = list(queries.terms(queries.round_or_404(ballot.ROUND)).costs)[:2]
-    casts = [caster(f"resident{n:02d}", codes, clock.now()) for n in range(1, 41)]
+    casts = [make_ballot_caster(f"resident{n:02d}", codes, clock.now()) for n in range(1, 41)]
     acknowledged: set[int] = set()
     before: set[int] = set()
     begun, over = threading.Event(), threading.Event()
@@ -96,10 +96,10 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
         finally:
             over.set()
 
-    answers = at_once(inside, [keep_casting(casts[n::4]) for n in range(4)] + [back_up])
+    answers = run_concurrently(inside, [keep_casting(casts[n::4]) for n in range(4)] + [back_up])
     assert answers == [None] * 5
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
-    forget()
+    reset_session()
     with elsewhere.app_context():
         backup.restore(elsewhere, tmp_path / "copy")
         marks = set(db.session.scalars(select(RollMark.entry_id)))
@@ -113,23 +113,23 @@ def test_made_while_people_vote_it_holds_all_that_was_acknowledged(
         assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
         db.session.rollback()
         assert [str(finding) for finding in doctor.examine(elsewhere)] == []
-        _done()
+        _close_connections()
     stored = Path(inside.extensions["settings"].storage_url)
     names = {p.relative_to(stored) for p in stored.rglob("*") if p.is_file()}
     restored = tmp_path / "files"
     assert {p.relative_to(restored) for p in restored.rglob("*") if p.is_file()} == names
 
 
-def test_nothing_is_restored_over_anything(inside: Flask, tmp_path: Path) -> None:
+def test_restore_into_non_empty_database_is_refused(inside: Flask, tmp_path: Path) -> None:
     backup.back_up(inside, tmp_path / "copy")
     entries = db.session.scalar(select(func.count()).select_from(LogEntry))
-    forget()
+    reset_session()
     with pytest.raises(Refused, match="not_empty"):
         backup.restore(inside, tmp_path / "copy")
     assert db.session.scalar(select(func.count()).select_from(LogEntry)) == entries
 
 
-def test_a_folder_without_a_backup(elsewhere: Flask, tmp_path: Path) -> None:
+def test_restore_from_folder_without_backup_is_refused(elsewhere: Flask, tmp_path: Path) -> None:
     with elsewhere.app_context(), pytest.raises(Refused, match="no_backup"):
         backup.restore(elsewhere, tmp_path)
 
@@ -143,7 +143,9 @@ TAMPERED = {
 
 
 @pytest.mark.parametrize("how", TAMPERED)
-def test_a_tampered_log_does_not_come_back(inside: Flask, elsewhere: Flask, tmp_path: Path, how: str) -> None:
+def test_restore_of_tampered_log_is_refused(
+    inside: Flask, elsewhere: Flask, tmp_path: Path, how: str
+) -> None:
     folder = tmp_path / "copy"
     if db.engine.dialect.name == "sqlite":
         backup.back_up(inside, folder)
@@ -157,7 +159,7 @@ def test_a_tampered_log_does_not_come_back(inside: Flask, elsewhere: Flask, tmp_
         with pytest.raises(Refused, match="not_whole"):
             backup.restore(elsewhere, folder)
         assert inspect(db.engine).get_table_names() == []  # the next, better back-up finds it empty
-        _done()
+        _close_connections()
     assert not (tmp_path / "files").exists()
 
 
@@ -170,12 +172,12 @@ def tamper_with_file(path: Path, statement: str) -> None:
     connection.close()
 
 
-def _done() -> None:
+def _close_connections() -> None:
     db.session.remove()
     db.engine.dispose()
 
 
-def test_a_refused_restore_is_one_line(environment: dict[str, str], tmp_path: Path) -> None:
+def test_refused_restore_prints_one_line_error(environment: dict[str, str], tmp_path: Path) -> None:
     runner = CliRunner()
     done = runner.invoke(cli, ["backup", str(tmp_path / "copy")], env=environment)
     assert done.exit_code == 0, done.output

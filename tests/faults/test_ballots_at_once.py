@@ -18,24 +18,24 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds.models import CastVoteRecord
-from micro_projects.web.group_commit import together
-from support.crowd import at_once, in_processes
-from support.voting import Story
+from micro_projects.web.group_commit import write_in_group
+from support.crowd import run_concurrently, run_in_processes
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 PROCESSES, THREADS, PRESSES = 4, 10, 5
 
 
-def caster(story: Story, login: str, *codes: str) -> Callable[[], datetime]:
+def make_ballot_caster(story: VotingScenario, login: str, *codes: str) -> Callable[[], datetime]:
     """Casts one ballot as the web does; when it was in."""
-    sent = actions.Sent(story.actor(login), story.round.code, lambda form: Ballot(codes), "", "")
-    return lambda: together(sent, actions.cast_all)[1]
+    sent = actions.BallotSubmission(story.actor(login), story.round.code, lambda form: Ballot(codes), "", "")
+    return lambda: write_in_group(sent, actions.cast_all)[1]
 
 
-def test_one_voter_in_many_processes_has_one_ballot(voting: Story) -> None:
+def test_concurrent_casts_by_one_voter_store_one_ballot(voting: VotingScenario) -> None:
     code, codes = voting.round.code, voting.codes
-    casts = [caster(voting, "resident01", c) for c in codes]
+    casts = [make_ballot_caster(voting, "resident01", c) for c in codes]
 
     def press(n: int) -> Callable[[], str]:
         def presses() -> str:
@@ -45,7 +45,7 @@ def test_one_voter_in_many_processes_has_one_ballot(voting: Story) -> None:
 
         return presses
 
-    answers = in_processes(voting.app, [[press(n) for n in range(THREADS)] for _ in range(PROCESSES)])
+    answers = run_in_processes(voting.app, [[press(n) for n in range(THREADS)] for _ in range(PROCESSES)])
     assert answers == ["in"] * (PROCESSES * THREADS)
     round_ = queries.round_or_404(code)
     assert queries.turnout(round_.id) == {"web": 1}
@@ -54,13 +54,13 @@ def test_one_voter_in_many_processes_has_one_ballot(voting: Story) -> None:
     assert record_content.opened(opened, round_.frozen_hash).ballot.projects[0] in codes
 
 
-def test_every_ballot_acknowledged_before_closing_counts_and_none_after(voting: Story) -> None:
+def test_every_ballot_acknowledged_before_closing_counts_and_none_after(voting: VotingScenario) -> None:
     codes, closes, app = voting.codes, voting.round.closes_at, voting.app
     voting.clock.move_to(closes - timedelta(microseconds=1))
     voters = [f"resident{n:02d}" for n in range(1, 21)]
     voting.cast_many([[codes[0]]] * 16)  # four more come in the last instant only
     last: dict[str, str] = dict.fromkeys(voters[:16], codes[0])
-    casts = {login: [caster(voting, login, c) for c in codes] for login in voters}
+    casts = {login: [make_ballot_caster(voting, login, c) for c in codes] for login in voters}
     many = threading.Event()
 
     def keep_casting(n: int, login: str) -> Callable[[], str]:
@@ -84,7 +84,7 @@ def test_every_ballot_acknowledged_before_closing_counts_and_none_after(voting: 
         tick(app)
         return "round_closed"
 
-    answers = at_once(app, [keep_casting(n, login) for n, login in enumerate(voters)] + [close])
+    answers = run_concurrently(app, [keep_casting(n, login) for n, login in enumerate(voters)] + [close])
     assert set(answers) == {"round_closed"}
     round_ = voting.round
     assert round_.state in ("reconciled", "counted")

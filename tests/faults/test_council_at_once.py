@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from sqlalchemy import func, select
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live.models import SessionLive
@@ -31,14 +31,14 @@ from micro_projects.deliberation.council.sessions.models import (
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 Work = Callable[[], Any]
 
 
 @pytest.fixture
-def hall(council: tuple[Council, Waiting]) -> Council:
+def hall(council: tuple[Council, FakeAgendaSource]) -> Council:
     """A free motion, seconded, before 16 members."""
     sitting, waiting = council
     waiting.due = False
@@ -50,7 +50,7 @@ def hall(council: tuple[Council, Waiting]) -> Council:
     return sitting
 
 
-def taking(hall: Council, action: Callable[..., Any], by: str, *args: Any) -> Work:
+def make_motion_action(hall: Council, action: Callable[..., Any], by: str, *args: Any) -> Work:
     """One act on the session's first motion, by somebody, in a thread of its own."""
     code, actor = hall.code, hall.as_(by)
 
@@ -65,7 +65,10 @@ def taking(hall: Council, action: Callable[..., Any], by: str, *args: Any) -> Wo
 
 def votes(hall: Council, choices: dict[int, str]) -> list[Work]:
     """Members vote, each by oneself."""
-    return [taking(hall, vote_actions.vote, f"council{n:02d}", choice) for n, choice in choices.items()]
+    return [
+        make_motion_action(hall, vote_actions.vote, f"council{n:02d}", choice)
+        for n, choice in choices.items()
+    ]
 
 
 def refusals(answers: Sequence[Any]) -> Counter[str]:
@@ -74,7 +77,7 @@ def refusals(answers: Sequence[Any]) -> Counter[str]:
     return Counter(a.refusal.code for a in answers if isinstance(a, Refused))
 
 
-def sound(hall: Council) -> None:
+def assert_session_consistent(hall: Council) -> None:
     """Doctor finds nothing, and what is seen is what is kept."""
     assert [finding for check in checks.CHECKS for finding in check()] == []
     row = db.session.get_one(SessionLive, hall.session.id, populate_existing=True)
@@ -82,14 +85,14 @@ def sound(hall: Council) -> None:
 
 
 @pytest.mark.parametrize("form", ["open", "secret"])
-def test_two_chairs_declare_while_votes_come_in(hall: Council, form: str) -> None:
+def test_concurrent_declarations_give_one_result_counting_accepted_votes(hall: Council, form: str) -> None:
     hall.call(1, form)
     hall.vote(1, yes=range(1, 7))
     hall.clock.forward(vote_rules.PATIENCE)  # who has not voted was waited for
     late = {n: "yes" if n % 2 else "no" for n in range(7, 17)}
     cast = votes(hall, late)
-    chairs = [taking(hall, vote_actions.declare, who) for who in ("moderator", "moderator2")]
-    answers = at_once(hall.app, [*cast[:5], *chairs, *cast[5:]])
+    chairs = [make_motion_action(hall, vote_actions.declare, who) for who in ("moderator", "moderator2")]
+    answers = run_concurrently(hall.app, [*cast[:5], *chairs, *cast[5:]])
     assert refusals(answers).keys() <= {"not_voting"}
     (result,) = [a for a in answers if isinstance(a, str)]
     arrived = [n for n, a in zip(late, answers[:5] + answers[7:], strict=True) if a is None]
@@ -98,13 +101,13 @@ def test_two_chairs_declare_while_votes_come_in(hall: Council, form: str) -> Non
     ayes = 6 + sum(late[n] == "yes" for n in arrived)
     assert (motion.ayes, motion.noes) == (ayes, sum(late[n] == "no" for n in arrived))
     assert len(hall.hall.voted(motion)) == 6 + len(arrived)
-    sound(hall)
+    assert_session_consistent(hall)
 
 
 @pytest.mark.parametrize("form", ["open", "secret", "roll_call"])
-def test_one_member_presses_many_times_at_once(hall: Council, form: str) -> None:
+def test_concurrent_votes_by_one_member_count_once(hall: Council, form: str) -> None:
     hall.call(1, form)
-    answers = at_once(hall.app, votes(hall, {1: "yes"}) * 4 + votes(hall, {1: "no"}) * 4)
+    answers = run_concurrently(hall.app, votes(hall, {1: "yes"}) * 4 + votes(hall, {1: "no"}) * 4)
     refused = refusals(answers)
     assert refused == ({"roll_final": 7} if form == "roll_call" else {})
     tables = (SecretMark, SecretSealed) if form == "secret" else (CouncilVote,)
@@ -112,10 +115,10 @@ def test_one_member_presses_many_times_at_once(hall: Council, form: str) -> None
         query = select(func.count()).select_from(table)
         assert db.session.scalar(query) == 1
     assert hall.hall.voted(hall.motion(1)) == {hall.member(1).id}
-    sound(hall)
+    assert_session_consistent(hall)
 
 
-def test_a_session_is_not_closed_over_a_vote(hall: Council) -> None:
+def test_closing_session_and_calling_vote_are_mutually_exclusive(hall: Council) -> None:
     """Either the vote was called first and closing is refused, or closed first and nobody votes any more."""
     code, chair = hall.code, hall.as_("moderator2")
 
@@ -124,18 +127,20 @@ def test_a_session_is_not_closed_over_a_vote(hall: Council) -> None:
         with begin_write() as now:
             return actions.close(chair, session, now)
 
-    answers = at_once(hall.app, [taking(hall, vote_actions.call_vote, "moderator"), close])
+    answers = run_concurrently(
+        hall.app, [make_motion_action(hall, vote_actions.call_vote, "moderator"), close]
+    )
     assert sum(refusals(answers).values()) == 1
     if answers[0] == "voting":
         assert refusals(answers) == {"vote_running": 1}
         assert hall.session.state == "open"
     else:
         assert (answers[1], hall.motion(1).state) == (True, "lapsed")
-    sound(hall)
+    assert_session_consistent(hall)
 
 
 @pytest.mark.parametrize("form", ["open", "secret"])
-def test_a_member_leaves_while_voting(hall: Council, form: str) -> None:
+def test_vote_of_member_leaving_concurrently_is_not_counted(hall: Council, form: str) -> None:
     """Never a vote of somebody who is gone: it goes with them, or is refused."""
     hall.call(1, form)
     hall.vote(1, yes=range(1, 8))
@@ -146,17 +151,19 @@ def test_a_member_leaves_while_voting(hall: Council, form: str) -> None:
         with begin_write() as now:
             actions.leave(who, session, who.id, now)
 
-    answers = at_once(hall.app, [*votes(hall, {8: "yes"}), leave, *votes(hall, {9: "yes", 10: "no"})])
+    answers = run_concurrently(
+        hall.app, [*votes(hall, {8: "yes"}), leave, *votes(hall, {9: "yes", 10: "no"})]
+    )
     assert refusals(answers).keys() <= {"not_here"}
     assert hall.hall.voted(hall.motion(1)) == {hall.member(n).id for n in (*range(1, 8), 9, 10)}
     assert hall.declare(1) == "carried"
     assert (hall.motion(1).ayes, hall.motion(1).entitled) == (8, 15)
     if form == "secret":
         assert db.session.scalar(select(func.count()).select_from(SecretBallot)) == 9
-    sound(hall)
+    assert_session_consistent(hall)
 
 
-def test_two_chairs_open_two_items(hall: Council) -> None:
+def test_concurrent_chairs_open_only_one_agenda_item(hall: Council) -> None:
     hall.put_off(1)
     with begin_write() as now:
         motion_actions.move_new_item(hall.member(1), hall.session, "另一件", now)
@@ -174,25 +181,27 @@ def test_two_chairs_open_two_items(hall: Council) -> None:
 
         return work
 
-    answers = at_once(hall.app, [opening("moderator", 2), opening("moderator2", 3)] * 2)
+    answers = run_concurrently(hall.app, [opening("moderator", 2), opening("moderator2", 3)] * 2)
     (opened,) = [a for a in answers if isinstance(a, int)]
     assert refusals(answers).keys() <= {"other_item_open", "wrong_state"}
     assert [i.number for i in hall.hall.items if i.state == "open"] == [opened]
-    sound(hall)
+    assert_session_consistent(hall)
 
 
-def test_a_roll_is_called_by_two_chairs(hall: Council) -> None:
+def test_concurrent_roll_call_entries_keep_session_consistent(hall: Council) -> None:
     """Each answer and each silence is taken once, in the order of the seats."""
     hall.call(1, "roll_call")
 
     def recorded(by: str, n: int) -> Work:
-        return taking(hall, record, by, hall.member(n).id)
+        return make_motion_action(hall, record, by, hall.member(n).id)
 
     def record(by: Any, session: Any, motion: Any, person_id: int, now: datetime) -> None:
         vote_actions.record_votes(by, session, motion, [person_id], "yes", now)
 
-    passing = taking(hall, vote_actions.pass_over, "moderator2", hall.member(1).id)
-    answers = at_once(hall.app, [recorded("moderator", 1), passing, recorded("moderator2", 1), passing])
+    passing = make_motion_action(hall, vote_actions.pass_over, "moderator2", hall.member(1).id)
+    answers = run_concurrently(
+        hall.app, [recorded("moderator", 1), passing, recorded("moderator2", 1), passing]
+    )
     assert refusals(answers).keys() <= {"roll_final", "not_your_turn"}
     assert [a for a in answers if a is None]
-    sound(hall)
+    assert_session_consistent(hall)

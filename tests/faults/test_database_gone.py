@@ -16,7 +16,7 @@ from flask import Flask
 from sqlalchemy import event, func, select, text
 
 from makers.cycles import opened
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.demo.founding import again
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -31,7 +31,7 @@ from support.programs import report_missing
 
 NEW = "/c/FT-LH/2026/proposals/new"
 LONG = "楼道里的灯坏了三个月，老人晚上不敢下楼。" * 90
-SAID = "系统暂时无法读写数据，什么也没有改动。"
+UNAVAILABLE_MESSAGE = "系统暂时无法读写数据，什么也没有改动。"
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def resident(app: Flask, client: Client, clock: ManualClock) -> Client:
 
 def counts(app: Flask) -> tuple[int, ...]:
     with app.app_context():
-        tables = (ProposalDraft, JournalEntry, SubjectRow)
+        tables = (ProposalDraft, AuditEntry, SubjectRow)
         return tuple(db.session.scalar(select(func.count()).select_from(t)) or 0 for t in tables)
 
 
@@ -65,14 +65,14 @@ def draft(client: Client, title: str) -> tuple[int, str]:
     return answer.status_code, answer.get_data(as_text=True)
 
 
-def refused_in_words(client: Client) -> None:
+def assert_write_returns_503(client: Client) -> None:
     status, page = draft(client, "写不进去的草稿")
     assert status == 503
-    assert SAID in page
+    assert UNAVAILABLE_MESSAGE in page
     assert "请过几分钟再试" in page
 
 
-def heals(app: Flask, client: Client, before: tuple[int, ...]) -> None:
+def assert_recovers(app: Flask, client: Client, before: tuple[int, ...]) -> None:
     """Nothing was half written; the next try goes through, without anybody doing anything."""
     assert counts(app) == before
     status, page = draft(client, "写进去了的草稿")
@@ -106,18 +106,18 @@ def unwritable(app: Flask) -> Iterator[None]:
 
 @pytest.mark.founded
 @pytest.mark.logs_errors
-def test_a_file_that_went_read_only(app: Flask, resident: Client) -> None:
+def test_read_only_database_returns_503_then_recovers(app: Flask, resident: Client) -> None:
     before = counts(app)
     fresh_connections(app)
     with unwritable(app):
-        refused_in_words(resident)
+        assert_write_returns_503(resident)
         assert resident.get("/healthz").status_code == 200
-    heals(app, resident, before)
+    assert_recovers(app, resident, before)
 
 
 @pytest.mark.founded
 @pytest.mark.logs_errors
-def test_a_disk_that_is_full(app: Flask, resident: Client) -> None:
+def test_full_disk_returns_503_then_recovers(app: Flask, resident: Client) -> None:
     before = counts(app)
     fresh_connections(app)
     with app.app_context():
@@ -133,12 +133,12 @@ def test_a_disk_that_is_full(app: Flask, resident: Client) -> None:
         limited.append(connection)
 
     event.listen(engine, "connect", limit_page_count)
-    refused_in_words(resident)
+    assert_write_returns_503(resident)
     assert resident.get(NEW).status_code == 200  # reading goes on
     event.remove(engine, "connect", limit_page_count)
     for limited_connection in limited:
         limited_connection.execute("PRAGMA max_page_count = 1073741823")
-    heals(app, resident, before)
+    assert_recovers(app, resident, before)
 
 
 # -- PostgreSQL ---------------------------------------------------------------------------------------
@@ -164,16 +164,16 @@ class TestStopped:
         assert resident.get("/readyz").status_code == 200
         before = counts(app)
         postgres.stop(cluster, signal.SIGINT)
-        refused_in_words(resident)
+        assert_write_returns_503(resident)
         page = resident.get("/c/FT-LH")
         assert page.status_code == 503
-        assert SAID in page.get_data(as_text=True)
+        assert UNAVAILABLE_MESSAGE in page.get_data(as_text=True)
         assert resident.get("/healthz").status_code == 200
         assert resident.get("/readyz").status_code == 503
-        set_clock = server_clock.settable(cluster)
-        postgres.again(cluster)
+        set_clock = server_clock.make_clock_setter(cluster)
+        postgres.restart(cluster)
         assert resident.get("/readyz").status_code == 200
-        heals(app, resident, before)
+        assert_recovers(app, resident, before)
         assert tick(app) == 0
         if set_clock is None:
             report_missing("it came back; there is no clock to set here (Debian: libfaketime)")
@@ -184,5 +184,5 @@ class TestStopped:
                 set_clock(offset)
                 assert abs((db.session.scalar(shown) - earlier).total_seconds()) > 7 * 3600
             assert at == app.extensions["clock"].now()  # only the program's counts
-            heals(app, resident, counts(app))
+            assert_recovers(app, resident, counts(app))
             assert tick(app) == 0

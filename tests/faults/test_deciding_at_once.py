@@ -10,10 +10,10 @@ import pytest
 from flask import Flask
 from sqlalchemy import func, select
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.projects import Works
 from makers.proposals import Story as Year
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.sessions import queries as sessions
@@ -22,7 +22,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import NoticeSubject
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.disclosure.objections import actions as objection_actions
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.payments import actions as payment_actions
@@ -40,13 +40,13 @@ from micro_projects.proposals.screening import decision_actions
 from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
-from support.voting import Story
+from support.crowd import run_concurrently
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
-def outcome(answers: Sequence[Any], refusal: str) -> list[Any]:
+def collect_successes(answers: Sequence[Any], refusal: str) -> list[Any]:
     """What the one that got through returned; everybody else was refused by that code."""
     refused = [a for a in answers if isinstance(a, Refused)]
     others = [a for a in answers if not isinstance(a, Refused)]
@@ -56,11 +56,11 @@ def outcome(answers: Sequence[Any], refusal: str) -> list[Any]:
 
 
 def count(act_name: str) -> int:
-    query = select(func.count()).select_from(JournalEntry).where(JournalEntry.act == act_name)
+    query = select(func.count()).select_from(AuditEntry).where(AuditEntry.act == act_name)
     return db.session.scalar(query) or 0
 
 
-def test_two_officers_screen_one_proposal(works: Works) -> None:
+def test_concurrent_screenings_record_one_result(works: Works) -> None:
     proposal_id = works.seconded().id
     officers = [works.as_("officer"), works.as_("officer2")] * 3
 
@@ -76,7 +76,9 @@ def test_two_officers_screen_one_proposal(works: Works) -> None:
 
         return work
 
-    (passed,) = outcome(at_once(works.app, [screen(n) for n in range(6)]), WRONG_STATE.code)
+    (passed,) = collect_successes(
+        run_concurrently(works.app, [screen(n) for n in range(6)]), WRONG_STATE.code
+    )
     assert proposals.by_id(proposal_id).state == ("screened_in" if passed else "screened_out")
     row = proposals.screening(proposal_id)
     assert row is not None
@@ -84,7 +86,9 @@ def test_two_officers_screen_one_proposal(works: Works) -> None:
     assert count("proposal.screen_in") + count("proposal.screen_out") == 1
 
 
-def test_two_officers_decide_one_proposal(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+def test_concurrent_proposal_decisions_record_one_decision(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
     year = Year(inside, clock, founded).begin()
     proposal_id = year.selected().id
     officers, today = [year.as_("officer"), year.as_("officer2")], year.now.date()
@@ -99,14 +103,14 @@ def test_two_officers_decide_one_proposal(inside: Flask, clock: ManualClock, fou
 
         return work
 
-    (number,) = outcome(at_once(inside, [decide(n) for n in range(4)]), WRONG_STATE.code)
+    (number,) = collect_successes(run_concurrently(inside, [decide(n) for n in range(4)]), WRONG_STATE.code)
     decisions = db.session.scalars(select(Decision).where(Decision.proposal_id == proposal_id)).all()
     assert [d.meeting_number for d in decisions] == [number]
     state = proposals.by_id(proposal_id).state
     assert state == ("approved" if decisions[0].approved else "refused")
 
 
-def test_one_payment_is_released_once(works: Works) -> None:
+def test_concurrent_releases_pay_request_once(works: Works) -> None:
     works.to_execution().verified(1)
     number = works.requested("milestone", 3_000, 1)
     with begin_write() as now:
@@ -135,7 +139,7 @@ def test_one_payment_is_released_once(works: Works) -> None:
 
         return work
 
-    (by,) = outcome(at_once(works.app, [release(n) for n in range(6)]), WRONG_STATE.code)
+    (by,) = collect_successes(run_concurrently(works.app, [release(n) for n in range(6)]), WRONG_STATE.code)
     request = projects.payment(works.project.id, number)
     assert request.state == "released"
     assert request.released_by == by
@@ -144,7 +148,7 @@ def test_one_payment_is_released_once(works: Works) -> None:
     assert count("project.release_payment") + count("payment.release") == 1
 
 
-def test_two_moderators_declare_one_vote(council: tuple[Council, Waiting]) -> None:
+def test_concurrent_vote_declarations_apply_result_once(council: tuple[Council, FakeAgendaSource]) -> None:
     hall, waiting = council
     hall.convene()
     hall.open()
@@ -162,14 +166,16 @@ def test_two_moderators_declare_one_vote(council: tuple[Council, Waiting]) -> No
 
         return work
 
-    assert outcome(at_once(hall.app, [declare(n) for n in range(4)]), "not_voting") == ["carried"]
+    assert collect_successes(run_concurrently(hall.app, [declare(n) for n in range(4)]), "not_voting") == [
+        "carried"
+    ]
     assert waiting.decided == ["carry"]
     assert hall.motion().state == "carried"
     assert count("motion.carry") == 1
 
 
 @pytest.fixture
-def d1(story: Story) -> tuple[Story, str, list[Subject]]:
+def d1(story: VotingScenario) -> tuple[VotingScenario, str, list[Subject]]:
     """Six proposals on notice D1, in the last instant of its period."""
     story.open_cycle()
     submitted = [story.propose(f"提案{n}", 20_000) for n in range(6)]
@@ -179,7 +185,9 @@ def d1(story: Story) -> tuple[Story, str, list[Subject]]:
     return story, notice.code, [p.ref for p in submitted]
 
 
-def test_an_objection_in_the_last_instant(d1: tuple[Story, str, list[Subject]]) -> None:
+def test_objection_racing_deadline_either_holds_proposal_or_is_refused(
+    d1: tuple[VotingScenario, str, list[Subject]],
+) -> None:
     """Filed in time, it holds the gate; too late, it is refused and the gate opens; never neither, never both."""
     story, code, refs = d1
     gate = notices.notice(code).gate_unconfirmed_at
@@ -190,7 +198,9 @@ def test_an_objection_in_the_last_instant(d1: tuple[Story, str, list[Subject]]) 
         def work() -> int:
             notice = notices.notice(code)
             with begin_write() as now:
-                objection_actions.file_objection(people_[n], notice, Said(refs[n], "没有征求过意见"), now)
+                objection_actions.file_objection(
+                    people_[n], notice, ObjectionInput(refs[n], "没有征求过意见"), now
+                )
             return refs[n].id
 
         return work
@@ -200,16 +210,18 @@ def test_an_objection_in_the_last_instant(d1: tuple[Story, str, list[Subject]]) 
         tick(story.app)
 
     works = [file(n) for n in range(6)]
-    answers = at_once(story.app, [*works[:3], time_passes, *works[3:]])
+    answers = run_concurrently(story.app, [*works[:3], time_passes, *works[3:]])
     tick(story.app)
-    filed = {a for a in outcome(answers, "period_over") if a is not None}
+    filed = {a for a in collect_successes(answers, "period_over") if a is not None}
     for ref in refs:
-        released = held_row(code, ref.id).released_at is not None
+        released = load_notice_subject(code, ref.id).released_at is not None
         assert released is (ref.id not in filed)
         assert len(releases(ref.id)) == (1 if released else 0)
 
 
-def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]]) -> None:
+def test_written_objection_racing_notice_release_holds_or_is_refused(
+    d1: tuple[VotingScenario, str, list[Subject]],
+) -> None:
     """Whoever comes first: found before, it holds the gate; found after, it holds what has not gone on."""
     story, code, refs = d1
     notice = notices.notice(code)
@@ -224,7 +236,7 @@ def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]
 
     def enter(n: int) -> Callable[[], int]:
         def work() -> int:
-            submission = Said(refs[n], "没有征求过意见", affected="住在三号楼")
+            submission = ObjectionInput(refs[n], "没有征求过意见", affected="住在三号楼")
             found = notices.notice(code)
             with begin_write() as now:
                 new_objection = objection_actions.enter_objection(
@@ -238,30 +250,32 @@ def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]
         tick(story.app)
 
     works = [enter(n) for n in range(6)]
-    answers = at_once(story.app, [*works[:3], open_gates, *works[3:]])
+    answers = run_concurrently(story.app, [*works[:3], open_gates, *works[3:]])
     tick(story.app)
     entered = {o.subject_id: o for o in db.session.scalars(select(Objection))}
-    assert {o.id for o in entered.values()} == {a for a in outcome(answers, "moved_on") if a is not None}
+    assert {o.id for o in entered.values()} == {
+        a for a in collect_successes(answers, "moved_on") if a is not None
+    }
     for ref in refs:
         released, objection = releases(ref.id), entered.get(ref.id)
-        assert bool(released) is (held_row(code, ref.id).released_at is not None)
+        assert bool(released) is (load_notice_subject(code, ref.id).released_at is not None)
         if objection is None:
             assert len(released) == 1
         elif released:
-            (received,) = rows("objection.receive", objection.id)
+            (received,) = list_audit_entries("objection.receive", objection.id)
             assert released[0].id < received.id
             with pytest.raises(Refused, match="held"):
                 notice_actions.require_gate(ref, "D1", story.clock.now())
 
 
-def held_row(code: str, subject_id: int) -> NoticeSubject:
+def load_notice_subject(code: str, subject_id: int) -> NoticeSubject:
     return db.session.get_one(NoticeSubject, (notices.notice(code).id, subject_id), populate_existing=True)
 
 
-def releases(subject_id: int) -> Sequence[JournalEntry]:
-    return rows("notice.release", subject_id)
+def releases(subject_id: int) -> Sequence[AuditEntry]:
+    return list_audit_entries("notice.release", subject_id)
 
 
-def rows(act_name: str, subject_id: int) -> Sequence[JournalEntry]:
-    query = select(JournalEntry).where(JournalEntry.act == act_name, JournalEntry.subject_id == subject_id)
-    return db.session.scalars(query.order_by(JournalEntry.id)).all()
+def list_audit_entries(act_name: str, subject_id: int) -> Sequence[AuditEntry]:
+    query = select(AuditEntry).where(AuditEntry.act == act_name, AuditEntry.subject_id == subject_id)
+    return db.session.scalars(query.order_by(AuditEntry.id)).all()

@@ -14,7 +14,7 @@ from sqlalchemy import event, func, select
 
 from config import Settings
 from micro_projects.app import create_app
-from micro_projects.community.journal.models import DueWork, JournalEntry
+from micro_projects.community.journal.models import AuditEntry, DueWork
 from micro_projects.demo.founding import again
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -25,7 +25,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.transactions import begin_write
 from support import ballot
-from support.crowd import forget, in_processes
+from support.crowd import reset_session, run_in_processes
 from support.databases import Databases
 
 pytestmark = pytest.mark.each_database
@@ -41,7 +41,7 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(run_folder: Path, database_url: str) -> ManualClock:
     """While they vote."""
-    return ManualClock(ballot.opened(run_folder))
+    return ManualClock(ballot.current_time(run_folder))
 
 
 @pytest.fixture
@@ -67,7 +67,7 @@ def done_since(at: datetime) -> Sequence[DueWork]:
     return db.session.scalars(select(DueWork).where(DueWork.done_at > at)).all()
 
 
-def test_each_thing_once_and_in_order(voted: Flask, clock: ManualClock) -> None:
+def test_overdue_jobs_run_once_in_due_order_after_downtime(voted: Flask, clock: ManualClock) -> None:
     before, claimed = clock.now(), []
 
     def note(mapper: object, connection: object, work: DueWork) -> None:
@@ -79,7 +79,7 @@ def test_each_thing_once_and_in_order(voted: Flask, clock: ManualClock) -> None:
         done = tick(voted)
     finally:
         event.remove(DueWork, "after_insert", note)
-    forget()
+    reset_session()
     works = done_since(before)
     assert done == len(works)
     assert {"round.close", "round.reconcile", "round.unseal", "round.count", "round.destroy_key"} <= {
@@ -103,14 +103,16 @@ NEWS = ("round.remind", "delivery.tell")
 """What is no news any more is told to nobody."""
 
 
-def told(voted: Flask, clock: ManualClock, step: timedelta) -> tuple[Counter[str], Counter[str], str]:
+def run_scheduler_in_steps(
+    voted: Flask, clock: ManualClock, step: timedelta
+) -> tuple[Counter[str], Counter[str], str]:
     """Let forty days pass in such steps: what work was done, what the clock did, where the vote stands."""
     began = clock.now()
     while clock.now() < began + DOWN:
         clock.forward(step)
         tick(voted)
-    forget()
-    acts = select(JournalEntry.act).where(JournalEntry.person_id.is_(None), JournalEntry.at > began)
+    reset_session()
+    acts = select(AuditEntry.act).where(AuditEntry.person_id.is_(None), AuditEntry.at > began)
     return (
         Counter(w.job for w in done_since(began) if w.job not in NEWS),
         Counter(db.session.scalars(acts)),
@@ -118,7 +120,7 @@ def told(voted: Flask, clock: ManualClock, step: timedelta) -> tuple[Counter[str
     )
 
 
-def test_forty_days_at_once_end_where_forty_days_of_ticks_end(
+def test_catch_up_after_downtime_matches_daily_ticks(
     voted: Flask,
     clock: ManualClock,
     settings: Settings,
@@ -132,21 +134,21 @@ def test_forty_days_at_once_end_where_forty_days_of_ticks_end(
     up = create_app(replace(settings, home=tmp_path, database_url=url), other)
     with up.app_context():
         vote(other)
-        expected = told(up, other, timedelta(days=1))
+        expected = run_scheduler_in_steps(up, other, timedelta(days=1))
         db.session.remove()
         db.engine.dispose()
     assert expected[2] == "counted"
-    assert told(voted, clock, DOWN) == expected
+    assert run_scheduler_in_steps(voted, clock, DOWN) == expected
 
 
-def test_ticks_in_many_processes_do_nothing_twice(voted: Flask, clock: ManualClock) -> None:
+def test_concurrent_scheduler_ticks_run_each_job_once(voted: Flask, clock: ManualClock) -> None:
     before = clock.now()
     clock.forward(DOWN)
-    counts = in_processes(voted, [[lambda: tick(voted)] * 2 for _ in range(3)])
+    counts = run_in_processes(voted, [[lambda: tick(voted)] * 2 for _ in range(3)])
     assert [result for result in counts if not isinstance(result, int)] == [], "one of the ticks failed"
     works = done_since(before)
     assert sum(counts) == len(works)
-    closed = select(func.count()).select_from(JournalEntry).where(JournalEntry.act == "round.close")
+    closed = select(func.count()).select_from(AuditEntry).where(AuditEntry.act == "round.close")
     assert db.session.scalar(closed) == 1
     for kind in ("round.closed", "round.reconciled"):
         count_query = select(func.count()).select_from(LogEntry).where(LogEntry.kind == kind)

@@ -11,16 +11,16 @@ import pytest
 
 from micro_projects.kernel.clock_jump import is_synchronised
 from support import ballot
-from support.serving import COMMAND, PATIENCE, Served
+from support.serving import COMMAND, TIMEOUT, ServerProcess
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 
 
-def readiness(served: Served) -> httpx.Response:
-    return httpx.get(f"{served.address}/readyz", timeout=PATIENCE)
+def readiness(served: ServerProcess) -> httpx.Response:
+    return httpx.get(f"{served.address}/readyz", timeout=TIMEOUT)
 
 
-def after_a_leap(served: Served, mark: Path) -> httpx.Response:
+def get_readiness_after_clock_jump(served: ServerProcess, mark: Path) -> httpx.Response:
     """As if it had been later at the last beat. One that had compared the clocks just before writes over that."""
     for _ in range(3):
         at, *others = mark.read_text().split()
@@ -34,14 +34,14 @@ def after_a_leap(served: Served, mark: Path) -> httpx.Response:
     return answer
 
 
-def test_it_ticks_in_any_zone_holds_when_the_clock_leaps_and_shares_nothing(
+def test_serve_handles_offset_timezone_and_clock_jump_without_using_os_home(
     environment: dict[str, str], home: Path, tmp_path: Path
 ) -> None:
     account = tmp_path / "account"
     account.mkdir()
     machine = {"TZ": "CST-8", "HOME": str(account), "XDG_RUNTIME_DIR": str(account)}
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    served = Served(environment | machine, tmp_path / "log")
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
+    served = ServerProcess(environment | machine, tmp_path / "log")
     served.command = (
         sys.executable,
         "-c",
@@ -49,11 +49,11 @@ def test_it_ticks_in_any_zone_holds_when_the_clock_leaps_and_shares_nothing(
     )  # anew: what is loaded has read this machine's zone and account
     served.start()
     try:
-        until = time.monotonic() + PATIENCE
+        until = time.monotonic() + TIMEOUT
         while readiness(served).status_code != 200:
             assert time.monotonic() < until, served.log.read_text()[-2000:]
             time.sleep(0.1)
-        held = after_a_leap(served, home / "clock")
+        held = get_readiness_after_clock_jump(served, home / "clock")
         expected = (200, False) if is_synchronised() else (503, True)  # a time server is believed
         assert (held.status_code, "clock has leapt" in held.text) == expected
         assert not list(account.rglob("*")), "another installation would find these"

@@ -18,7 +18,7 @@ from sqlalchemy import NullPool, func, select, text
 
 from config import from_environment
 from micro_projects.app import create_app
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
 from micro_projects.db.engine import create_engine
@@ -35,7 +35,7 @@ from micro_projects.voting.rounds.models import CastVoteRecord, RollMark, Sealed
 from support import ballot
 from support.databases import Databases
 from support.founded import PASSWORD
-from support.serving import PATIENCE, Served
+from support.serving import TIMEOUT, ServerProcess
 
 pytestmark = [pytest.mark.each_database, pytest.mark.slow]
 
@@ -46,7 +46,7 @@ BALLOTS = int(os.environ.get("CAST_BALLOTS", "312"))
 TIMES = -(-BALLOTS // VOTERS)
 """How often each votes; and a draft after every third."""
 KILLS = max(4, TIMES // 6)
-WAIT = PATIENCE * max(1, TIMES // 13)
+WAIT = TIMEOUT * max(1, TIMES // 13)
 """Seconds for all of it."""
 DRAFT = "/c/FT-LH/2026/proposals/new"
 
@@ -62,9 +62,9 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 
 
 @pytest.fixture
-def served(environment: dict[str, str], home: Path, run_folder: Path) -> Iterator[Served]:
+def served(environment: dict[str, str], home: Path, run_folder: Path) -> Iterator[ServerProcess]:
     """The application as people reach it; whatever happens, its processes are gone afterwards."""
-    server = Served(environment, home / "serve.log", ballot.opened(run_folder))
+    server = ServerProcess(environment, home / "serve.log", ballot.current_time(run_folder))
     server.start()
     yield server
     server.kill()
@@ -106,19 +106,19 @@ class Voter:
         return answer
 
 
-def signed_in(served: Served, n: int) -> Voter:
+def signed_in(served: ServerProcess, n: int) -> Voter:
     client = httpx.Client(
-        base_url=served.address, timeout=PATIENCE, verify=False
+        base_url=served.address, timeout=TIMEOUT, verify=False
     )  # http: no certificates to load
     login = f"resident{n:02d}"
     page = Visitor(client, login).sign_in(PASSWORD).get(f"/rounds/{ballot.ROUND}/vote")
     return Voter(login, client, str(page.form("/vote").values["csrf_token"]))
 
 
-class Crowd:
+class VotingLoad:
     """Threads that keep voting while the application is killed under them."""
 
-    def __init__(self, served: Served, voters: list[Voter], codes: list[str]) -> None:
+    def __init__(self, served: ServerProcess, voters: list[Voter], codes: list[str]) -> None:
         self.served, self.voters, self.codes = served, voters, codes
         self.done = 0
         self.moved = threading.Condition()
@@ -140,7 +140,7 @@ class Crowd:
         with self.moved:
             self.done += 1
             self.moved.notify_all()
-        if not came_through and not self.served.answers(PATIENCE):
+        if not came_through and not self.served.answers(TIMEOUT):
             raise RuntimeError("it did not come back")
 
     def kill_at(self, done: int) -> None:
@@ -151,15 +151,15 @@ class Crowd:
         self.served.start()
 
 
-def test_nothing_acknowledged_is_lost_and_nothing_done_twice(
-    served: Served, environment: dict[str, str], database_kind: str
+def test_killing_server_neither_loses_nor_duplicates_acknowledged_writes(
+    served: ServerProcess, environment: dict[str, str], database_kind: str
 ) -> None:
     seed = Random().randrange(10**6)
     sys.stdout.write(f"seed {seed}\n")
     chance = Random(seed)
     voters = [signed_in(served, n) for n in range(1, VOTERS + 1)]
     page = Visitor(voters[0].client).get(f"/rounds/{ballot.ROUND}/vote")
-    crowd = Crowd(served, voters, page.form("/vote").choices["choices"])
+    crowd = VotingLoad(served, voters, page.form("/vote").choices["choices"])
     threads = [
         threading.Thread(target=crowd.run, args=(voters[n::THREADS], Random(chance.random())))
         for n in range(THREADS)
@@ -179,17 +179,17 @@ def test_nothing_acknowledged_is_lost_and_nothing_done_twice(
     clock = ManualClock(served.now())
     app = create_app(from_environment({**environment, "MICRO_PROJECTS_BASE_URL": served.address}), clock)
     with app.app_context():
-        _ballots_are_there_once(voters)
-        _drafts_are_there_once(voters)
-        _journal_tells_each(voters)
+        _assert_ballots_stored_once(voters)
+        _assert_drafts_stored_once(voters)
+        _assert_casts_audited(voters)
         assert [str(finding) for finding in doctor.examine(app)] == []
-        _counted_as_cast(app, clock, voters)
+        _assert_all_ballots_counted(app, clock, voters)
         assert [str(finding) for finding in doctor.examine(app)] == []
         db.session.remove()
         db.engine.dispose()
 
 
-def _ballots_are_there_once(voters: list[Voter]) -> None:
+def _assert_ballots_stored_once(voters: list[Voter]) -> None:
     """One mark and one ballot each; it says what was acknowledged last, or what was tried after that."""
     round_ = queries.round_or_404(ballot.ROUND)
     key = round_keys.private(ballot.ROUND)
@@ -201,7 +201,7 @@ def _ballots_are_there_once(voters: list[Voter]) -> None:
     assert sorted(marks) == sorted(sealed)
     assert len(marks) == len(voters)
     for voter in voters:
-        entry = db.session.scalar(select(RollEntry.id).where(RollEntry.person_id == _person(voter)))
+        entry = db.session.scalar(select(RollEntry.id).where(RollEntry.person_id == _get_person_id(voter)))
         assert entry is not None
         opened = sealing.unseal(key, sealed[entry])
         stored_choices = set(record_content.opened(opened, round_.frozen_hash).ballot.projects)
@@ -209,22 +209,22 @@ def _ballots_are_there_once(voters: list[Voter]) -> None:
         assert stored_choices in [set(choices) for choices in voter.tried[voter.acknowledged[-1] :]], voter
 
 
-def _drafts_are_there_once(voters: list[Voter]) -> None:
+def _assert_drafts_stored_once(voters: list[Voter]) -> None:
     titles = Counter(db.session.scalars(select(ProposalDraft.title)))
     for voter in voters:
         for title, acknowledged in voter.drafts.items():
             assert titles[title] == 1 if acknowledged else titles[title] <= 1, title
 
 
-def _journal_tells_each(voters: list[Voter]) -> None:
-    query = select(JournalEntry.person_id, func.count()).where(JournalEntry.act == "ballot.cast")
+def _assert_casts_audited(voters: list[Voter]) -> None:
+    query = select(AuditEntry.person_id, func.count()).where(AuditEntry.act == "ballot.cast")
     audit_counts: dict[int | None, int] = defaultdict(int)
-    audit_counts |= {row[0]: row[1] for row in db.session.execute(query.group_by(JournalEntry.person_id))}
+    audit_counts |= {row[0]: row[1] for row in db.session.execute(query.group_by(AuditEntry.person_id))}
     for voter in voters:
-        assert len(voter.acknowledged) <= audit_counts[_person(voter)] <= len(voter.tried), voter.login
+        assert len(voter.acknowledged) <= audit_counts[_get_person_id(voter)] <= len(voter.tried), voter.login
 
 
-def _counted_as_cast(app: Flask, clock: ManualClock, voters: list[Voter]) -> None:
+def _assert_all_ballots_counted(app: Flask, clock: ManualClock, voters: list[Voter]) -> None:
     """The vote is closed and counted as if nothing had happened."""
     clock.move_to(queries.round_or_404(ballot.ROUND).closes_at)
     db.session.rollback()
@@ -237,7 +237,7 @@ def _counted_as_cast(app: Flask, clock: ManualClock, voters: list[Voter]) -> Non
     db.session.rollback()
 
 
-def _person(voter: Voter) -> int:
+def _get_person_id(voter: Voter) -> int:
     account = people.account(voter.login)
     assert account is not None
     return account.person_id

@@ -15,7 +15,7 @@ import pytest
 from flask import Flask
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.disclosure.signing import checks as log_checks
@@ -25,7 +25,7 @@ from micro_projects.disclosure.signing.models import LogAlarm, LogCheckpoint
 from micro_projects.extensions import db
 from support import appending
 from support.appending import ENTRIES
-from support.forked import Forked, command
+from support.forked import Forked, run_cli
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.slow]
 
@@ -36,7 +36,7 @@ KILLS = 4
 PATIENCE = 420
 
 
-class Running:
+class LogProcesses:
     """The processes: appending ones that say what was acknowledged, and the signer."""
 
     def __init__(self, environment: dict[str, str], home: Path) -> None:
@@ -55,7 +55,7 @@ class Running:
 
     def sign(self) -> None:
         """The signer, started anew."""
-        self.signer = self._start(partial(command, "signer"))
+        self.signer = self._start(partial(run_cli, "signer"))
 
     def _start(self, work: Callable[[], None], said: Path | None = None) -> Forked:
         return Forked(work, self.environment, log=self.home / "faults.log", said=said)
@@ -88,13 +88,13 @@ def size() -> int:
     return db.session.scalar(select(func.max(Log.size))) or 0
 
 
-def test_entries_by_four_processes_that_are_killed(
+def test_log_has_no_gaps_or_forks_when_writers_and_signer_are_killed(
     inside: Flask, environment: dict[str, str], home: Path
 ) -> None:
     chance = Random(5)
     before = size()
     until = time.monotonic() + PATIENCE
-    running = Running(environment, home)
+    running = LogProcesses(environment, home)
     try:
         for _ in range(PROCESSES):
             running.append()
@@ -115,14 +115,14 @@ def test_entries_by_four_processes_that_are_killed(
         assert running.signer.wait(30) == 0
     finally:
         running.end()
-    _no_act_without_its_entries(running.acknowledged(), before)
-    _one_unforked_log(home)
+    _assert_every_action_logged(running.acknowledged(), before)
+    _assert_log_not_forked(home)
 
 
-def _no_act_without_its_entries(acknowledged: set[str], before: int) -> None:
+def _assert_every_action_logged(acknowledged: set[str], before: int) -> None:
     acts = Counter(
         json.loads(facts)["code"]
-        for facts in db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "test.append"))
+        for facts in db.session.scalars(select(AuditEntry.facts).where(AuditEntry.act == "test.append"))
     )
     entries = Counter(db.session.scalars(select(LogEntry.subject_code).where(LogEntry.index >= before)))
     assert set(acts.values()) == {1}
@@ -132,12 +132,12 @@ def _no_act_without_its_entries(acknowledged: set[str], before: int) -> None:
     assert sum(entries.values()) == size() - before >= TARGET - before
 
 
-def _one_unforked_log(home: Path) -> None:
+def _assert_log_not_forked(home: Path) -> None:
     db.session.rollback()
     heads = list(db.session.scalars(select(LogCheckpoint).order_by(LogCheckpoint.size)))
     assert len(heads) > 2, "signed before, while they died, and after"
     assert heads[-1].size == size()
-    assert log_keys.kept(home / "keys", "QH") == heads[-1].note
+    assert log_keys.read_checkpoint(home / "keys", "QH") == heads[-1].note
     assert db.session.scalars(select(LogAlarm)).all() == []
     for check in (checks.log_findings, log_checks.heads, log_checks.signer, log_checks.succession):
         assert [found.what for found in check()] == []

@@ -21,7 +21,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.proposals.proposal.models import ProposalDraft
 from micro_projects.web.transactions import begin_write
 from support import founded, postgres
-from support.cable import Cable
+from support.cable import DroppingProxy
 from support.client import Client
 from support.databases import Databases
 
@@ -30,15 +30,15 @@ NEW = "/c/FT-LH/2026/proposals/new"
 
 
 @pytest.fixture
-def cable(way: Path) -> Iterator[Cable]:
+def cable(way: Path) -> Iterator[DroppingProxy]:
     """The wire between the application and its database."""
-    proxy = Cable(way)
+    proxy = DroppingProxy(way)
     yield proxy
     proxy.close()
 
 
 @pytest.fixture
-def database_url(databases: Databases, cable: Cable, run_folder: Path, home: Path) -> str:
+def database_url(databases: Databases, cable: DroppingProxy, run_folder: Path, home: Path) -> str:
     """A founded district at its other end."""
     url = databases.fresh("postgres", "founded", partial(founded.fill, run_folder))
     founded.copy_keys(run_folder, url, home)
@@ -63,8 +63,8 @@ def drafts(app: Flask) -> int:
 
 
 @pytest.mark.logs_errors
-def test_what_the_page_says_is_true(
-    app: Flask, resident: Client, cable: Cable, monkeypatch: pytest.MonkeyPatch
+def test_page_reports_true_outcome_when_connection_drops_at_commit(
+    app: Flask, resident: Client, cable: DroppingProxy, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     before = drafts(app)
     cable.at_commit = "unanswered"
@@ -90,8 +90,8 @@ def test_what_the_page_says_is_true(
     assert drafts(app) == before + 2
 
 
-def test_a_lost_machine_does_not_stop_the_others(
-    inside: Flask, cable: Cable, monkeypatch: pytest.MonkeyPatch
+def test_write_lock_of_stalled_connection_is_released_after_timeout(
+    inside: Flask, cable: DroppingProxy, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """It fell silent in the middle of an act: others are told so in time, and have their turn when the server ends it."""
     monkeypatch.setattr(postgresql, "IDLE_SECONDS", 3)
@@ -106,19 +106,19 @@ def test_a_lost_machine_does_not_stop_the_others(
         lost.invalidate()
 
 
-def test_a_number_is_believed_of_the_server_that_gave_it(inside: Flask) -> None:
+def test_transaction_id_is_trusted_only_on_server_that_issued_it(inside: Flask) -> None:
     """One that crashed, or took another's place, may have given it to somebody else."""
     with begin_write():
         driver: Any = db.session.connection().connection.driver_connection
         turn = driver.turn
     assert postgresql.is_written(turn, driver.again)
     for other in (turn._replace(server="2020-01-01T00:00Z"), turn._replace(began="2020-01-01T00:00Z")):
-        with pytest.raises(postgresql.Unanswered):
+        with pytest.raises(postgresql.CommitOutcomeUnknown):
             postgresql.is_written(other, driver.again)
     assert not postgresql.is_written(turn._replace(number="4000000000"), driver.again)
 
 
-def test_a_connection_that_ends_at_a_copy_fails_as_at_any_statement(inside: Flask, run_folder: Path) -> None:
+def test_connection_loss_during_copy_raises_normal_disconnect_error(inside: Flask, run_folder: Path) -> None:
     def ended() -> None:
         ours = db.session.scalar(text("SELECT pg_backend_pid()"))
         with postgres.connect(postgres.start(run_folder)) as other:

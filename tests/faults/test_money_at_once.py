@@ -19,7 +19,7 @@ from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once, codes
+from support.crowd import outcome_codes, run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -30,7 +30,7 @@ def bank(works: Works) -> Bank:
     return Bank(works.app, works.clock, works.founded, works.cycle_id)
 
 
-def test_one_payment_in_two_orders(bank: Bank) -> None:
+def test_concurrent_orders_include_payment_once(bank: Bank) -> None:
     bank.paid_advance()
     finance, place, code = bank.as_("finance"), bank.place, payment_code(bank.code, 1)
 
@@ -38,11 +38,11 @@ def test_one_payment_in_two_orders(bank: Bank) -> None:
         with begin_write() as now:
             order_actions.make_order(finance, place, [code], now)
 
-    assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
+    assert sorted(outcome_codes(run_concurrently(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
     assert [payment.amount for payment in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
 
 
-def test_a_contribution_and_a_contract(works: Works) -> None:
+def test_contribution_racing_contract_signing_is_included_or_refused(works: Works) -> None:
     """Money that comes while the contract is signed is in the project in time, and shares what goes back; or is refused."""
     works.born().registered().procuring().quoted().awarded()
     subject = works.project.subject
@@ -66,7 +66,9 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
         with begin_write() as now:
             contract_actions.contract(officer, project, contract_terms, parts, now)
 
-    outcomes = codes(at_once(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")]))
+    outcomes = outcome_codes(
+        run_concurrently(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")])
+    )
     arrived = outcomes[::2].count("done")
     assert outcomes[1] == "done"
     assert set(outcomes[::2]) <= {"done", "contract_signed"}
@@ -77,7 +79,7 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
     assert ledger.reconcile() == []
 
 
-def test_a_freeze_and_a_release(works: Works) -> None:
+def test_release_racing_freeze_pays_only_if_it_comes_first(works: Works) -> None:
     """A court's order that is in force stops the payment; one that was released a moment before is paid."""
     works.to_execution()
     number = works.requested("advance", 4_000)
@@ -94,7 +96,7 @@ def test_a_freeze_and_a_release(works: Works) -> None:
     def freeze() -> None:
         cycle = works.cycle
         with begin_write() as now:
-            freeze_actions.confirm(finance, cycle, freezes.one(cycle.id, frozen).freeze, now)
+            freeze_actions.confirm(finance, cycle, freezes.by_number(cycle.id, frozen).freeze, now)
             order.append("frozen")
 
     def release() -> None:
@@ -104,7 +106,7 @@ def test_a_freeze_and_a_release(works: Works) -> None:
             payment_actions.release_payment(finance, project, request, now)
             order.append("released")
 
-    outcomes = codes(at_once(works.app, [freeze, release, release]))
+    outcomes = outcome_codes(run_concurrently(works.app, [freeze, release, release]))
     assert outcomes[0] == "done"
     assert outcomes[1:].count("done") == order.count("released") == (order[0] == "released")
     held = ledger.balance(works.project.id, "paid")

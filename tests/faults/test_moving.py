@@ -17,7 +17,7 @@ from sqlalchemy import NullPool, func, select, text
 from config import Settings
 from micro_projects.app import create_app
 from micro_projects.cli.main import cli
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db import sqlite
 from micro_projects.db.engine import create_engine
 from micro_projects.demo.filling import browser
@@ -32,7 +32,7 @@ from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.client import Client
 from support.databases import Databases
-from support.forked import Forked, command
+from support.forked import Forked, run_cli
 from support.founded import PASSWORD
 
 PATIENCE = 60
@@ -50,7 +50,7 @@ def database_kind() -> str:
 @pytest.fixture
 def database_url(database_url: str) -> str:
     """Made from the models, as far as the migrations go."""
-    ballot.stamp(database_url)
+    ballot.stamp_newest_migration(database_url)
     return database_url
 
 
@@ -61,10 +61,10 @@ def new(databases: Databases) -> str:
 
 
 @pytest.mark.played
-def test_a_played_year_is_there_whole_and_goes_on(
+def test_full_year_moves_to_postgres_intact_and_source_becomes_read_only(
     inside: Flask, client: Client, settings: Settings, clock: ManualClock, new: str
 ) -> None:
-    rows = db.session.scalar(select(func.count()).select_from(JournalEntry))
+    rows = db.session.scalar(select(func.count()).select_from(AuditEntry))
     head = log_queries.head()
     assert head is not None
     db.session.remove()
@@ -90,7 +90,7 @@ def test_a_played_year_is_there_whole_and_goes_on(
 
 
 @pytest.mark.founded
-def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, new: str) -> None:
+def test_failed_move_leaves_source_writable_and_target_empty(inside: Flask, new: str) -> None:
     with db.engine.begin() as connection:
         connection.execute(text("UPDATE person SET public_name = :no"), {"no": "z\0"})
     with pytest.raises(Refused, match="not_moved"):
@@ -101,7 +101,7 @@ def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, ne
 
 
 @pytest.mark.founded
-def test_rows_that_name_nothing_are_found_before_anything_is_copied(inside: Flask, new: str) -> None:
+def test_dangling_references_abort_move_before_copying(inside: Flask, new: str) -> None:
     with closing(sqlite3.connect(db.engine.url.database)) as plain, plain:
         plain.execute("UPDATE roll_entry SET grid_id = 999999 WHERE id < 3")
     message = "2 of the rows of roll_entry name a row of place that is not there"
@@ -112,12 +112,12 @@ def test_rows_that_name_nothing_are_found_before_anything_is_copied(inside: Flas
 
 
 @pytest.mark.founded
-def test_a_move_that_is_killed_closes_nothing(
+def test_killed_move_leaves_source_writable(
     inside: Flask, environment: dict[str, str], new: str, tmp_path: Path
 ) -> None:
     file = str(db.engine.url.database)
     with sqlite.queue(file):  # somebody's act is not over yet
-        moving = Forked(partial(command, "move", new), environment, log=tmp_path / "moving")
+        moving = Forked(partial(run_cli, "move", new), environment, log=tmp_path / "moving")
         until = time.monotonic() + PATIENCE
         while not sqlite.is_closed(file):
             assert time.monotonic() < until, (tmp_path / "moving").read_text()
@@ -131,7 +131,7 @@ def test_a_move_that_is_killed_closes_nothing(
 
 
 @pytest.mark.founded
-def test_the_command_says_what_it_proved_and_what_is_next(environment: dict[str, str], new: str) -> None:
+def test_move_command_reports_verification_and_next_step(environment: dict[str, str], new: str) -> None:
     run = partial(CliRunner().invoke, cli, env=environment)
     moved = run(["move", new])
     assert moved.exit_code == 0, moved.output
@@ -147,7 +147,7 @@ def test_the_command_says_what_it_proved_and_what_is_next(environment: dict[str,
 
 
 @pytest.mark.founded
-def test_what_a_newer_release_added_is_not_left_behind(inside: Flask, new: str) -> None:
+def test_move_refuses_database_from_newer_release(inside: Flask, new: str) -> None:
     with db.engine.begin() as connection:
         connection.execute(text("ALTER TABLE place ADD COLUMN motto TEXT"))
         connection.execute(text("UPDATE alembic_version SET version_num = '9999'"))

@@ -19,14 +19,14 @@ from micro_projects.voting.codes import checks as code_checks
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, VotingCode
-from micro_projects.voting.codes.rules import Proof
+from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, queries, record_content
 from micro_projects.voting.rounds import keys as round_keys
-from micro_projects.web.group_commit import together
+from micro_projects.web.group_commit import write_in_group
 from micro_projects.web.transactions import begin_write
-from support.crowd import in_processes
-from support.voting import Story
+from support.crowd import run_in_processes
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -34,7 +34,7 @@ PROCESSES, THREADS = 4, 50
 Work = Callable[[], str]
 
 
-def told(press: Callable[[], Any]) -> Work:
+def capture_outcome(press: Callable[[], Any]) -> Work:
     """What a press was answered: ``in``, or the refusal's code."""
 
     def pressed() -> str:
@@ -50,7 +50,7 @@ def told(press: Callable[[], Any]) -> Work:
 class Voter:
     """resident01, with an account, a letter, and a code at a booth."""
 
-    def __init__(self, story: Story) -> None:
+    def __init__(self, story: VotingScenario) -> None:
         self.code, self.projects = story.round.code, story.codes
         self.by, worker = story.actor("resident01"), story.actor("worker1")
         entry = self.by.roll_entry(story.round.place_id)
@@ -65,14 +65,16 @@ class Voter:
             shift = booth_actions.open_shift(worker, story.round, "南门", starts, ends, now)
         with begin_write() as now:
             booth_actions.check_in(worker, story.round, shift, entry, now)
-        self.letter = Proof("letter_code", db.session.scalars(select(VotingCode.id)).one())
-        self.checkin = Proof("booth", db.session.scalars(select(BoothCheckin.id)).one())
+        self.letter = VerifiedCode("letter_code", db.session.scalars(select(VotingCode.id)).one())
+        self.checkin = VerifiedCode("booth", db.session.scalars(select(BoothCheckin.id)).one())
 
     def web(self, n: int) -> Work:
-        sent = actions.Sent(self.by, self.code, lambda form: Ballot((self.projects[n % 3],)), "", "")
-        return told(lambda: together(sent, actions.cast_all))
+        sent = actions.BallotSubmission(
+            self.by, self.code, lambda form: Ballot((self.projects[n % 3],)), "", ""
+        )
+        return capture_outcome(lambda: write_in_group(sent, actions.cast_all))
 
-    def by_code(self, proof: Proof, n: int) -> Work:
+    def by_code(self, proof: VerifiedCode, n: int) -> Work:
         def press() -> None:
             round_ = queries.round_or_404(self.code)
             with begin_write(shared=True) as now:
@@ -80,7 +82,7 @@ class Voter:
                     code_actions.VISITOR, proof, round_, Ballot((self.projects[n % 3],)), "", now
                 )
 
-        return told(press)
+        return capture_outcome(press)
 
     def paper(self) -> Work:
         def press() -> None:
@@ -88,16 +90,16 @@ class Voter:
             with begin_write() as now:
                 casting.hand_in(round_, self.entry, now)
 
-        return told(press)
+        return capture_outcome(press)
 
 
-def at_once(story: Story, works: list[Work]) -> Counter[str]:
+def at_once(story: VotingScenario, works: list[Work]) -> Counter[str]:
     """All of them, dealt out to the processes; how often which answer came."""
     crowd = list(islice(cycle(works), PROCESSES * THREADS))
-    return Counter(in_processes(story.app, [crowd[n::PROCESSES] for n in range(PROCESSES)]))
+    return Counter(run_in_processes(story.app, [crowd[n::PROCESSES] for n in range(PROCESSES)]))
 
 
-def test_web_letter_and_booth_make_one_ballot(voting: Story) -> None:
+def test_concurrent_web_letter_and_booth_votes_count_as_one_ballot(voting: VotingScenario) -> None:
     voter = Voter(voting)
     works = [voter.web(n) for n in range(3)] + [voter.by_code(voter.letter, n) for n in range(3)]
     answers = at_once(voting, [*works, voter.by_code(voter.checkin, 1)])
@@ -109,14 +111,14 @@ def test_web_letter_and_booth_make_one_ballot(voting: Story) -> None:
     ((sealed, _),) = queries.sealed(round_.id)
     opened = sealing.unseal(round_keys.private(round_.code), sealed)
     assert record_content.opened(opened, round_.frozen_hash).ballot.projects[0] in voter.projects
-    figures = code_queries.account(round_.id)
+    figures = code_queries.count_codes(round_.id)
     assert (figures.letters_used, figures.checkins_used) == (1, 1)
     voting.cast_many([[voter.projects[0]]] * 16, first=2)
     assert voting.close().ballots == 17
     assert not list(code_checks.marks())
 
 
-def test_with_paper_among_them_paper_alone_is_marked(voting: Story) -> None:
+def test_paper_ballot_overrides_concurrent_electronic_ballots(voting: VotingScenario) -> None:
     voter = Voter(voting)
     works = [voter.web(0), voter.by_code(voter.letter, 1), voter.paper(), voter.web(2)]
     answers = at_once(voting, [*works, voter.by_code(voter.checkin, 2)])

@@ -22,34 +22,36 @@ from micro_projects.voting.results import actions as results
 from micro_projects.voting.rounds.rules import GROUNDS
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.crowd import forget
-from support.meanwhile import meanwhile, rows
-from support.voting import Story
+from support.crowd import reset_session
+from support.meanwhile import count_committed_rows, run_before_statement
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]
 
 
-def test_a_resident_renamed_meanwhile_is_found_by_the_new_name_alone(inside, founded, clock) -> None:
+def test_resident_renamed_during_indexing_is_found_only_by_new_name(inside, founded, clock) -> None:
     def rename() -> None:
         by, place = founded.actor("worker1", clock.now()), founded.place()
         entry = people.roll(founded.community)[0]
         with begin_write() as now:
-            resident_actions.mend_resident(by, place, entry, resident_actions.Details(name="欧阳改名"), now)
+            resident_actions.correct_resident(
+                by, place, entry, resident_actions.Details(name="欧阳改名"), now
+            )
 
     entry = people.roll(founded.community)[0]
     code, old = entry.code, people.secret(entry.person_id, "name")
-    with meanwhile(rename):
+    with run_before_statement(rename):
         tick(inside)
     tick(inside)
-    forget()
+    reset_session()
     found = [
         {hit.entry.code for hit in search.search(founded.community, name).hits} for name in (old, "欧阳改名")
     ]
     assert (code in found[0], found[1]) == (False, {code})
 
 
-def test_a_round_voided_while_its_ballots_are_decrypted_is_not_opened(
-    voting: Story, monkeypatch, caplog
+def test_round_voided_during_decryption_stores_no_vote_records(
+    voting: VotingScenario, monkeypatch, caplog
 ) -> None:
     decrypt = opening.records
 
@@ -63,12 +65,15 @@ def test_a_round_voided_while_its_ballots_are_decrypted_is_not_opened(
     monkeypatch.setattr(opening, "records", void_and_decrypt)
     voting.clock.move_to(voting.round.closes_at)
     tick(voting.app)
-    forget()
-    assert (rows("cast_vote_record"), rows("round WHERE state = 'void' AND ballots IS NULL")) == (0, 1)
+    reset_session()
+    assert (
+        count_committed_rows("cast_vote_record"),
+        count_committed_rows("round WHERE state = 'void' AND ballots IS NULL"),
+    ) == (0, 1)
     assert not [record for record in caplog.records if record.levelname == "ERROR"]
 
 
-def test_sheets_handed_out_meanwhile_are_refused(voting: Story) -> None:
+def test_concurrent_issue_of_overlapping_ballot_sheets_is_refused(voting: VotingScenario) -> None:
     def hand_out() -> None:
         by, round_ = voting.actor("worker2"), voting.round
         with begin_write() as now:
@@ -76,18 +81,21 @@ def test_sheets_handed_out_meanwhile_are_refused(voting: Story) -> None:
 
     papers.print_sheets(voting, 6)
     with (
-        meanwhile(hand_out) as other,
+        run_before_statement(hand_out) as other,
         pytest.raises(Refused, match="sheets_not_ready"),
     ):
         papers.hand_out(voting, 1, 4)
     other[0].result()
-    assert (rows("paper_issue WHERE first = 3"), rows("paper_issue")) == (1, 1)
-    assert rows("paper_stub WHERE issue_id IS NOT NULL") == 4
+    assert (count_committed_rows("paper_issue WHERE first = 3"), count_committed_rows("paper_issue")) == (
+        1,
+        1,
+    )
+    assert count_committed_rows("paper_stub WHERE issue_id IS NOT NULL") == 4
 
 
 @pytest.mark.parametrize(("readers", "entries"), [(["worker2"], 3), (["worker2", "worker3"], 2)])
-def test_no_ballot_is_read_by_a_third_who_was_overtaken(
-    voting: Story, readers: list[str], entries: int
+def test_ballot_upload_is_refused_if_two_others_entered_it_concurrently(
+    voting: VotingScenario, readers: list[str], entries: int
 ) -> None:
     a, b = papers.handed_in(voting, ["resident21", "resident22"], spare=0)
     voting.cast_many([[voting.codes[0]]] * 20)
@@ -95,13 +103,16 @@ def test_no_ballot_is_read_by_a_third_who_was_overtaken(
     by, round_ = voting.actor("worker1"), voting.round
     good = upload.check(round_, by.id, f"票号,选择\n{a},1\n{b},2\n".encode()).good
     refused = []
-    with meanwhile(lambda: [papers.read_by(voting, login, {b: "2"}) for login in readers]):
+    with run_before_statement(lambda: [papers.enter_full_pass(voting, login, {b: "2"}) for login in readers]):
         try:
             with begin_write() as now:
                 entry_actions.enter_file(by, round_, good, now)
         except Refused as error:
             refused.append(error.refusal.code)
-    assert (rows("paper_entry"), refused) == (entries, ["entered_by_two"] * (len(readers) - 1))
+    assert (count_committed_rows("paper_entry"), refused) == (
+        entries,
+        ["entered_by_two"] * (len(readers) - 1),
+    )
 
 
 @pytest.fixture
@@ -113,7 +124,7 @@ def statement(inside, clock, founded) -> Callable[..., int]:
     def bring(*sums: int) -> int:
         data = csv_of([Entry(bank.today(), Money.yuan(n), text=f"货款{n}") for n in sums], Money.yuan(1000))
         read = statement_file.read(data, bank.today(), None, None)
-        ready = statement_file.ready(bank.account, data, read.statements)
+        ready = statement_file.prepare(bank.account, data, read.statements)
         given = (bank.as_("finance"), bank.place, bank.account, ready)
         with begin_write() as now:
             return statement_actions.import_statement(*given, now).number
@@ -121,7 +132,11 @@ def statement(inside, clock, founded) -> Callable[..., int]:
     return bring
 
 
-def test_lines_that_came_in_meanwhile_are_not_kept_twice(statement) -> None:
-    with meanwhile(lambda: statement(1, 2)) as other:
+def test_concurrent_statement_imports_do_not_duplicate_lines(statement) -> None:
+    with run_before_statement(lambda: statement(1, 2)) as other:
         assert statement(1, 2, 3) == 2
-    assert (other[0].result(), rows("bank_line"), rows("bank_statement WHERE whole")) == (1, 3, 2)
+    assert (
+        other[0].result(),
+        count_committed_rows("bank_line"),
+        count_committed_rows("bank_statement WHERE whole"),
+    ) == (1, 3, 2)

@@ -16,7 +16,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once, codes
+from support.crowd import outcome_codes, run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
@@ -41,7 +41,7 @@ def release(works: Works, number: int) -> Callable[[], None]:
     return work
 
 
-def test_a_release_and_a_reversal(works: Works) -> None:
+def test_concurrent_release_and_reversal_each_apply_once(works: Works) -> None:
     """A payment comes back while the next is paid: each once, and all that is held is what was contracted."""
     works.to_execution().paid("advance", 4_000).verified(1)
     with begin_write() as now:
@@ -61,8 +61,8 @@ def test_a_release_and_a_reversal(works: Works) -> None:
 
         return work
 
-    answers = codes(
-        at_once(works.app, [reverse(0), release(works, second), reverse(1), release(works, second)])
+    answers = outcome_codes(
+        run_concurrently(works.app, [reverse(0), release(works, second), reverse(1), release(works, second)])
     )
     assert sorted(answers[::2]) in (["done", "no_reversal"], ["done", "wrong_state"])
     assert sorted(answers[1::2]) == ["done", "wrong_state"]
@@ -72,7 +72,7 @@ def test_a_release_and_a_reversal(works: Works) -> None:
     assert ledger.reconcile() == []
 
 
-def test_a_verification_and_a_variation(works: Works) -> None:
+def test_reduction_racing_verification_limits_milestone_payment(works: Works) -> None:
     """A milestone is verified while money is taken out of it: what is then paid is never more than is left."""
     works.to_execution().delivered(2).inspected(2)
     with begin_write() as now:
@@ -94,7 +94,7 @@ def test_a_verification_and_a_variation(works: Works) -> None:
         with begin_write() as now:
             variation_actions.confirm_variation(officer, project, now)
 
-    assert codes(at_once(works.app, [verify, vary])) == ["done", "done"]
+    assert outcome_codes(run_concurrently(works.app, [verify, vary])) == ["done", "done"]
     with pytest.raises(Refused, match="not_payable"):
         works.requested("milestone", 7_000, 2)
     works.paid("milestone", 5_500, 2)
@@ -104,7 +104,7 @@ def test_a_verification_and_a_variation(works: Works) -> None:
     assert ledger.reconcile() == []
 
 
-def test_two_requests_for_the_same_money(works: Works) -> None:
+def test_concurrent_requests_for_same_milestone_accept_only_one(works: Works) -> None:
     """Both are asked for at once, with two invoices: only one finds money left in the plan."""
     works.to_execution().verified(1)
     contractor = works.as_("contractor1")
@@ -123,7 +123,10 @@ def test_two_requests_for_the_same_money(works: Works) -> None:
 
         return work
 
-    assert sorted(codes(at_once(works.app, [ask(n) for n in range(4)]))) == ["done", *["not_payable"] * 3]
+    assert sorted(outcome_codes(run_concurrently(works.app, [ask(n) for n in range(4)]))) == [
+        "done",
+        *["not_payable"] * 3,
+    ]
     contract = queries.contract(works.project.id)
     assert contract is not None
     assert queries.requested(contract.id, "milestone") == Money.yuan(3_000)

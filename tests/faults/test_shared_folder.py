@@ -39,7 +39,7 @@ def unmounted(shared: Path) -> Iterator[None]:
 @pytest.fixture
 def init(environment: dict[str, str], tmp_path: Path):
     """On a machine that has no keys of its own, unless another HOME is given."""
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     return lambda shared, home=tmp_path / "machine": CliRunner().invoke(
         cli,
         ["init"],
@@ -47,7 +47,7 @@ def init(environment: dict[str, str], tmp_path: Path):
     )
 
 
-def test_quotations_wait_for_it(
+def test_opening_quotations_fails_retryably_while_shared_folder_is_unmounted(
     works: Works, inside: Flask, settings: Settings, clock: ManualClock, tmp_path: Path
 ) -> None:
     works.born().registered(1).procuring()
@@ -70,7 +70,7 @@ def test_quotations_wait_for_it(
     assert (invitation.opened_at, invitation.void_at) == (clock.now(), None)
 
 
-def test_a_start_stops_and_makes_no_key_of_its_own(init, tmp_path: Path) -> None:
+def test_init_fails_without_creating_keys_while_shared_folder_is_unmounted(init, tmp_path: Path) -> None:
     shared = tmp_path / "shared"
     assert init(shared).exit_code == 0
     with unmounted(shared):
@@ -81,7 +81,7 @@ def test_a_start_stops_and_makes_no_key_of_its_own(init, tmp_path: Path) -> None
     assert init(shared).exit_code == 0
 
 
-def test_a_new_folder_gets_its_keys_at_the_first_start(init, settings: Settings, tmp_path: Path) -> None:
+def test_first_init_creates_keys_in_new_shared_folder(init, settings: Settings, tmp_path: Path) -> None:
     shared = tmp_path / "shared"
     shared.mkdir()
     assert replace(settings, shared=str(shared)).keys == shared / "keys"
@@ -89,7 +89,7 @@ def test_a_new_folder_gets_its_keys_at_the_first_start(init, settings: Settings,
     assert (shared / "keys" / "people-1.key").is_file()
 
 
-def test_keys_that_still_lie_in_home_are_moved_first(init, settings: Settings, tmp_path: Path) -> None:
+def test_init_requires_moving_home_keys_to_shared_folder(init, settings: Settings, tmp_path: Path) -> None:
     shared = tmp_path / "shared"
     shared.mkdir()
     stopped = init(shared, settings.home)
@@ -99,7 +99,7 @@ def test_keys_that_still_lie_in_home_are_moved_first(init, settings: Settings, t
     assert init(shared, settings.home).exit_code == 0
 
 
-def test_keys_left_over_in_home_are_not_asked_into_a_folder_that_is_away(init, settings, tmp_path) -> None:
+def test_unmounted_folder_error_advises_mounting_not_moving_leftover_keys(init, settings, tmp_path) -> None:
     shared = tmp_path / "shared"
     shutil.copytree(settings.keys, shared / "keys")
     assert init(shared, settings.home).exit_code == 0
@@ -109,7 +109,7 @@ def test_keys_left_over_in_home_are_not_asked_into_a_folder_that_is_away(init, s
 
 
 @pytest.mark.parametrize("typed", ["sahred", ""])
-def test_a_setting_that_is_mistyped_or_left_out_makes_no_keys(init, tmp_path: Path, typed: str) -> None:
+def test_wrong_or_missing_shared_folder_setting_creates_no_keys(init, tmp_path: Path, typed: str) -> None:
     assert init(tmp_path / "shared").exit_code == 0
     stopped = init(typed and tmp_path / typed)
     assert (stopped.exit_code, "MICRO_PROJECTS_SHARED" in stopped.output) == (2, True)
@@ -117,7 +117,7 @@ def test_a_setting_that_is_mistyped_or_left_out_makes_no_keys(init, tmp_path: Pa
     assert init((tmp_path / "shared").rename(tmp_path / "elsewhere")).exit_code == 0
 
 
-def test_a_folder_that_is_lost_for_good_is_begun_anew_as_the_start_says(init, tmp_path: Path) -> None:
+def test_lost_shared_folder_can_be_recreated_by_following_init_error(init, tmp_path: Path) -> None:
     shared = tmp_path / "shared"
     init(shared)
     shutil.rmtree(shared / "keys")

@@ -24,18 +24,18 @@ from micro_projects.ops import doctor, migrations, startup
 from micro_projects.proposals.similar.models import SimilarTerm
 from micro_projects.server.scheduler import tick
 from support import ballot
-from support.accounts import WEB, account, give
+from support.accounts import WEB, as_unix_user, change_owner
 
 
 @pytest.mark.founded
-def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, settings, founded, clock):
+def test_interrupted_upgrade_completes_on_next_start(inside, settings, founded, clock):
     def execute(statement) -> None:
         db.session.execute(statement)
         db.session.commit()
 
     Story(inside, clock, founded).begin().submitted()
     execute(delete(SimilarTerm))
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     migrations.downgrade(db.engine, "0038")
     execute(
         text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END")
@@ -51,9 +51,7 @@ def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, se
 
 
 @pytest.mark.founded
-def test_each_of_several_machines_derives_once_what_older_ones_wrote(
-    inside, settings, founded, clock, tmp_path
-):
+def test_each_machine_rebuilds_derived_data_once_after_upgrade(inside, settings, founded, clock, tmp_path):
     def derived_by(machine: str) -> bool:
         db.session.execute(delete(SimilarTerm))  # as a release writes that does not know them
         db.session.commit()
@@ -62,20 +60,20 @@ def test_each_of_several_machines_derives_once_what_older_ones_wrote(
         return db.session.query(SimilarTerm).count() > 0
 
     Story(inside, clock, founded).begin().submitted()
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     assert [derived_by(machine) for machine in ("first", "last", "last")] == [True, True, False]
 
 
 @pytest.mark.founded
-def test_production_has_no_demo(environment: dict[str, str]) -> None:
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+def test_demo_command_is_refused_in_production(environment: dict[str, str]) -> None:
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
     stopped = CliRunner().invoke(cli, ["demo"], env=environment | real)
     assert (stopped.exit_code, "production" in stopped.output) == (2, True)
 
 
-def test_a_further_machine_needs_no_data_folder_yet(environment, home, tmp_path):
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+def test_doctor_and_init_work_on_additional_machine_without_data_folder(environment, home, tmp_path):
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     (home / "keys").mkdir(mode=0o700)
     other_env = environment | {
         "MICRO_PROJECTS_SHARED": str(home),
@@ -87,14 +85,16 @@ def test_a_further_machine_needs_no_data_folder_yet(environment, home, tmp_path)
 
 
 @pytest.mark.postgres
-def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Settings, home: Path) -> None:
+def test_doctor_reports_folder_owned_by_another_os_account(
+    inside: Flask, settings: Settings, home: Path
+) -> None:
     def list_unwritable_findings() -> list[str]:
-        with account(WEB):
+        with as_unix_user(WEB):
             return [finding.what for finding in doctor.examine(inside) if "may not write" in finding.what]
 
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     doctor.examine(inside)  # all is loaded
-    give(home, WEB)
+    change_owner(home, WEB)
     assert list_unwritable_findings() == []
     files = home / "restored by root"
     files.mkdir()
@@ -104,22 +104,20 @@ def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Setti
 
 
 @pytest.mark.postgres
-def test_doctor_names_keys_that_a_command_with_sudo_made(
-    inside: Flask, settings: Settings, home: Path
-) -> None:
-    ballot.stamp(settings.database_url)
+def test_doctor_reports_keys_owned_by_root(inside: Flask, settings: Settings, home: Path) -> None:
+    ballot.stamp_newest_migration(settings.database_url)
     doctor.examine(inside)  # all is loaded
-    give(home, WEB)
+    change_owner(home, WEB)
     folder, key = settings.keys / "by root", settings.keys / "root.key"
     folder.mkdir(mode=0o700)
     key.touch(mode=0o600)
-    with account(WEB):
+    with as_unix_user(WEB):
         messages = " ".join(finding.what for finding in doctor.examine(inside) if finding.check == "keys")
     assert (str(folder) in messages, str(key) in messages) == (True, True)
 
 
 @pytest.mark.parametrize("command", ["init", "doctor"])
-def test_a_damaged_database_file_is_one_line(environment, tmp_path, command):
+def test_corrupt_database_file_gives_one_line_cli_error(environment, tmp_path, command):
     file = tmp_path / "damaged.sqlite3"
     file.write_bytes(b"x" * 9000)
     result = CliRunner().invoke(
@@ -129,7 +127,7 @@ def test_a_damaged_database_file_is_one_line(environment, tmp_path, command):
     assert (result.exit_code, "not a database" in line) == (1, True)
 
 
-def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environment, tmp_path):
+def test_init_with_shared_folder_needs_no_writable_data_folder(environment, tmp_path):
     (tmp_path / "no folder").touch()
     other_env = environment | {
         "MICRO_PROJECTS_HOME": str(tmp_path / "no folder" / "home"),
@@ -140,8 +138,8 @@ def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environm
     assert CliRunner().invoke(cli, ["init"], env=other_env).exit_code == 0
 
 
-def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, settings):
-    ballot.stamp(settings.database_url)
+def test_sqlite_migration_holds_write_queue_lock(inside, settings):
+    ballot.stamp_newest_migration(settings.database_url)
     migrations.downgrade(db.engine, "-1")
     had_to_wait = set()
 
@@ -158,7 +156,7 @@ def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, se
     assert had_to_wait == {True}
 
 
-def test_a_start_on_an_empty_database_destroys_no_file_and_no_key_of_the_district(inside: Flask) -> None:
+def test_scheduler_on_empty_database_deletes_no_files_or_keys(inside: Flask) -> None:
     """As before a restore, after a move that was broken off, or on a machine with another's DATABASE_URL."""
     token = storage.new_token()
     storage.write(token, {"document": b"%PDF"})

@@ -38,7 +38,7 @@ from support import ballot
 pytestmark = pytest.mark.founded
 
 
-def old_file() -> Path:
+def store_old_file() -> Path:
     token = storage.new_token()
     storage.write(token, {"document": b"%PDF"})
     os.utime(storage.folder(token), (0, 0))
@@ -49,11 +49,11 @@ def old_file() -> Path:
 def held(inside: Flask) -> list[Path]:
     """An old stored file, a key of quotations and one of a secret vote."""
     keys = [pairs.path(pairs.make()) for pairs in (quotation_keys.pairs(), secret_keys.pairs())]
-    return [old_file(), *keys]
+    return [store_old_file(), *keys]
 
 
 @contextmanager
-def started(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
+def running_app(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
     app = create_app(settings, clock)
     with app.app_context():
         try:
@@ -63,7 +63,7 @@ def started(settings: Settings, clock: ManualClock) -> Iterator[Flask]:
             db.engine.dispose()
 
 
-def sign_another(app: Flask) -> None:
+def sign_new_log_entry(app: Flask) -> None:
     with app.app_context(), begin_write() as now:
         place, facts = places.place("QH"), {"cycle": "FT-LH-2026", "year": 2026}
         disclose(
@@ -73,30 +73,28 @@ def sign_another(app: Flask) -> None:
 
 
 @pytest.mark.parametrize("signer", [True, False])
-def test_a_district_that_is_founded_before_the_restore_destroys_nothing(
-    held, settings, databases, clock, signer
-):
-    with started(replace(settings, database_url=databases.fresh("sqlite"), signer=signer), clock) as app:
+def test_onboarding_before_restore_deletes_no_files_or_keys(held, settings, databases, clock, signer):
+    with running_app(replace(settings, database_url=databases.fresh("sqlite"), signer=signer), clock) as app:
         with begin_write() as now:
             found(now, "hash")
         tick(app)
     assert [path.exists() for path in held] == [True] * 3
 
 
-def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
+def test_older_database_deletes_no_files_or_keys_until_restore_is_confirmed(
     held, inside, settings, clock, tmp_path, caplog
 ):
     backup.back_up(inside, tmp_path / "copy")
-    sign_another(inside)
+    sign_new_log_entry(inside)
     older = replace(settings, database_url=f"sqlite:///{tmp_path / 'copy' / backup.SQLITE}")
-    with started(older, clock) as app:
+    with running_app(older, clock) as app:
         tick(app)
         tick(app)
         assert [path.exists() for path in held] == [True] * 3
         warning_jobs = sorted(line.split()[0] for line in caplog.messages if "micro-projects doctor" in line)
         assert warning_jobs == ["files.sweep", "procurement.key", "secret_vote.key"], "each once"
         succession.after_restore(settings.keys, settings.base_url)
-    with started(older, clock) as app:
+    with running_app(older, clock) as app:
         tick(app)
         assert [path.exists() for path in held] == [True, False, False], "a newer copy may still be found"
         clock.forward(file_jobs.SPARED + timedelta(days=1))
@@ -105,46 +103,46 @@ def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
 
 
 @pytest.mark.each_database
-def test_a_restore_of_too_old_a_back_up_leaves_the_newer_files_and_says_so(
+def test_restoring_old_backup_keeps_newer_files_and_warns(
     inside, environment, settings, databases, database_kind, clock, tmp_path
 ):
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     storage.write(storage.new_token(), {"document": b"left over before the back-up"})
     backup.back_up(inside, tmp_path / "copy")
-    newer = old_file()
-    sign_another(inside)
+    newer = store_old_file()
+    sign_new_log_entry(inside)
     url = databases.bare(database_kind)
     env = environment | {"MICRO_PROJECTS_DATABASE_URL": url}
     result = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=env)
-    with started(replace(settings, database_url=url), ManualClock(datetime.now(UTC))) as app:
+    with running_app(replace(settings, database_url=url), ManualClock(datetime.now(UTC))) as app:
         tick(app)
     assert newer.exists()
     assert result.exit_code == 0, result.output
     assert result.stderr.startswith("1 stored files are not in this back-up")
 
 
-def test_a_trial_without_the_signers_memory_leaves_the_districts_files(inside, settings, clock, tmp_path):
+def test_trial_restore_without_signer_state_keeps_production_files(inside, settings, clock, tmp_path):
     """It has a HOME of its own, and the district's STORAGE_URL by mistake."""
     backup.back_up(inside, tmp_path / "copy")
-    newer = old_file()
+    newer = store_old_file()
     (tmp_path / "trial" / "keys").mkdir(parents=True)
     shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
     url = f"sqlite:///{tmp_path / 'copy' / backup.SQLITE}"
-    with started(replace(settings, home=tmp_path / "trial", database_url=url), clock) as app:
+    with running_app(replace(settings, home=tmp_path / "trial", database_url=url), clock) as app:
         tick(app)
     assert newer.exists()
 
 
-def test_what_is_signed_while_the_clock_looks_makes_no_older_copy_of_the_database(inside, settings):
+def test_concurrent_signing_does_not_make_database_look_outdated(inside, settings):
     places.place("QH")  # the clock has begun to read
     with ThreadPoolExecutor() as other:
-        other.submit(sign_another, inside).result()
+        other.submit(sign_new_log_entry, inside).result()
     assert succession.is_own(settings)
 
 
-def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings, clock, tmp_path):
+def test_demo_refuses_production_data_folder(environment, settings, clock, tmp_path):
     """As when the district's database is another one, and its settings were not given."""
-    with started(settings, clock):
+    with running_app(settings, clock):
         startup.note_served()
     before = {path: path.read_bytes() for path in settings.keys.iterdir()}
     overrides = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
@@ -155,9 +153,7 @@ def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings,
         assert (stopped.exit_code, "MICRO_PROJECTS_HOME" in stopped.output) == (2, True)
 
 
-def test_a_demo_of_the_first_release_begins_anew_once_its_database_is_deleted(
-    environment, settings, tmp_path
-):
+def test_first_release_demo_starts_afresh_after_database_is_deleted(environment, settings, tmp_path):
     """It left keys of its log, and no mark."""
     assert list(settings.keys.glob("log-*.key"))
     overrides = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1", "CLOCK": ""}

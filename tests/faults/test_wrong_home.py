@@ -13,7 +13,7 @@ from flask import Flask
 
 from config import Settings, from_environment
 from micro_projects.app import create_app
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.community.people.models import Person
 from micro_projects.extensions import db
 from micro_projects.ops import startup
@@ -23,15 +23,15 @@ from support import ballot
 pytestmark = pytest.mark.founded
 
 
-def run(environment: dict[str, str], *args: object) -> Result:
-    return CliRunner().invoke(attach(), [str(arg) for arg in args], env=environment)
+def run_cli(environment: dict[str, str], *args: object) -> Result:
+    return CliRunner().invoke(register_commands(), [str(arg) for arg in args], env=environment)
 
 
 @pytest.fixture
 def mistyped(
     inside: Flask, settings: Settings, environment: dict[str, str], tmp_path: Path
 ) -> dict[str, str]:
-    ballot.stamp(settings.database_url)
+    ballot.stamp_newest_migration(settings.database_url)
     return environment | {"MICRO_PROJECTS_HOME": str(tmp_path / "mistyped")}
 
 
@@ -44,30 +44,30 @@ def bring(tmp_path: Path) -> list[object]:
 
 
 @pytest.mark.each_database
-def test_nobody_is_registered_a_second_time_under_another_key(environment, mistyped, bring):
-    assert run(environment, *bring).exit_code == 0
+def test_people_import_with_wrong_home_fails_without_creating_duplicates(environment, mistyped, bring):
+    assert run_cli(environment, *bring).exit_code == 0
     before = db.session.query(Person).count()
     db.session.rollback()
-    results = [run(mistyped, *bring) for _ in range(2)]
+    results = [run_cli(mistyped, *bring) for _ in range(2)]
     assert db.session.query(Person).count() == before
     assert [(result.exit_code, "MICRO_PROJECTS_HOME" in result.output) for result in results] == [
         (2, True)
     ] * 2
 
 
-def test_nothing_is_served_from_it_and_no_other_command_brings_people(mistyped, bring, tmp_path):
+def test_serve_and_personal_data_commands_refuse_wrong_home(mistyped, bring, tmp_path):
     for args in (
         ["found", bring[-1], "--yes"],
         ["roll", "import", bring[-1], "--community", "FT-LH"],
         ["people", "slips", "FT-LH", tmp_path / "slips.pdf"],
         ["serve"],
     ):
-        stopped = run(mistyped, *args)
+        stopped = run_cli(mistyped, *args)
         assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
         assert "MICRO_PROJECTS_HOME" in stopped.output
 
 
-ASKED = """
+WSGI_SCRIPT = """
 from wsgi import app
 ask = lambda path: print(app.test_client().get(path).status_code)
 ask("/register"), ask("/register"), ask("/healthz")
@@ -76,9 +76,13 @@ ask("/register")
 """
 
 
-def test_nor_does_another_server_give_a_page_from_it_until_the_key_is_said_to_be_lost(mistyped):
+def test_wsgi_app_returns_503_until_missing_key_is_marked_lost(mistyped):
     done = subprocess.run(
-        [sys.executable, "-c", ASKED], env=os.environ | mistyped, cwd=top(), capture_output=True, text=True
+        [sys.executable, "-c", WSGI_SCRIPT],
+        env=os.environ | mistyped,
+        cwd=top(),
+        capture_output=True,
+        text=True,
     )
     assert done.stdout.split() == ["503", "503", "200", "200"], done.stderr
     assert "people_key_lost" in done.stderr
@@ -89,7 +93,7 @@ def test_nor_does_another_server_give_a_page_from_it_until_the_key_is_said_to_be
     [("", "people-1.key does not open"), ("postgresql+psycopg://tests@/district?host={}", "the database")],
     ids=["another key", "no database"],
 )
-def test_whoever_watches_another_server_reads_in_one_line_why_it_is_not_ready(mistyped, tmp_path, url, why):
+def test_wsgi_readyz_gives_plain_text_reason_when_not_ready(mistyped, tmp_path, url, why):
     away = {"MICRO_PROJECTS_DATABASE_URL": url.format(tmp_path)} if url else {}
     app = create_app(from_environment(mistyped | away))
     startup.guard_pages(app)
@@ -100,13 +104,13 @@ def test_whoever_watches_another_server_reads_in_one_line_why_it_is_not_ready(mi
         db.engine.dispose()
 
 
-def test_a_district_whose_key_is_lost_for_good_goes_on_as_the_refusal_says(mistyped, bring):
-    mark = Path(run(mistyped, *bring).output.rpartition("empty file ")[2].strip())
+def test_lost_key_marker_file_lets_people_import_proceed(mistyped, bring):
+    mark = Path(run_cli(mistyped, *bring).output.rpartition("empty file ")[2].strip())
     mark.touch()
-    assert run(mistyped, *bring).exit_code == 0
+    assert run_cli(mistyped, *bring).exit_code == 0
     mark.unlink()
-    assert run(mistyped, *bring).exit_code == 0, "the key opens who came since"
+    assert run_cli(mistyped, *bring).exit_code == 0, "the key opens who came since"
 
 
-def test_the_signers_own_folder_needs_no_key_of_personal_data(mistyped):
-    assert run(mistyped, "log", "witness", "list").exit_code == 0
+def test_log_command_needs_no_personal_data_key(mistyped):
+    assert run_cli(mistyped, "log", "witness", "list").exit_code == 0

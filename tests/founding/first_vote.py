@@ -29,7 +29,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.server.scheduler import tick
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.formatting import ZONE
-from support.walker import Page, Walker
+from support.walker import FormClient, Page
 
 PASSWORD = "一句好记的话，只有我知道"
 # All above the simplified procedure's limit, so that residents vote on them.
@@ -48,7 +48,7 @@ class Town:
         self.app = create_app(clock=self.clock)
         self.base: str = self.app.extensions["settings"].base_url
         self.place, self.told = place, told
-        self.people: dict[str, Walker] = {}
+        self.people: dict[str, FormClient] = {}
 
     def station(self, name: str) -> None:
         """Sign what is new, and let doctor look."""
@@ -78,7 +78,7 @@ class Town:
     def activate(self) -> None:
         """Everybody with a slip opens their account and chooses a password."""
         for slip in self.told["slips"]:
-            walker = Walker(self.app, self.base)
+            walker = FormClient(self.app, self.base)
             page = walker.submit("/activate", code=slip["code"])
             done = walker.submit(page, login=slip["login"], password=PASSWORD)
             assert done.path == "/activate/done", done.text[-2000:]
@@ -87,7 +87,7 @@ class Town:
     def register(self) -> None:
         """Residents register from the home page; a worker confirms each, and their code opens the account."""
         for n, resident in enumerate(self.told["residents"]):
-            walker = Walker(self.app, self.base)
+            walker = FormClient(self.app, self.base)
             page = walker.submit(
                 "/register", name=resident["name"], national_id=resident["number"], phone=resident["phone"]
             )
@@ -114,14 +114,16 @@ class Town:
         assert form is not None
         moderator.submit(page, "/attendance", member=form.choices["member"], channel="in_person")
         moderator.submit(f"{base}/chair", f"{base}/open")
-        while opening := _form(moderator.get(f"{base}/chair"), "/items/", "/open"):
+        while opening := _find_form_action(moderator.get(f"{base}/chair"), "/items/", "/open"):
             page = moderator.submit(f"{base}/chair", opening)
-            page = moderator.submit(page, _form(page, "/motions/", "/call"))
-            voting = _form(page, "/motions/", "/votes")
+            page = moderator.submit(page, _find_form_action(page, "/motions/", "/call"))
+            voting = _find_form_action(page, "/motions/", "/votes")
             waiting = page.form(voting)
             assert waiting is not None
             moderator.submit(page, voting, member=waiting.choices["member"][:carry], choice="yes")
-            moderator.submit(f"{base}/chair", _form(moderator.get(f"{base}/chair"), "/motions/", "/declare"))
+            moderator.submit(
+                f"{base}/chair", _find_form_action(moderator.get(f"{base}/chair"), "/motions/", "/declare")
+            )
         moderator.submit(f"{base}/chair", f"{base}/close")
         self.sign(f"{base}/minutes")
 
@@ -141,7 +143,9 @@ class Town:
         worker, path = self.people["worker"], f"/notices/{code}"
         self.until(lambda: notices.posted(code), code)
         self.go(self.clock.at + timedelta(minutes=10))
-        worker.submit(f"{path}/report", files=_photo("photo"), board="公告栏", photo_alt="公告栏上的公示")
+        worker.submit(
+            f"{path}/report", files=_make_photo_upload("photo"), board="公告栏", photo_alt="公告栏上的公示"
+        )
         with self.app.app_context():
             notice = notices.notice(code)
             assert notice.ends_at is not None
@@ -184,7 +188,7 @@ class Town:
         signed = {"signed_by": "王建国", "signed_on": today}
         path = f"/proposals/{code}/conditions"
         consent = {"party": "committee", "who": "业主委员会", "site": "公共部位", "conditions": "同意。"}
-        worker.submit(f"{path}/consent", files=_photo("document"), **consent, **signed)
+        worker.submit(f"{path}/consent", files=_make_photo_upload("document"), **consent, **signed)
         upkeep = {
             "party": "manager",
             "who": "物业服务中心",
@@ -192,16 +196,18 @@ class Town:
             "conditions": "接收管养。",
         }
         begins = f"{self.clock.at.year + 1}-06-01"
-        worker.submit(f"{path}/maintainer", files=_photo("document"), starts_on=begins, **upkeep, **signed)
+        worker.submit(
+            f"{path}/maintainer", files=_make_photo_upload("document"), starts_on=begins, **upkeep, **signed
+        )
 
     def vote(self, code: str, choices: list[str]) -> None:
         """The round opens by itself; residents vote; it is counted."""
-        self.until(lambda: _state(code) == "open", f"{code} opens")
+        self.until(lambda: _get_round_state(code) == "open", f"{code} opens")
         for n in range(len(self.told["residents"])):
             voter = self.people[f"resident{n}"]
             page = voter.submit(f"/rounds/{code}/vote", "/vote", choices=choices[: 1 + n % 3])
             assert "您的选票已记录" in voter.submit(page, "/ballot").text
-        self.until(lambda: _state(code) == "counted", f"{code} is counted")
+        self.until(lambda: _get_round_state(code) == "counted", f"{code} is counted")
 
     def year(self) -> None:
         """From the first cycle's plan to its counted vote."""
@@ -241,17 +247,17 @@ class Town:
         assert all(title in result for title, _, _ in IDEAS)
 
 
-def _form(page: Page, part: str, end: str) -> str:
+def _find_form_action(page: Page, part: str, end: str) -> str:
     return next((f.action for f in page.forms if part in f.action and f.action.endswith(end)), "")
 
 
-def _photo(name: str) -> dict[str, tuple[str, bytes, str]]:
+def _make_photo_upload(name: str) -> dict[str, tuple[str, bytes, str]]:
     buffer = BytesIO()
     Image.effect_noise((640, 480), 60).convert("RGB").save(buffer, "JPEG")
     return {name: ("photo.jpg", buffer.getvalue(), "image/jpeg")}
 
 
-def _state(code: str) -> str:
+def _get_round_state(code: str) -> str:
     from micro_projects.community.journal import queries as subjects
 
     found = subjects.subject("round", code)

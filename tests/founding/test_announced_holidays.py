@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from micro_projects.community.places import actions, calendar_file, calendar_source, commands
 from micro_projects.community.places import queries as places
-from micro_projects.community.places.calendar_file import Day, Standing
+from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 from micro_projects.community.places.calendar_rules import notice_period
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -39,14 +39,14 @@ def upgrade(inside, founded, clock, monkeypatch):
     return run
 
 
-def enter(*days):
-    changes = calendar_file.laid_over(days, places.standing_calendar())
+def import_days(*days):
+    changes = calendar_file.merge_days(days, places.standing_calendar())
     with begin_write() as now:
         lines = [actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in changes.days]
         actions.import_calendar(CLOCK_ACTOR, lines, now)
 
 
-def test_a_new_district_has_2027_with_its_working_weekends(monkeypatch):
+def test_calendar_source_includes_announced_2027_working_weekends(monkeypatch):
     announced.learn_later_years(monkeypatch)
     rows = list(calendar_source.rows([2027]))
     assert not any(row.provisional for row in rows)
@@ -61,7 +61,7 @@ def test_a_new_district_has_2027_with_its_working_weekends(monkeypatch):
 
 
 @pytest.mark.founded
-def test_an_upgraded_district_gets_2027_once_and_discloses_it(upgrade, inside, clock):
+def test_upgrade_adds_and_discloses_2027_holidays_once(upgrade, inside, clock):
     def last_day():
         return notice_period(datetime(2027, 2, 3, 9, tzinfo=ZONE), 5, places.calendar()).last_day
 
@@ -85,8 +85,8 @@ def test_an_upgraded_district_gets_2027_once_and_discloses_it(upgrade, inside, c
 
 
 @pytest.mark.founded
-def test_days_that_staff_entered_are_kept(upgrade):
-    enter(
+def test_upgrade_keeps_calendar_days_entered_by_staff(upgrade):
+    import_days(
         Day(date(2027, 3, 8), False, "区庆", "区政府通知", False),
         Day(date(2027, 10, 1), True, "", "区政府通知", False),
     )
@@ -100,15 +100,15 @@ def test_days_that_staff_entered_are_kept(upgrade):
 
 @pytest.mark.founded
 @pytest.mark.parametrize("provisional", [False, True])
-def test_a_whole_year_that_staff_entered_is_left_alone(upgrade, provisional):
-    enter(*(Day(date(2027, 7, day), False, "假", "区政府通知", provisional) for day in range(1, 20)))
+def test_upgrade_does_not_change_year_fully_entered_by_staff(upgrade, provisional):
+    import_days(*(Day(date(2027, 7, day), False, "假", "区政府通知", provisional) for day in range(1, 20)))
     before = places.standing_calendar()
     upgrade()
     assert places.standing_calendar() == before
 
 
-def test_a_missing_year_is_added_with_the_days_it_moves_in_the_december_before():
-    days = calendar_source.complete_year(2019, Standing({}, {2018: ("通知", False)}))
+def test_completing_year_includes_moved_days_of_previous_december():
+    days = calendar_source.complete_year(2019, CurrentCalendar({}, {2018: ("通知", False)}))
     by_date = {day.on: day for day in days}
     assert len([day for day in days if day.on.year == 2019]) == 365
     assert (by_date[date(2018, 12, 29)].working, by_date[date(2018, 12, 31)].working) == (True, False)
@@ -128,8 +128,8 @@ def import_text(inside, founded, tmp_path):
 
 @pytest.mark.founded
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
-def test_the_command_takes_the_notice_as_text(import_text, encoding):
-    enter(Day(date(2026, 2, 28), False, "", "误填", False))
+def test_calendar_import_command_accepts_holiday_notice_text(import_text, encoding):
+    import_days(Day(date(2026, 2, 28), False, "", "误填", False))
     result = import_text(NOTICE, encoding=encoding)
     assert result.exit_code == 0, result.output
     assert "改变 1 天" in result.output
@@ -137,7 +137,7 @@ def test_the_command_takes_the_notice_as_text(import_text, encoding):
 
 
 @pytest.mark.founded
-def test_a_notice_without_its_year_or_cut_short_changes_nothing(import_text):
+def test_truncated_holiday_notice_or_missing_or_wrong_year_is_refused(import_text):
     items = NOTICE.partition("\n")[2]
     for text, flags, code in (
         (items, (), "notice_without_year"),

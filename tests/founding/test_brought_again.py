@@ -22,7 +22,7 @@ from support.first_day import staff, workbook
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def bring(visits: Visits, term: str, role: str = "财务", place: str = "福田坊街道") -> str:
+def import_staff_member(visits: Visits, term: str, role: str = "财务", place: str = "福田坊街道") -> str:
     """A workbook with one person in office, confirmed where that is offered; what its preview said."""
     book, file = Workbook(), BytesIO()
     book.active.title = "工作人员"
@@ -34,17 +34,17 @@ def bring(visits: Visits, term: str, role: str = "财务", place: str = "福田�
         visits.sends(
             "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
         )
-    counter.fresh()
+    counter.refresh_session()
     return page
 
 
 @pytest.mark.parametrize(("term", "ends"), [("长期", "2026-03-12"), ("2026.3.15至今", "2026-03-15")])
-def test_who_was_dismissed_is_not_appointed_again(inside, clock, founded, term, ends):
+def test_reimport_does_not_reappoint_dismissed_staff(inside, clock, founded, term, ends):
     visits = Visits(inside, clock)
-    bring(visits, term)
+    import_staff_member(visits, term)
     person = people.person_with("national_id", counter.NUMBER)
     visits.days(10)
-    assert "1 个任职和席位已经登记过" in bring(visits, term)
+    assert "1 个任职和席位已经登记过" in import_staff_member(visits, term)
     held = next(
         holding
         for holding in people.terms_in(founded.subdistrict, clock.now())
@@ -52,25 +52,25 @@ def test_who_was_dismissed_is_not_appointed_again(inside, clock, founded, term, 
     )
     visits.sends("admin", "/people/FT/end", **{"ending-holding": held.id, "ending-on": ends})
     visits.days(10)
-    assert "王秀兰在福田坊街道担任“财务”的任期已经结束" in bring(visits, term)
+    assert "王秀兰在福田坊街道担任“财务”的任期已经结束" in import_staff_member(visits, term)
     assert not people.holdings(person, clock.now())
-    bring(visits, "2026.3.22至今")
+    import_staff_member(visits, "2026.3.22至今")
     assert people.holdings(person, clock.now())
 
 
 @pytest.mark.parametrize("longer", ["2026.1.1-2029.12.31", "长期"])
-def test_a_longer_term_is_named_and_not_counted_as_there(inside, clock, founded, longer):
+def test_reimport_with_longer_term_warns_that_term_is_not_extended(inside, clock, founded, longer):
     visits = Visits(inside, clock)
-    bring(visits, "2026.1.1-2026.12.31")
-    assert "不照这份表格延长" not in bring(visits, "2026.1.1-2026.12.31")
-    page = bring(visits, longer)
+    import_staff_member(visits, "2026.1.1-2026.12.31")
+    assert "不照这份表格延长" not in import_staff_member(visits, "2026.1.1-2026.12.31")
+    page = import_staff_member(visits, longer)
     assert "任期登记到2026-12-31为止，不照这份表格延长" in page
     assert "个任职和席位已经登记过" not in page
-    assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31")
+    assert "/people/add/confirm" in import_staff_member(visits, "2027.1.1-2029.12.31")
 
 
 @pytest.mark.parametrize(("row", "taken"), [("its own", True), ("every grid", True), ("a new grid", False)])
-def test_a_community_has_the_address_that_a_later_workbook_gives_it(inside, clock, founded, row, taken):
+def test_reimport_updates_community_address_only_from_applicable_rows(inside, clock, founded, row, taken):
     visits, phone = Visits(inside, clock), places.place("FT-LH").phone
     grid_names = [grid.name for grid in places.grids(founded.community)]
     grids = {"its own": [""], "every grid": grid_names, "a new grid": ["第99网格"]}[row]
@@ -90,22 +90,24 @@ def test_a_community_has_the_address_that_a_later_workbook_gives_it(inside, cloc
     assert "没有需要添加的" in preview_import()
 
 
-def test_an_administrator_who_comes_later_begins_on_their_day_and_can_be_renewed(inside, clock, founded):
+def test_later_administrator_does_not_start_early_and_can_be_renewed(inside, clock, founded):
     visits = Visits(inside, clock)
-    assert "没有人能进来" not in bring(visits, "2027.1.1-2027.12.31", "管理员", "青禾区")
+    assert "没有人能进来" not in import_staff_member(visits, "2027.1.1-2027.12.31", "管理员", "青禾区")
     person = people.person_with("national_id", counter.NUMBER)
     assert people.actor(person, clock.now()).roles == set()
-    assert "/people/add/confirm" in bring(visits, "2028.1.1-2029.12.31", "管理员", "青禾区")
+    assert "/people/add/confirm" in import_staff_member(visits, "2028.1.1-2029.12.31", "管理员", "青禾区")
 
 
-def test_an_administrator_who_began_early_and_left_is_not_appointed_again(inside, clock, founded):
+def test_reimport_does_not_reappoint_administrator_who_started_early_and_left(inside, clock, founded):
     visits = Visits(inside, clock)
-    bring(visits, "2026.3.2-2026.3.5", "管理员", "青禾区")
+    import_staff_member(visits, "2026.3.2-2026.3.5", "管理员", "青禾区")
     visits.days(10)
-    assert "任期已经结束" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
+    assert "任期已经结束" in import_staff_member(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
 
 
-def seating(visits: Visits, seat: str, term: str, status: int = 200, n: int = 1, **more: str) -> str:
+def import_council_member(
+    visits: Visits, seat: str, term: str, status: int = 200, n: int = 1, **more: str
+) -> str:
     """A council's list with one member, confirmed where that is offered; what its preview said."""
     row = {"社区": "莲花社区", "姓名": "周明", "手机": f"1350000000{n}", "席位": seat, "任期": term, **more}
     file = workbook({"议事会成员": [list(row), list(row.values())]})
@@ -117,50 +119,50 @@ def seating(visits: Visits, seat: str, term: str, status: int = 200, n: int = 1,
     return page
 
 
-def test_a_seat_that_is_taken_is_named_before_anything_is_offered(inside, clock, founded):
-    page = seating(Visits(inside, clock), "第3席", "2026.1.1-2028.12.31", 422)
+def test_import_refuses_occupied_council_seat(inside, clock, founded):
+    page = import_council_member(Visits(inside, clock), "第3席", "2026.1.1-2028.12.31", 422)
     assert "莲花社区第3席（周明）：这个席位在那段时间里已经有成员。" in page
 
 
-def test_a_workbook_does_not_overtake_a_by_election(inside, clock, founded):
+def test_import_refuses_seat_with_announced_by_election(inside, clock, founded):
     visits = Visits(inside, clock)
-    seating(visits, "第30席", "2026.1.1-2026.3.5")
+    import_council_member(visits, "第30席", "2026.1.1-2026.3.5")
     visits.days(10)
     announce(Council(inside, clock, founded), 30, "resident05")
-    assert "这个席位的补选已经公告" in seating(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
+    assert "这个席位的补选已经公告" in import_council_member(visits, "第30席", "2026.3.6-2028.12.31", 422, 2)
 
 
 @pytest.mark.parametrize("other", ["2026.1.1-2029.12.31", "2027.1.1-2027.12.31"])
-def test_a_term_that_begins_or_ends_sooner_is_named_and_not_counted_as_there(inside, clock, founded, other):
+def test_reimport_with_earlier_start_or_end_warns_that_term_is_unchanged(inside, clock, founded, other):
     visits = Visits(inside, clock)
-    bring(visits, "2027.1.1-2029.12.31")
-    page = bring(visits, other)
+    import_staff_member(visits, "2027.1.1-2029.12.31")
+    page = import_staff_member(visits, other)
     assert "不照这份表格提前开始或者提前结束" in page
     assert "个任职和席位已经登记过" not in page
-    assert "/people/add/confirm" in bring(visits, "2026.1.1-2026.12.31")
-    assert "1 个任职和席位已经登记过" in bring(visits, "2026.1.1-2026.12.31")
+    assert "/people/add/confirm" in import_staff_member(visits, "2026.1.1-2026.12.31")
+    assert "1 个任职和席位已经登记过" in import_staff_member(visits, "2026.1.1-2026.12.31")
 
 
-def test_a_seat_keeps_what_it_speaks_for_and_the_preview_says_so(inside, clock, founded):
+def test_reimport_preview_says_seat_keeps_its_constituency(inside, clock, founded):
     visits = Visits(inside, clock)
-    seating(visits, "第30席（商户）", "2026.1.1-2026.12.31")
-    assert "第30席仍然代表“商户”" in seating(visits, "第30席（老年人）", "2027.1.1-2027.12.31")
-    assert "仍然代表" not in seating(visits, "第30席", "2028.1.1-2028.12.31")
+    import_council_member(visits, "第30席（商户）", "2026.1.1-2026.12.31")
+    assert "第30席仍然代表“商户”" in import_council_member(visits, "第30席（老年人）", "2027.1.1-2027.12.31")
+    assert "仍然代表" not in import_council_member(visits, "第30席", "2028.1.1-2028.12.31")
 
 
-def test_a_number_that_is_known_under_another_name_is_pointed_out(inside, clock, founded):
+def test_import_warns_of_id_number_registered_under_similar_name(inside, clock, founded):
     visits, warning = Visits(inside, clock), "王秀蘭的证件号码登记的是另一个姓名"
-    bring(visits, "长期")
-    assert "另一个姓名" not in bring(visits, "长期")
-    assert warning in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER, 姓名="王秀蘭")
+    import_staff_member(visits, "长期")
+    assert "另一个姓名" not in import_staff_member(visits, "长期")
+    assert warning in import_council_member(visits, "第30席", "长期", 证件号码=counter.NUMBER, 姓名="王秀蘭")
 
 
-def test_under_quite_another_name_it_gets_no_office(inside, clock, founded):
+def test_import_refuses_id_number_registered_under_different_name(inside, clock, founded):
     visits = Visits(inside, clock)
-    person = counter.add(visits)
-    page = seating(visits, "第30席", "长期", 422, 证件号码=counter.NUMBER)
+    person = counter.add_resident(visits)
+    page = import_council_member(visits, "第30席", "长期", 422, 证件号码=counter.NUMBER)
     assert "周明的证件号码登记的是另一个姓名" in page
-    counter.fresh()
+    counter.refresh_session()
     assert not people.holdings(person, clock.now())
     assert people.names([person])[person] == "王**"
 
@@ -168,7 +170,7 @@ def test_under_quite_another_name_it_gets_no_office(inside, clock, founded):
 @pytest.mark.parametrize(
     ("term", "said"), [("2029.1.1-2027.12.31", "早于开始日期"), ("三年", "没有认出任期“三年”")]
 )
-def test_a_wrong_term_beside_the_file_is_named_and_asked_for_again(inside, clock, founded, term, said):
+def test_invalid_default_term_is_reported_and_can_be_corrected(inside, clock, founded, term, said):
     visits = Visits(inside, clock)
     file = workbook({"人员": [row[:6] for row in staff([("财务", "福田坊街道")])]})
     page = visits.sends("admin", "/people/add", 422, file=(BytesIO(file), "a.xlsx"), term=term)
@@ -178,32 +180,32 @@ def test_a_wrong_term_beside_the_file_is_named_and_asked_for_again(inside, clock
     assert "/people/add/confirm" in visits.sends("admin", "/people/add", 200, token=token, term="长期")
 
 
-def test_an_administrator_in_office_is_renewed_after_a_pause_too(inside, clock, founded):
+def test_current_administrator_can_be_renewed_with_gap_between_terms(inside, clock, founded):
     visits = Visits(inside, clock)
-    bring(visits, "2026.1.1-2026.12.30", "管理员", "青禾区")
-    assert "/people/add/confirm" in bring(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
+    import_staff_member(visits, "2026.1.1-2026.12.30", "管理员", "青禾区")
+    assert "/people/add/confirm" in import_staff_member(visits, "2027.1.1-2029.12.31", "管理员", "青禾区")
 
 
 @pytest.mark.parametrize("written", ["第一网格", "第01网格", "网格1", "1号网格", "第１网格"])
-def test_a_grid_is_not_made_twice_under_another_way_of_counting(inside, clock, founded, written):
+def test_grid_written_with_other_numerals_is_not_duplicated(inside, clock, founded, written):
     rows = [["街道", "社区", "网格"], ["福田坊街道", "莲花社区", written], ["", "", "第十一网格"]]
     before, visits = len(places.grids(founded.community)), Visits(inside, clock)
     page = visits.sends("admin", "/people/add", 200, file=(BytesIO(workbook({"辖区": rows}, {})), "a.xlsx"))
     visits.sends(
         "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
     )
-    counter.fresh()
+    counter.refresh_session()
     assert len(places.grids(founded.community)) == before + 1
 
 
-def test_a_number_that_a_later_workbook_gives_is_kept(inside, clock, founded):
+def test_import_adds_id_number_to_existing_person(inside, clock, founded):
     with begin_write() as at:
         person_id = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
-    bring(Visits(inside, clock), "长期")
+    import_staff_member(Visits(inside, clock), "长期")
     assert people.person_with("national_id", counter.NUMBER) == person_id
 
 
-def test_grids_are_offered_as_the_office_listed_them(inside, clock, founded):
+def test_imported_grids_keep_workbook_order(inside, clock, founded):
     names = [f"第{n}网格" for n in range(1, 24)]
     rows, visits = (
         [["街道", "社区", "网格"], *(["东湖街道", "新村社区", n] for n in names)],
@@ -213,5 +215,5 @@ def test_grids_are_offered_as_the_office_listed_them(inside, clock, founded):
     visits.sends(
         "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
     )
-    counter.fresh()
+    counter.refresh_session()
     assert [grid.name for grid in places.grids(places.place("DH-XC").id)] == names

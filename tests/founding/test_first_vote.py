@@ -28,7 +28,7 @@ OFFICES = {
 _CODE = re.compile(r"[0-9A-Z]{4}[ -][0-9A-Z]{4}[ -][0-9A-Z]{4}")
 
 
-def codes(pdf: Path) -> dict[str, str]:
+def read_activation_codes(pdf: Path) -> dict[str, str]:
     """Each name on the slips, and the code beside it."""
     found: dict[str, str] = {}
     for page in PdfReader(pdf).pages:
@@ -39,9 +39,9 @@ def codes(pdf: Path) -> dict[str, str]:
     return found
 
 
-def slips(pdf: Path) -> list[dict[str, str]]:
+def match_logins_to_codes(pdf: Path) -> list[dict[str, str]]:
     """The accounts people open: one for each office that the story needs, and every member of the council."""
-    printed = codes(pdf)
+    printed = read_activation_codes(pdf)
     named = [
         (login, next(r[1] for r in first_day.staff()[1:] if r[4] == title))
         for login, title in OFFICES.items()
@@ -54,7 +54,7 @@ def slips(pdf: Path) -> list[dict[str, str]]:
 
 
 @pytest.mark.each_database
-def test_from_the_wheel_to_the_first_vote(
+def test_installed_wheel_runs_from_onboarding_to_first_counted_vote(
     program: Path, tmp_path: Path, databases: Databases, database_kind: str
 ) -> None:
     environment = {"MICRO_PROJECTS_DATABASE_URL": databases.bare(database_kind), "MICRO_PROJECTS_CLOCK": AT}
@@ -69,7 +69,7 @@ def test_from_the_wheel_to_the_first_vote(
     installed.run("doctor")
     scenario: dict[str, Any] = {
         "at": AT,
-        "slips": slips(tmp_path / "slips.pdf"),
+        "slips": match_logins_to_codes(tmp_path / "slips.pdf"),
         "residents": first_day.newcomers(12),
     }
     (tmp_path / "told.json").write_text(json.dumps(scenario))

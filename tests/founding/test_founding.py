@@ -30,15 +30,24 @@ from micro_projects.tables import read_workbook
 from micro_projects.web.context import now
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.first_day import NOTICE, PLACES, TERM, council, identity, office_workbook, staff, workbook
+from support.first_day import (
+    NOTICE,
+    PLACES,
+    TERM,
+    council,
+    make_national_id,
+    office_workbook,
+    staff,
+    workbook,
+)
 
 pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
 
-def found() -> actions.Founded:
-    plan, _ = queries.planned(read_workbook(office_workbook()), now())
+def create_district() -> actions.SetupResult:
+    plan, _ = queries.build_plan(read_workbook(office_workbook()), now())
     with begin_write() as at:
-        return actions.found(plan, at)
+        return actions.set_up_district(plan, at)
 
 
 def count(table: type) -> int:
@@ -47,8 +56,8 @@ def count(table: type) -> int:
 
 @pytest.mark.each_database
 @pytest.mark.fast
-def test_everything_in_one_act(inside: Flask) -> None:
-    created = found()
+def test_onboarding_creates_areas_people_council_and_calendar(inside: Flask) -> None:
+    created = create_district()
     administrator = people.actor(created.administrator, now())
     assert administrator is not None
     assert administrator.roles == {"admin"}
@@ -63,14 +72,14 @@ def test_everything_in_one_act(inside: Flask) -> None:
 
 
 @pytest.mark.each_database
-def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Flask) -> None:
+def test_large_onboarding_creates_administrator_first_and_can_resume(inside: Flask) -> None:
     def plan() -> Plan:
-        return queries.planned(read_workbook(office_workbook()), now())[0]
+        return queries.build_plan(read_workbook(office_workbook()), now())[0]
 
     first, rest = plan().begun(date(2026, 3, 2), at_once=10)
     assert (len(first.places), len(first.offices), len(first.members)) == (1, 1, 0)
     with begin_write() as at:
-        created = actions.found(first, at)
+        created = actions.set_up_district(first, at)
     actions.add_rest(next(rest.in_turns()), created.administrator)  # and then the process died
     assert 1 < count(Place) < 10
     actions.add_rest(plan(), created.administrator)
@@ -79,48 +88,48 @@ def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Fla
 
 
 @pytest.mark.fast
-def test_only_once_and_not_without_an_administrator(inside: Flask) -> None:
-    plan, _ = queries.planned(read_workbook(workbook({"人员": staff([("社工", "青禾区")])})), now())
+def test_onboarding_requires_administrator_and_runs_only_once(inside: Flask) -> None:
+    plan, _ = queries.build_plan(read_workbook(workbook({"人员": staff([("社工", "青禾区")])})), now())
     with pytest.raises(Refused) as refused, begin_write() as at:
-        actions.found(plan, at)
+        actions.set_up_district(plan, at)
     assert refused.value.refusal.code == "no_administrator"
     assert count(Place) == 0
-    found()
+    create_district()
     with pytest.raises(Refused) as refused:
-        found()
+        create_district()
     assert refused.value.refusal.code == "founded_already"
 
 
-def test_a_council_and_a_community_come_later(inside: Flask) -> None:
-    found()
+def test_community_and_council_can_be_added_after_onboarding(inside: Flask) -> None:
+    create_district()
     more = {
         "辖区": [("街道", "社区", "网格"), ("河湾街道", "芦苇社区", "")],
         "议事会": council("芦苇社区", 21, 200),
     }
-    plan, existing_count = queries.planned(read_workbook(workbook(more)), now())
+    plan, existing_count = queries.build_plan(read_workbook(workbook(more)), now())
     assert "没有写任期" in plan.faults[0].why
-    plan, existing_count = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
+    plan, existing_count = queries.build_plan(read_workbook(workbook(more)), now(), term=TERM)
     assert (len(plan.places), len(plan.members), existing_count) == (1, 21, 0)
     assert [len(part.members) for part in plan.in_turns()] == [0, *[1] * 21]
     actions.add_in_turns(plan, partial(actions.add_for, CLOCK_ACTOR))
     assert places.named("芦苇社区").code == "HW-LW"
-    plan, existing_count = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
+    plan, existing_count = queries.build_plan(read_workbook(workbook(more)), now(), term=TERM)
     assert (len(plan.places), len(plan.members), existing_count) == (0, 0, 21)
     with pytest.raises(Refused) as refused, begin_write() as at:
         actions.add_for(CLOCK_ACTOR, plan, at)
     assert refused.value.refusal.code == "nothing_new"
 
 
-def test_somebody_known_is_not_made_again(inside: Flask) -> None:
-    found()
+def test_import_adds_role_to_existing_person_without_duplicate(inside: Flask) -> None:
+    create_district()
     before = count(Person)
     rows = staff([("财务", "河湾街道")])
-    rows[1][1], rows[1][2] = staff()[7][1], identity(6)
-    plan, _ = queries.planned(read_workbook(workbook({"人员": rows})), now())
+    rows[1][1], rows[1][2] = staff()[7][1], make_national_id(6)
+    plan, _ = queries.build_plan(read_workbook(workbook({"人员": rows})), now())
     with begin_write() as at:
         actions.add_for(CLOCK_ACTOR, plan, at)
     assert count(Person) == before
-    person = people.known([identity(6)])[identity(6)]
+    person = people.find_by_national_ids([make_national_id(6)])[make_national_id(6)]
     held = db.session.scalars(select(RoleHolding.role).where(RoleHolding.person_id == person))
     assert set(held) == {"worker", "finance"}
 
@@ -244,7 +253,7 @@ class TestPages:
         assert "no district" in client.get("/readyz").get_data(as_text=True)
 
 
-def test_the_administrators_desk_lists_what_is_left(client: Client, app: Flask) -> None:
+def test_administrator_tasks_list_remaining_setup_steps(client: Client, app: Flask) -> None:
     pages = TestPages()
     pages.opened(client, app)
     token = pages.token(pages.bring(client, office_workbook()))
@@ -261,7 +270,7 @@ def test_the_administrators_desk_lists_what_is_left(client: Client, app: Flask) 
         assert places.calendar().version != before
 
 
-def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settings, tmp_path) -> None:
+def test_setup_code_works_on_all_machines_with_shared_folder(app: Flask, settings, tmp_path) -> None:
     def switch_to_machine(machine: str) -> None:
         (tmp_path / machine).mkdir()
         app.extensions["settings"] = replace(settings, home=tmp_path / machine, shared=str(settings.home))
@@ -270,14 +279,14 @@ def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settin
         switch_to_machine("one")
         code = opening.new_code()
         switch_to_machine("other")
-        opening.typed(code, "127.0.0.1")
+        opening.verify_code(code, "127.0.0.1")
         switch_to_machine("third")
         assert opening.is_open()
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("dismissed", [True, False])
-def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
+def test_reimporting_setup_workbook_does_not_restore_dismissed_administrator(
     inside, clock, dismissed
 ) -> None:
     def build_plan(term: str) -> Plan:
@@ -287,11 +296,11 @@ def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
             ("吴芳", "13500000002", "管理员", "青禾区", "长期"),
         ]
         book = workbook({"辖区": PLACES, "工作人员": [head, *rows]}, {"辖区": "A1:D1"})
-        return queries.planned(read_workbook(book), now())[0]
+        return queries.build_plan(read_workbook(book), now())[0]
 
     first = build_plan("2026.4.1-2026.12.31")
     with begin_write() as at:
-        created = actions.found(first, at)
+        created = actions.set_up_district(first, at)
     if not dismissed:
         clock.forward(timedelta(days=400))
         assert len(build_plan("2027.1.1-2027.12.31").offices) == 1

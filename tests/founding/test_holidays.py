@@ -27,7 +27,7 @@ pytestmark = pytest.mark.founded
     ("day", "missing"),
     [("2026-10-31", []), ("2026-11-01", [2027]), ("2027-02-03", [2027]), ("2027-11-01", [2027, 2028])],
 )
-def test_doctor_and_the_desk_name_the_years_that_lack_them(
+def test_doctor_and_task_list_report_years_without_holidays(
     inside: Flask, founded: Founded, client: Client, clock: ManualClock, day: str, missing: list[int]
 ) -> None:
     clock.move_to(datetime.fromisoformat(f"{day}T09:00+08:00"))
@@ -43,7 +43,9 @@ def test_doctor_and_the_desk_name_the_years_that_lack_them(
         assert f'value="{missing[0]}"' in form
 
 
-def test_once_they_are_there_nothing_is_asked(inside: Flask, founded: Founded, clock: ManualClock) -> None:
+def test_doctor_reports_nothing_once_holidays_are_imported(
+    inside: Flask, founded: Founded, clock: ManualClock
+) -> None:
     clock.move_to(datetime.fromisoformat("2027-02-03T09:00+08:00"))
     with begin_write() as at:
         lines = [
@@ -55,7 +57,7 @@ def test_once_they_are_there_nothing_is_asked(inside: Flask, founded: Founded, c
     assert not list(checks.holidays())
 
 
-def test_only_who_administers_the_district_is_asked(
+def test_subdistrict_administrator_gets_no_holiday_import_task(
     inside: Flask, founded: Founded, clock: ManualClock
 ) -> None:
     clock.move_to(datetime.fromisoformat("2026-11-01T09:00+08:00"))
@@ -65,7 +67,7 @@ def test_only_who_administers_the_district_is_asked(
     assert "年的放假安排" not in Visits(inside, clock).sees("resident01", "/desk")
 
 
-def test_a_weekend_that_is_worked_shortens_no_limit_that_runs(
+def test_new_working_weekend_does_not_shorten_running_deadline(
     inside: Flask, founded: Founded, clock: ManualClock
 ) -> None:
     def format_deadline(since: str, days: int) -> str:

@@ -8,27 +8,27 @@ import httpx
 import pytest
 
 from support.installed import Installed
-from support.serving import PATIENCE
+from support.serving import TIMEOUT
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("installed")]
 
 
-def test_an_empty_folder_is_enough(program: Path, tmp_path: Path) -> None:
+def test_installed_wheel_initialises_and_serves_from_empty_folder(program: Path, tmp_path: Path) -> None:
     installed = Installed(program, tmp_path, {})
     installed.run("init")
     assert [path.name for path in tmp_path.iterdir()] == ["var"]
     served = installed.served()
     served.start()
     try:
-        home = httpx.get(served.address, follow_redirects=True, timeout=PATIENCE)
+        home = httpx.get(served.address, follow_redirects=True, timeout=TIMEOUT)
         assert home.status_code == 200
         style = home.text.split('rel="stylesheet" href="')[1].split('"')[0]
-        assert "--" in httpx.get(f"{served.address}{style}", timeout=PATIENCE).text
+        assert "--" in httpx.get(f"{served.address}{style}", timeout=TIMEOUT).text
     finally:
         served.stop()
 
 
-def test_a_missing_setting_is_named_with_its_remedy(program: Path, tmp_path: Path) -> None:
+def test_init_names_missing_production_setting_and_how_to_fix_it(program: Path, tmp_path: Path) -> None:
     env = {"MICRO_PROJECTS_PRODUCTION": "1"}
     output = Installed(program, tmp_path, env).run("init", status=2)
     assert "MICRO_PROJECTS_BASE_URL" in output

@@ -34,7 +34,7 @@ def found_on(founded, clock):
     return get_findings_on
 
 
-def test_from_a_month_before_until_somebody_follows(founded, found_on):
+def test_doctor_warns_month_before_last_admin_term_ends_unless_successor_exists(founded, found_on):
     assert not found_on("2026-11-30")
     assert "from 2027-01-01" in found_on("2026-12-01")
     takes_office(founded, "resident01", "admin", "QH", in_days=31)
@@ -42,7 +42,7 @@ def test_from_a_month_before_until_somebody_follows(founded, found_on):
 
 
 @pytest.mark.parametrize(("login", "phone"), [("", PHONE), ("successor", "")])
-def test_afterwards_the_command_that_it_names_appoints(
+def test_people_import_appoints_administrator_after_last_term_ended(
     inside, founded, clock, found_on, tmp_path, login, phone
 ):
     assert "people import" in found_on("2027-01-01")

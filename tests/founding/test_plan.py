@@ -10,26 +10,28 @@ import pytest
 
 from micro_projects.founding import reading, sheets, words
 from micro_projects.founding.plan import Plan
-from micro_projects.founding.template import template, typed
+from micro_projects.founding.template import build_minimal_workbook, template
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import read_workbook
-from support.first_day import PLACES, council, identity, office_workbook, staff, workbook
+from support.first_day import PLACES, council, make_national_id, office_workbook, staff, workbook
 
 TODAY = date(2026, 3, 2)
-WRONG = identity(3)[:-1] + ("1" if identity(3)[-1] == "0" else "0")
+WRONG = make_national_id(3)[:-1] + ("1" if make_national_id(3)[-1] == "0" else "0")
 
 
-def plan(data: bytes, known: Mapping[tuple[str, ...], str] | None = None, **options: str) -> Plan:
+def read_plan(data: bytes, known: Mapping[tuple[str, ...], str] | None = None, **options: str) -> Plan:
     return reading.read(sheets.rows(read_workbook(data)), known or {}, TODAY, **options)
 
 
-def of(places: Sequence[Any] = PLACES, people: Sequence[Any] = (), members: Sequence[Any] = ()) -> Plan:
+def plan_from_rows(
+    places: Sequence[Any] = PLACES, people: Sequence[Any] = (), members: Sequence[Any] = ()
+) -> Plan:
     given = {"辖区": places, "工作人员": people or staff(), "议事会成员": members}
-    return plan(workbook({name: rows for name, rows in given.items() if rows}))
+    return read_plan(workbook({name: rows for name, rows in given.items() if rows}))
 
 
-def test_an_offices_workbook_is_understood() -> None:
-    result = plan(office_workbook())
+def test_typical_workbook_yields_areas_roles_and_council_seats() -> None:
+    result = read_plan(office_workbook())
     assert not result.faults
     codes = {place.name: place.code for place in result.places if place.level != "grid"}
     assert codes == {
@@ -56,13 +58,13 @@ def test_an_offices_workbook_is_understood() -> None:
     assert any("常务委员" in remark.why for remark in result.left_out)
 
 
-def faults(result: Plan) -> list[tuple[str, int, str]]:
+def list_faults(result: Plan) -> list[tuple[str, int, str]]:
     return [(fault.sheet, fault.line, fault.why) for fault in result.faults]
 
 
-def test_a_place_twice_and_a_community_in_two_streets() -> None:
+def test_duplicate_area_and_community_in_two_subdistricts_are_errors() -> None:
     rows = [*PLACES[:-1], ("河湾街道", "柳荫社区", "第1网格", 1), ("", "莲花社区", "第9网格", 1)]
-    result = faults(of(rows))
+    result = list_faults(plan_from_rows(rows))
     assert [(sheet, line) for sheet, line, _ in result] == [("辖区", 7), ("辖区", 8)]
     assert "重复" in result[0][2]
     assert "两个街道" in result[1][2]
@@ -80,26 +82,26 @@ def test_a_place_twice_and_a_community_in_two_streets() -> None:
         (6, "2026.13.1-2028.1.1", "没有认出任期"),
         (2, 999999198001010001, "丢失"),
         (2, WRONG, "校验"),
-        (2, identity(0), "另一个姓名"),
+        (2, make_national_id(0), "另一个姓名"),
     ],
 )
-def test_a_bad_row_is_named(column: int, typed_in: object, said: str) -> None:
+def test_invalid_row_is_reported_with_sheet_and_line(column: int, typed_in: object, said: str) -> None:
     rows = staff()
     rows[4][column] = typed_in
-    [(sheet, line, why)] = faults(of(people=rows))
+    [(sheet, line, why)] = list_faults(plan_from_rows(people=rows))
     assert (sheet, line) == ("工作人员", 5)
     assert said in why
 
 
-def test_a_seat_taken_twice() -> None:
+def test_duplicate_seat_is_reported_with_both_lines() -> None:
     rows = council()
     rows[3][4] = "第1席"
-    assert [(fault.sheet, fault.line, fault.facts["other"]) for fault in of(members=rows).faults] == [
-        ("议事会成员", 4, 2)
-    ]
+    assert [
+        (fault.sheet, fault.line, fault.facts["other"]) for fault in plan_from_rows(members=rows).faults
+    ] == [("议事会成员", 4, 2)]
 
 
-def test_names_of_places_as_people_write_them() -> None:
+def test_informal_area_names_are_resolved() -> None:
     rows = staff(
         [
             ("管理员", "青禾区"),
@@ -108,35 +110,37 @@ def test_names_of_places_as_people_write_them() -> None:
             ("街道专员", "福田坊街道办事处"),
         ]
     )
-    result = of(people=rows)
+    result = plan_from_rows(people=rows)
     assert not result.faults
     assert [office.place[-1] for office in result.offices] == ["青禾区", "莲花社区", "莲花社区", "福田坊街道"]
 
 
-def test_what_is_there_is_not_founded_again() -> None:
-    first = plan(office_workbook())
+def test_existing_areas_are_not_planned_again() -> None:
+    first = read_plan(office_workbook())
     known = {place.key: place.code for place in first.places}
-    assert not plan(office_workbook(), known).places
+    assert not read_plan(office_workbook(), known).places
     more = [("街道", "社区", "网格"), ("福田坊街道", "莲花社区", "第3网格"), ("河湾街道", "芦苇社区", "")]
-    added = plan(workbook({"辖区": more}), known)
+    added = read_plan(workbook({"辖区": more}), known)
     assert [place.code for place in added.places] == ["FTF-LH-G3", "HW-LW"]
 
 
-def test_a_later_administrator_begins_today() -> None:
+def test_first_administrator_with_future_term_starts_today() -> None:
     rows = staff()
     for row in rows[1:]:
         row[6] = "2027年1月1日至2029年12月31日"
-    result = of(people=rows)
+    result = plan_from_rows(people=rows)
     assert result.administrators(TODAY)[0].from_on == TODAY
     assert result.offices[1].from_on == date(2027, 1, 1)
     assert any("管理员" in remark.why for remark in result.taken_as)
 
 
-def test_the_form_is_read_back_and_says_when_it_is_empty() -> None:
+def test_empty_template_is_refused_and_typed_form_is_accepted() -> None:
     with pytest.raises(Refused) as refused:
-        plan(template())
+        read_plan(template())
     assert refused.value.refusal.code == "not_filled"
-    small = plan(typed(["青禾区", "河湾街道", "柳荫社区"], ["第1网格", "东区"], "张莲", "13800000001"))
+    small = read_plan(
+        build_minimal_workbook(["青禾区", "河湾街道", "柳荫社区"], ["第1网格", "东区"], "张莲", "13800000001")
+    )
     assert not small.faults
     assert [place.name for place in small.places] == ["青禾区", "河湾街道", "柳荫社区", "第1网格", "东区"]
     assert len(small.administrators(TODAY)) == 1
@@ -167,7 +171,7 @@ def test_the_form_is_read_back_and_says_when_it_is_empty() -> None:
         ("2027-01-01", "2929-12-31", None),
     ],
 )
-def test_terms(first: str, last: str, expected: object) -> None:
+def test_term_dates_are_parsed(first: str, last: str, expected: object) -> None:
     assert words.term(first, last) == expected
 
 
@@ -181,29 +185,29 @@ def test_terms(first: str, last: str, expected: object) -> None:
         ("3号楼", None, "3号楼"),
     ],
 )
-def test_seats(cell: str, number: int | None, name: str) -> None:
+def test_seat_number_and_name_are_parsed(cell: str, number: int | None, name: str) -> None:
     assert (words.seat_number(cell), words.seat_name(cell)) == (number, name)
 
 
-def test_a_code_of_their_own_must_fit_addresses_and_belong_to_nobody() -> None:
+def test_custom_area_code_must_be_valid_and_unique() -> None:
     heads = ("街道", "社区", "网格", "辖区编号")
-    result = of([heads, ("河湾街道", "", "", "hwj"), ("", "柳荫社区", "", "440304001")])
+    result = plan_from_rows([heads, ("河湾街道", "", "", "hwj"), ("", "柳荫社区", "", "440304001")])
     assert {place.name: place.code for place in result.places} == {
         "青禾区": "QH",
         "河湾街道": "HWJ",
         "柳荫社区": "HWJ-LY",
     }
     assert [remark.line for remark in result.left_out if "没有采用" in remark.why] == [3]
-    twice = of([heads, ("河湾街道", "", "", "HW"), ("福田坊街道", "", "", "HW")])
-    assert ("辖区", 3) in [fault[:2] for fault in faults(twice)]
+    twice = plan_from_rows([heads, ("河湾街道", "", "", "HW"), ("福田坊街道", "", "", "HW")])
+    assert ("辖区", 3) in [fault[:2] for fault in list_faults(twice)]
 
 
-def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_person() -> None:
+def test_rows_with_same_name_and_phone_are_merged_into_one_person() -> None:
     people, members = staff(), council(seats=2)
     _, name, number, phone, *_ = people[-1]
     members[1][1:4] = name, "", phone
     members[2][2:4] = "", phone  # another name at that telephone is somebody else
-    result = of(people=people, members=members)
+    result = plan_from_rows(people=people, members=members)
     assert [member.who.national_id for member in result.members] == [number, ""]
     assert len(result.humans()) == len(people[1:]) + 1
 
@@ -226,12 +230,12 @@ def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_
         ("居委会图书管理员", None),
     ],
 )
-def test_not_everybody_who_looks_after_something_administers_accounts(title: str, role: str | None) -> None:
+def test_only_account_administrator_titles_map_to_admin_role(title: str, role: str | None) -> None:
     assert words.role(title, "community") == role
 
 
-def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -> None:
-    known = {place.key: place.code for place in of().places}
+def test_existing_area_is_matched_by_short_or_office_name() -> None:
+    known = {place.key: place.code for place in plan_from_rows().places}
     rows = [
         ("街道", "社区", "网格"),
         ("福田坊街道办事处", "莲花", "第2网格"),
@@ -241,7 +245,7 @@ def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -
         ("福田坊", "莲花北", ""),
         ("", "莲花二社区", ""),
     ]
-    again = plan(workbook({"辖区": rows}), known)
+    again = read_plan(workbook({"辖区": rows}), known)
     assert not again.faults
     assert [place.key[1:] for place in again.places] == [
         ("福田坊街道", "莲花社区", "第3网格"),
@@ -252,7 +256,7 @@ def test_a_place_that_is_there_is_known_by_its_short_name_and_by_its_offices() -
     ]
 
 
-def test_a_community_has_the_address_and_telephone_that_its_grids_rows_agree_on() -> None:
+def test_community_takes_address_and_phone_when_grid_rows_agree() -> None:
     rows = [
         ("街道", "社区", "网格", "地址", "电话", "网格员"),
         ("福田坊街道", "莲花社区", "第1网格", "莲花路6号", "13800000001", ""),
@@ -261,7 +265,7 @@ def test_a_community_has_the_address_and_telephone_that_its_grids_rows_agree_on(
         ("", "", "第2网格", "香梅路1号", "13800000003", ""),
         ("河湾街道", "柳荫社区", "第1网格", "", "13800000004", "王秀兰"),
     ]
-    assert [(place.address, place.phone) for place in of(rows).of_level("community")] == [
+    assert [(place.address, place.phone) for place in plan_from_rows(rows).of_level("community")] == [
         ("莲花路6号", "13800000001"),
         ("香梅路1号", ""),
         ("", ""),
@@ -269,14 +273,14 @@ def test_a_community_has_the_address_and_telephone_that_its_grids_rows_agree_on(
 
 
 @pytest.mark.parametrize(("last", "count"), [("2026.3.1", 0), ("2026.3.2", 1), ("9999.12.31", 1)])
-def test_an_administrator_whose_term_has_ended_founds_nothing(last: str, count: int) -> None:
+def test_administrator_with_expired_term_is_not_counted(last: str, count: int) -> None:
     rows = staff()
     rows[1][6] = f"2023.1.1-{last}"
-    assert len(of(people=rows).administrators(TODAY)) == count
+    assert len(plan_from_rows(people=rows).administrators(TODAY)) == count
 
 
 @pytest.mark.parametrize("founded_as", [("福田坊", "莲花"), ("福田坊街道办事处", "莲花社区居委会")])
-def test_a_place_that_is_there_is_known_by_its_usual_name(founded_as: tuple[str, str]) -> None:
+def test_existing_area_is_matched_by_standard_name(founded_as: tuple[str, str]) -> None:
     street, community = ("青禾区", founded_as[0]), ("青禾区", *founded_as)
     known = {("青禾区",): "QH", street: "FTF", community: "FTF-LH"}
     rows = [("街道", "社区", "网格"), ("福田坊街道", "莲花社区", "第3网格")]
@@ -284,25 +288,25 @@ def test_a_place_that_is_there_is_known_by_its_usual_name(founded_as: tuple[str,
         ("王秀兰", f"1380013800{n}", "社工", name, "长期")
         for n, name in enumerate(("莲花社区", founded_as[1]))
     ]
-    again = plan(workbook({"辖区": rows, "工作人员": workers}), known)
+    again = read_plan(workbook({"辖区": rows, "工作人员": workers}), known)
     assert not again.faults
     assert [place.key for place in again.places] == [(*community, "第3网格")]
     assert [office.place for office in again.offices] == [community] * 2
 
 
 @pytest.mark.parametrize("typed", ["福田坊", "福田坊办事处", "福田坊街道办事处"])
-def test_a_sub_district_founded_under_its_offices_short_name_is_not_made_again(typed: str) -> None:
+def test_subdistrict_stored_under_office_abbreviation_is_not_duplicated(typed: str) -> None:
     street = ("青禾区", "福田坊街道办")
     rows = [("街道", "社区"), (typed, "莲花社区")]
-    again = plan(workbook({"辖区": rows}), {street[:1]: "QH", street: "FTF"})
+    again = read_plan(workbook({"辖区": rows}), {street[:1]: "QH", street: "FTF"})
     assert [place.key for place in again.places] == [(*street, "莲花社区")]
 
 
-def _places(rows: Sequence[Any], *existing: str) -> list[tuple[str, ...]]:
+def _plan_new_places(rows: Sequence[Any], *existing: str) -> list[tuple[str, ...]]:
     """What a list of places adds to a sub-district that has these communities."""
     street = ("青禾区", "莲花街道")
     known = {street[:1]: "QH", street: "LH"} | {(*street, name): f"LH-{n}" for n, name in enumerate(existing)}
-    result = plan(workbook({"辖区": [("街道", "社区", "网格"), *rows]}), known)
+    result = read_plan(workbook({"辖区": [("街道", "社区", "网格"), *rows]}), known)
     assert not result.faults
     return [place.key[1:] for place in result.places]
 
@@ -311,9 +315,9 @@ def _places(rows: Sequence[Any], *existing: str) -> list[tuple[str, ...]]:
     ("there", "other"),
     [("莲花", "莲花村"), ("莲花社区", "莲花村"), ("莲花居委会", "莲花村"), ("莲花村", "莲花居委会")],
 )
-def test_a_village_is_not_the_community_of_the_same_name(there: str, other: str) -> None:
+def test_village_and_community_with_same_name_are_distinct(there: str, other: str) -> None:
     rows = [("莲花街道", there, "第1网格"), ("莲花街道", other, "第2网格")]
-    assert _places(rows, there) == [
+    assert _plan_new_places(rows, there) == [
         ("莲花街道", there, "第1网格"),
         ("莲花街道", other),
         ("莲花街道", other, "第2网格"),
@@ -323,8 +327,8 @@ def test_a_village_is_not_the_community_of_the_same_name(there: str, other: str)
 @pytest.mark.parametrize(
     ("first", "then"), [("香梅", "香梅社区"), ("香梅社区", "香梅"), ("香梅居委会", "香梅社区")]
 )
-def test_a_new_place_written_in_two_ways_is_made_once(first: str, then: str) -> None:
-    assert _places([("河湾", first, "第1网格"), ("河湾街道", then, "第2网格")]) == [
+def test_new_area_with_two_spellings_is_created_once(first: str, then: str) -> None:
+    assert _plan_new_places([("河湾", first, "第1网格"), ("河湾街道", then, "第2网格")]) == [
         ("河湾",),
         ("河湾", first),
         ("河湾", first, "第1网格"),
@@ -332,12 +336,12 @@ def test_a_new_place_written_in_two_ways_is_made_once(first: str, then: str) -> 
     ]
 
 
-def test_a_sub_district_is_not_made_again_for_a_community_of_its_short_name() -> None:
-    assert _places([("莲花", "莲花社区", "第1网格")], "莲花") == [("莲花街道", "莲花", "第1网格")]
+def test_subdistrict_is_not_duplicated_when_community_shares_its_short_name() -> None:
+    assert _plan_new_places([("莲花", "莲花社区", "第1网格")], "莲花") == [("莲花街道", "莲花", "第1网格")]
 
 
 @pytest.mark.parametrize("told", [{}, {"姓 名": "", "职务": ""}])
-def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(told: dict[str, str]) -> None:
+def test_personal_contact_list_does_not_set_community_address_or_phone(told: dict[str, str]) -> None:
     rows = [
         ("街道", "社区", "姓 名", "职务", "联系电话", "地址"),
         ("河湾街道", "柳荫社区", "王秀兰", "书记", "13800000004", "柳荫苑3栋201"),
@@ -352,43 +356,45 @@ def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(tol
 @pytest.mark.parametrize(
     ("named", "said"), [("临江区", ["临江区"]), ("青禾", []), ("海州市青禾区", []), ("QH", [])]
 )
-def test_rows_of_another_district_are_pointed_out(named: str, said: list[str]) -> None:
+def test_rows_from_another_district_produce_warning(named: str, said: list[str]) -> None:
     rows = [("区", "街道", "社区"), (named, "望江街道", "柳荫社区"), (named, "望江街道", "芦苇社区")]
-    result = plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
+    result = read_plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
     assert not result.faults
     assert [remark.facts["other"] for remark in result.taken_as if "“区”一列" in remark.why] == said
 
 
 @pytest.mark.parametrize(("until", "said"), [(2028.10, ["2028.1"]), (2028.11, []), ("2028.1.31", [])])
-def test_a_month_that_may_have_lost_its_nought_is_pointed_out(until: object, said: list[str]) -> None:
+def test_month_with_possibly_dropped_zero_produces_warning(until: object, said: list[str]) -> None:
     rows = [
         ("姓名", "手机", "职务", "所在单位", "任期开始", "任期结束"),
         ("王秀兰", "13800138000", "管理员", "青禾区", "2026.1.1", until),
     ]
-    result = of(people=rows)
+    result = plan_from_rows(people=rows)
     assert not result.faults
     assert [remark.facts["day"] for remark in result.taken_as if "算作1月" in remark.why] == said
 
 
 @pytest.mark.parametrize(("last", "said"), [("2026.3.1", [1]), ("2026.3.2", [])])
-def test_a_term_that_has_ended_is_pointed_out(last: str, said: list[int]) -> None:
+def test_expired_term_produces_warning(last: str, said: list[int]) -> None:
     rows = staff()
     rows[4][6] = f"2023.1.1-{last}"
-    assert [remark.facts["count"] for remark in of(people=rows).taken_as if "已经结束" in remark.why] == said
+    assert [
+        remark.facts["count"] for remark in plan_from_rows(people=rows).taken_as if "已经结束" in remark.why
+    ] == said
 
 
-def test_a_grid_numbered_on_a_chinese_keyboard_has_a_plain_code() -> None:
-    (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", "第０１网格")]).of_level("grid")
+def test_grid_with_full_width_digits_gets_ascii_code() -> None:
+    (grid,) = plan_from_rows([*PLACES[:2], ("福田坊街道", "莲花社区", "第０１网格")]).of_level("grid")
     assert (grid.code, grid.name_en) == ("FTF-LH-G1", "Grid 01")
 
 
 @pytest.mark.parametrize(("name", "number"), [("第一网格", 1), ("网格十", 10), ("二十三号网格", 23)])
-def test_a_grid_counted_in_chinese_has_its_number(name: str, number: int) -> None:
-    (grid,) = of([*PLACES[:2], ("福田坊街道", "莲花社区", name)]).of_level("grid")
+def test_grid_with_chinese_numeral_gets_numeric_code(name: str, number: int) -> None:
+    (grid,) = plan_from_rows([*PLACES[:2], ("福田坊街道", "莲花社区", name)]).of_level("grid")
     assert (grid.name, grid.code, grid.name_en) == (name, f"FTF-LH-G{number}", f"Grid {number}")
 
 
-def twins(*codes: str) -> list[tuple[str, ...]]:
+def same_name_community_rows(*codes: str) -> list[tuple[str, ...]]:
     return [
         ("街道", "社区", "网格", "辖区编号"),
         ("福田坊街道", "莲花社区", "", ""),
@@ -398,22 +404,27 @@ def twins(*codes: str) -> list[tuple[str, ...]]:
     ]
 
 
-def test_two_communities_of_one_name_are_told_apart_by_their_codes() -> None:
+def test_communities_with_same_name_require_explicit_codes() -> None:
     admin = staff()[:3]
-    assert ["各填一个辖区编号" in fault.why for fault in of(twins("", ""), admin).faults] == [True, True]
-    result = of(twins("FTF-ZX", "HW-ZX"), admin)
+    assert [
+        "各填一个辖区编号" in fault.why
+        for fault in plan_from_rows(same_name_community_rows("", ""), admin).faults
+    ] == [True, True]
+    result = plan_from_rows(same_name_community_rows("FTF-ZX", "HW-ZX"), admin)
     assert not result.faults
     assert [grid.code for grid in result.of_level("grid")] == ["HW-ZX-G1"]
 
 
 @pytest.mark.parametrize("codes", [("无", "无"), ("440304001", "440304001"), ("2", "3"), ("FTF-ZX", "待定")])
-def test_what_cannot_be_a_code_tells_none_apart(codes: tuple[str, str]) -> None:
-    first = of(twins(*codes), staff()[:3]).faults[0]
+def test_invalid_codes_do_not_distinguish_same_name_communities(codes: tuple[str, str]) -> None:
+    first = plan_from_rows(same_name_community_rows(*codes), staff()[:3]).faults[0]
     assert (first.line, "各填一个辖区编号" in first.why, "WJ-LY" in first.why) == (4, True, True)
 
 
-def test_two_of_one_name_that_are_there_may_stand_in_one_file() -> None:
-    known = {place.key: place.code for place in of(twins("FTF-ZX", "HW-ZX")).places}
+def test_existing_same_name_communities_need_no_codes_on_reimport() -> None:
+    known = {
+        place.key: place.code for place in plan_from_rows(same_name_community_rows("FTF-ZX", "HW-ZX")).places
+    }
     assert ("青禾区", "河湾街道", "中心社区") in known
-    again = plan(workbook({"辖区": twins("", "")}), known)
+    again = read_plan(workbook({"辖区": same_name_community_rows("", "")}), known)
     assert (list(again.faults), list(again.places)) == ([], [])

@@ -13,7 +13,7 @@ from micro_projects.ops.doctor import examine
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import verify
 from micro_projects.web import sole_community
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 pytestmark = pytest.mark.integration
 REJECTION = {"outcome": "rejected", "answer": "到现场看过，是公共地方。"}
@@ -68,7 +68,7 @@ class Council(Town):
         return resident, url
 
 
-def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
+def test_standalone_council_runs_from_setup_through_appeal_to_approval(app, clock, tmp_path):
     council, code = Council(app, clock), f"{CYCLE}-001"
     approver, reviewer = council.people["officer"], council.people["district"]
     council.open_year()
@@ -107,7 +107,7 @@ def test_from_an_empty_database_to_an_approved_project(app, clock, tmp_path):
     with app.app_context():
         assert projects.project(code).state == "funded"
         sole_community.forget()  # as in a process of its own
-        stamp(app.extensions["settings"].database_url)
+        stamp_newest_migration(app.extensions["settings"].database_url)
         assert examine(app) == []
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(f"{PLACE}/2026")))
     assert not verify(str(tmp_path / "bundle.zip"), to=io.StringIO()).faults

@@ -32,7 +32,7 @@ def count_residents(app):
 
 
 @pytest.mark.each_database
-def test_creates_one_community_and_no_district(app, client):
+def test_wizard_creates_one_community_and_no_district(app, client):
     admin = run_wizard(app, features="mediation")
     with app.app_context():
         (place,) = places.below([""])
@@ -47,7 +47,7 @@ def test_creates_one_community_and_no_district(app, client):
     assert client.post("/start/community", data=ANSWERS).status_code == 409
 
 
-def test_refusals_keep_the_answers_and_create_nothing(client, inside):
+def test_wizard_errors_keep_answers_and_create_nothing(client, inside):
     assert client.post("/start/community", data=ANSWERS).status_code == 403
     client.post("/start", data={"code": opening.new_code()})
     for change, message in (
@@ -69,7 +69,7 @@ def test_refusals_keep_the_answers_and_create_nothing(client, inside):
 
 
 @pytest.mark.parametrize(("preset", "approver"), [("standalone", "审批人"), ("standard", "街道专员")])
-def test_only_a_standalone_council_renames_the_authorities(app, preset, approver):
+def test_only_standalone_preset_renames_official_roles(app, preset, approver):
     admin = run_wizard(app, preset=preset)
     assert f">{approver}<" in admin.get(f"/people/{PLACE}").text
     admin.client.cookies.set("lang", "en")

@@ -47,7 +47,7 @@ SHAPES = {
 }
 
 
-def plan(texts, **choices):
+def read_plan(texts, **choices):
     book = tuple(
         Sheet(name, [row.split(",") for row in text.split()], typed=True) for name, text in texts.items()
     )
@@ -55,8 +55,8 @@ def plan(texts, **choices):
 
 
 @pytest.mark.parametrize("shape", SHAPES)
-def test_every_shape_gives_the_same_district(shape):
-    result = plan(SHAPES[shape])
+def test_every_workbook_layout_yields_same_district(shape):
+    result = read_plan(SHAPES[shape])
     assert not result.faults
     assert [place.name for place in result.places] == ["云岭区", "青石街道", "桃源社区", "古井社区"]
     assert [(office.who.name, office.role, office.place[-1]) for office in result.offices] == [
@@ -69,41 +69,41 @@ def test_every_shape_gives_the_same_district(shape):
     ]
 
 
-def test_a_skipped_row_still_names_the_community_of_those_below():
-    result = plan(SHAPES["named once"], skipped={"表": "4"})
+def test_skipped_row_still_supplies_community_for_following_rows():
+    result = read_plan(SHAPES["named once"], skipped={"表": "4"})
     assert (len(result.offices), result.members[0].community[-1]) == (2, "桃源社区")
 
 
-def test_a_misspelt_community_is_asked_about_not_created():
+def test_misspelt_community_prompts_for_choice_instead_of_being_created():
     texts = {"表": SHAPES["stacked"]["表"].replace("桃源,", "桃园社区,")}
-    (fault,) = plan(texts).faults
+    (fault,) = read_plan(texts).faults
     assert (fault.value, fault.options) == ("桃园社区", ["桃源社区", "古井社区"])
-    assert not plan(texts, meanings={fault.key: {fault.value: "桃源社区"}}).faults
+    assert not read_plan(texts, meanings={fault.key: {fault.value: "桃源社区"}}).faults
 
 
-def test_the_user_says_what_a_sheet_lists():
+def test_user_can_choose_sheet_type():
     texts = SHAPES["paths"] | {"名单": "社区,姓名,手机 古井社区,陈敏,13800000009"}
-    assert [len(plan(texts, sheets=chosen).members) for chosen in ({}, {"名单": "members"})] == [1, 2]
+    assert [len(read_plan(texts, sheets=chosen).members) for chosen in ({}, {"名单": "members"})] == [1, 2]
 
 
 @pytest.mark.parametrize(("heading", "cell"), [("网格数", "2"), ("下辖网格", "第1网格、第2网格")])
-def test_grids_counted_or_listed_in_one_cell(heading, cell):
-    result = plan({"云岭区": f"街道,社区,{heading} 青石街道,桃源社区,{cell}"})
+def test_grid_count_or_list_in_one_cell_is_expanded(heading, cell):
+    result = read_plan({"云岭区": f"街道,社区,{heading} 青石街道,桃源社区,{cell}"})
     assert [grid.name for grid in result.of_level("grid")] == ["第1网格", "第2网格"]
 
 
 @pytest.mark.parametrize(
     "title", ["2026年度各社区人员名单", "辖区一览表", "街道社区干部表", "民生微实事辖区表", "工作人员及社区"]
 )
-def test_a_general_title_names_no_area(title):
+def test_generic_title_yields_no_area(title):
     assert words.find_areas(title) == {}
 
 
 @pytest.mark.parametrize(
     ("typed", "people", "appointed"), [("李禾", 4, 1), ("陈敏,13800000009", 5, 1), ("陈敏", 4, 0)]
 )
-def test_the_administrator_is_named_by_the_user(typed, people, appointed):
-    result = administrator.appoint(plan(SHAPES["paths"]), typed, TODAY)
+def test_user_can_enter_administrator_missing_from_workbook(typed, people, appointed):
+    result = administrator.appoint(read_plan(SHAPES["paths"]), typed, TODAY)
     assert (len(result.humans()), len(result.administrators(TODAY)), len(result.faults)) == (
         people,
         appointed,

@@ -12,8 +12,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 PROPOSALS, PROJECTS = "/c/FT-LH/2026/proposals", "/c/FT-LH/projects"
@@ -31,15 +31,15 @@ def count_queries(client, *urls):
     counts = {}
     for url in urls:
         client.get(url)
-        with counted() as statements:
+        with record_statements() as statements:
             assert client.get(url).status_code == 200
         counts[url] = len(statements)
     return counts
 
 
 @pytest.mark.each_database
-def test_proposals(inside, clock, founded, client):
-    story = Story(inside, clock, founded)
+def test_proposal_cards_filter_sort_and_paginate_with_constant_queries(inside, clock, founded, client):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     costs = {f"长椅{n}": 10_000 + 1_000 * (n % 4) for n in range(34)}
     story.propose("长椅0", costs["长椅0"])
@@ -73,7 +73,7 @@ def import_finished(community, costs):
 
 
 @pytest.mark.each_database
-def test_projects_of_all_years_with_imported_ones(inside, clock, founded, client):
+def test_project_cards_include_all_years_and_imported_projects(inside, clock, founded, client):
     works = Works(inside, clock, founded)
     works.begin()
     works.born(title="花园座椅")
@@ -96,8 +96,8 @@ def test_projects_of_all_years_with_imported_ones(inside, clock, founded, client
     assert "已安排，待拨付</dt><dd>4.8万元" in client.get("/").text
 
 
-def test_a_result_is_two_clicks_from_home(inside, clock, founded, client):
-    story = Story(inside, clock, founded)
+def test_vote_result_is_two_clicks_from_home_page(inside, clock, founded, client):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()

@@ -8,16 +8,18 @@ from micro_projects.front import five, queries
 
 
 @pytest.mark.founded
-def test_the_tile_names_the_year_when_projects_of_several_are_under_way(inside, clock, founded):
+def test_projects_tile_names_year_when_active_projects_span_years(inside, clock, founded):
     Works(inside, clock, founded).begin().to_execution()
     place = places.community("FT-LH")
-    counts = queries.at_hand(0, place.id)
+    counts = queries.load_community_counts(0, place.id)
     assert (counts.running_year, counts.running_years) == (2026, 1)
 
     def find_tile(at_hand):
         with inside.test_request_context():
             return next(
-                candidate for candidate in five.desks(place, None, at_hand, 0) if candidate.name == "服务执行"
+                candidate
+                for candidate in five.build_tiles(place, None, at_hand, 0)
+                if candidate.name == "服务执行"
             )
 
     assert find_tile(counts).words == f"{counts.projects}个项目在办"

@@ -10,7 +10,7 @@ from micro_projects.community.places import actions, queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import VISITOR, counted
+from support.statements import VISITOR, record_statements
 
 pytestmark = pytest.mark.played
 
@@ -27,9 +27,9 @@ def codes(app):
         return [place.code for place in queries.communities()]
 
 
-def test_the_first_page_names_all_under_their_sub_districts(client, codes):
+def test_home_page_lists_all_communities_by_subdistrict(client, codes):
     client.get("/")
-    with counted() as statements:
+    with record_statements() as statements:
         page = client.get("/").text
     assert len(statements) <= VISITOR + 2  # the sub-districts, and which communities have a cycle
     assert "<h1>莲花社区</h1>" in page
@@ -41,7 +41,7 @@ def test_the_first_page_names_all_under_their_sub_districts(client, codes):
     assert "我的社区" in client.get("/").text
 
 
-def test_open_data_asks_for_the_community_first(client, codes):
+def test_open_data_page_requires_choosing_community_in_large_district(client, codes):
     page = client.get("/open-data").text
     assert re.findall(r'href="/open-data\?place=([^"]+)"', page) == codes
     assert "下载全区数据" in page

@@ -29,13 +29,13 @@ def assert_links_open(client, menu):
         assert not page.history or page.request.path.startswith("/reports/")
 
 
-def test_every_section_opens_before_the_first_cycle(client):
+def test_all_menu_links_work_before_first_cycle(client):
     menu = read_menu(client, path="/nowhere")
     assert list(menu)[:8] == ["首页", "提案", "投票", "公示", "项目", "议事会", "随手拍", "我的"]
     assert_links_open(client, menu)
 
 
-def test_a_visitors_community_is_remembered_but_a_resident_returns_to_their_own(client):
+def test_menu_uses_last_visited_community_for_visitors_and_own_for_residents(client):
     client.get("/c/FT-XM")
     assert read_menu(client)["公示"] == "/c/FT-XM/notices"
     sign_in(client, "resident01")
@@ -44,7 +44,7 @@ def test_a_visitors_community_is_remembered_but_a_resident_returns_to_their_own(
     assert read_menu(client, "staff-menu") == {}
 
 
-def test_unused_features_leave_the_menu(app, client):
+def test_disabled_features_are_hidden_from_menu(app, client):
     assert {"随手拍", "邻里调解"} <= read_menu(client).keys()
     with app.app_context(), begin_write():
         places.community("FT-LH").unused_features = "service_requests mediation"
@@ -74,7 +74,7 @@ def test_staff_can_open_everything_in_their_menu(client, login, expected):
 @pytest.mark.parametrize(
     ("came_from", "back"), [("/me", "/me"), ("//elsewhere.example", "/"), ("/help", "/")]
 )
-def test_large_print_has_a_way_back_without_javascript(client, settings, came_from, back):
+def test_large_print_back_link_works_without_javascript(client, settings, came_from, back):
     client.post("/preferences", data={"size": "large"})
     assert (
         f'href="{back}" data-back'

@@ -12,16 +12,27 @@ from micro_projects.cycles.station_rules import (
     EXECUTE,
     PROPOSE,
     RESOLVE,
-    Standing,
+    CycleProgress,
 )
 from micro_projects.front import rules
 from micro_projects.front.rules import Visitor, offers
 
-EVERY = {"plan", "convene", "open", "propose", "proposals", "notice", "ballot", "vote", "projects", "session"}
+ALL_PAGES = {
+    "plan",
+    "convene",
+    "open",
+    "propose",
+    "proposals",
+    "notice",
+    "ballot",
+    "vote",
+    "projects",
+    "session",
+}
 
 
-def first(who, at, why):
-    found = offers(who, Standing(at, why), EVERY)
+def first_offer(who, at, why):
+    found = offers(who, CycleProgress(at, why), ALL_PAGES)
     return found[0] if found else None
 
 
@@ -46,19 +57,21 @@ def first(who, at, why):
         (Visitor(frozenset({"council_member"})), DELIBERATE, "deliberating", rules.SESSION),
     ],
 )
-def test_first(who, at, why, expected):
-    assert first(who, at, why) == expected
+def test_first_suggested_action_depends_on_visitor_and_cycle_stage(who, at, why, expected):
+    assert first_offer(who, at, why) == expected
 
 
-def test_what_has_no_page_is_not_offered():
-    assert offers(Visitor(), Standing(PROPOSE, "proposing"), {"proposals"}) == [rules.SECOND]
-    assert offers(Visitor(), Standing(PROPOSE, "proposing"), set()) == []
+def test_action_without_page_is_not_suggested():
+    assert offers(Visitor(), CycleProgress(PROPOSE, "proposing"), {"proposals"}) == [rules.SECOND]
+    assert offers(Visitor(), CycleProgress(PROPOSE, "proposing"), set()) == []
 
 
-def test_without_a_cycle_those_who_plan_may_begin():
-    assert offers(Visitor(), None, EVERY) == []
-    assert offers(Visitor(frozenset({"worker"})), None, EVERY) == [rules.PLAN]
+def test_without_cycle_only_staff_are_offered_planning():
+    assert offers(Visitor(), None, ALL_PAGES) == []
+    assert offers(Visitor(frozenset({"worker"})), None, ALL_PAGES) == [rules.PLAN]
 
 
-def test_without_a_page_of_the_ballot_a_voter_is_led_to_the_round() -> None:
-    assert offers(Visitor(on_roll=True), Standing(RESOLVE, "voting"), EVERY - {"ballot"}) == [rules.VOTE]
+def test_voter_is_offered_round_page_when_ballot_page_is_missing() -> None:
+    assert offers(Visitor(on_roll=True), CycleProgress(RESOLVE, "voting"), ALL_PAGES - {"ballot"}) == [
+        rules.VOTE
+    ]

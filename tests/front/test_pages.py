@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
 from support import voids
 from support.founded import PASSWORD
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 
@@ -26,14 +26,14 @@ def text_of(answer):
     return answer.get_data(as_text=True)
 
 
-def test_home_says_that_nothing_began_and_names_the_communities(client, founded):
+def test_home_page_without_cycles_shows_empty_state_and_communities(client, founded):
     page = text_of(client.get("/"))
     assert "目前还没有社区启动新年度" in page
     assert "莲花社区" in page
     assert "香梅社区" in page
 
 
-def test_a_community_without_a_cycle_offers_planning_to_those_who_may(client, founded):
+def test_community_page_without_cycle_offers_planning_only_to_staff(client, founded):
     assert "开始筹备" not in text_of(client.get("/c/FT-LH"))
     sign_in(client, "worker1")
     page = text_of(client.get("/c/FT-LH"))
@@ -42,14 +42,14 @@ def test_a_community_without_a_cycle_offers_planning_to_those_who_may(client, fo
     assert "300 位居民" in page
 
 
-def test_there_is_no_such_community(client, founded):
+def test_unknown_community_or_cycle_returns_404(client, founded):
     for path in ("/c/NOWHERE", "/c/FT", "/c/FT-LH/2031"):
         answer = client.get(path)
         assert answer.status_code == 404
 
 
-def test_a_cycle_goes_on_to_its_projects_when_a_void_puts_nothing_back(inside, clock, founded):
-    story = Story(inside, clock, founded)
+def test_cycle_page_shows_execution_when_voided_round_reopens_no_proposal(inside, clock, founded):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -62,23 +62,23 @@ def test_a_cycle_goes_on_to_its_projects_when_a_void_puts_nothing_back(inside, c
     assert "正在审定和实施" in visits.sees("", "/c/FT-LH/2026")
 
 
-def stations_done(page):
+def completed_stages(page):
     return re.findall(r'<span class="hidden">(\w+)（已完成）', page)
 
 
-def test_a_year_without_a_proposal_has_resolved_and_built_nothing(inside, clock, founded, client):
-    story = Story(inside, clock, founded)
+def test_cycle_ended_without_proposals_shows_only_proposal_stages_done(inside, clock, founded, client):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.pass_days(30)
     assert story.cycle.state == "ended"
     for path in ("/", "/c/FT-LH", "/c/FT-LH/2026"):
         page = client.get(path).text
-        assert stations_done(page) == ["提议", "提议公开"]
+        assert completed_stages(page) == ["提议", "提议公开"]
         assert "没有立项" in page
 
 
-def test_a_year_that_built_something_went_through_every_station(inside, clock, founded, client):
-    story = Story(inside, clock, founded)
+def test_cycle_ended_with_approved_project_shows_all_stages_done(inside, clock, founded, client):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -87,5 +87,5 @@ def test_a_year_that_built_something_went_through_every_station(inside, clock, f
     with begin_write() as now:
         journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
     page = client.get("/c/FT-LH/2026").text
-    assert len(stations_done(page)) == 7
+    assert len(completed_stages(page)) == 7
     assert "提案和项目都办完了" in page

@@ -34,11 +34,11 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
     """While residents vote."""
-    return ManualClock(open_round.opened(run_folder, database_url))
+    return ManualClock(open_round.opened_at(run_folder, database_url))
 
 
 @pytest.mark.parametrize("kind", PAGES)
-def test_text_picture_and_poster_lead_to_the_page(client: Client, kind: str) -> None:
+def test_share_page_offers_text_with_link_image_and_poster(client: Client, kind: str) -> None:
     code, path = PAGES[kind]
     page, share_url = client.get(path).text, f"/pass-on/{kind}/{code}"
     assert f'href="{share_url}"' in page
@@ -52,23 +52,25 @@ def test_text_picture_and_poster_lead_to_the_page(client: Client, kind: str) -> 
     assert "莲花社区" in poster.extract_text()
 
 
-def test_a_vote_is_passed_on_with_its_last_day(client: Client) -> None:
+def test_share_text_of_open_round_includes_closing_date(client: Client) -> None:
     assert "正在投票，到2026年" in client.get("/pass-on/round/FT-LH-2026-R1").text
 
 
 @pytest.mark.parametrize("path", ["proposal/FT-LH-2026-999", "notice/nothing", "round/..%2f", "person/1"])
-def test_what_there_is_not_cannot_be_passed_on(client: Client, path: str) -> None:
+def test_sharing_unknown_item_returns_404(client: Client, path: str) -> None:
     for form in ("", ".png", ".pdf"):
         assert client.get(f"/pass-on/{path}{form}").status_code == 404
 
 
 @pytest.mark.parametrize("sentences", [1, 4, 30])
-def test_the_longest_title_and_a_long_text_stay_on_one_side(inside: Flask, sentences: int) -> None:
+def test_poster_with_long_title_and_text_fits_one_page(inside: Flask, sentences: int) -> None:
     text = "雨天站牌下没有遮挡，老人和孩子淋雨等车，已经好几年了，一直没有人管。" * sentences
     title = "在莲花路北口公交站加装六米长的雨棚和座椅" * 2
-    item = passing_on.PassedOn(title, "莲花社区", text, "http://127.0.0.1/proposals/FT-LH-2026-001", START)
+    item = passing_on.ShareContent(
+        title, "莲花社区", text, "http://127.0.0.1/proposals/FT-LH-2026-001", START
+    )
     with inside.test_request_context():
-        picture, poster = (io.BytesIO(passing_on.drawn(item, form)) for form in ("png", "pdf"))
+        picture, poster = (io.BytesIO(passing_on.render_poster(item, form)) for form in ("png", "pdf"))
     assert Image.open(picture).format == "PNG"
     (page,) = PdfReader(poster).pages
     assert "用微信扫一扫" in page.extract_text()

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from support import voids
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 
@@ -16,7 +16,7 @@ def read_current_step(client):
 
 
 def test_the_current_step_links_to_its_page_as_the_batch_advances(inside, clock, founded, client):
-    story = Story(inside, clock, founded)
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.ask_for_ideas()
     assert read_current_step(client) == ("提议", "/c/FT-LH/2026/proposals")
@@ -33,7 +33,7 @@ def test_the_current_step_links_to_its_page_as_the_batch_advances(inside, clock,
     ("language", "name"), [("zh", "三议三公开"), ("en", "Three discussions, three disclosures")]
 )
 def test_the_procedure_is_the_first_section_and_is_drawn_once(inside, clock, founded, client, language, name):
-    Story(inside, clock, founded).open_cycle()
+    VotingScenario(inside, clock, founded).open_cycle()
     main = client.get("/", headers={"Accept-Language": language}).text.partition("<main")[2]
     assert re.search("<h2>(.*?)</h2>", main)[1] == name
     assert main.count('<li class="station ') == 7

@@ -15,26 +15,26 @@ from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def put(app, clock, *documents):
+def index_documents(app, clock, *documents):
     with app.app_context(), begin_write() as now:
         for kind, code, title, body in documents:
             indexing.put(kind, code, "QH/FT/FT-LH/", title, body, now)
 
 
-def found(app, typed, kind="", path="", before=0):
+def search_codes(app, typed, kind="", path="", before=0):
     with app.app_context():
-        rows = front.search(search_rules.asked(typed), kind, path, before, 30)
+        rows = front.search(search_rules.tokenize_query(typed), kind, path, before, 30)
         return [row.code for row in rows]
 
 
 @pytest.fixture
 def filled(app, founded, clock):
-    put(
+    index_documents(
         app,
         clock,
         ("proposal", "A-1", "小区路灯不亮", "三栋到五栋之间晚上看不见路，老人容易摔倒。"),
@@ -60,19 +60,19 @@ def filled(app, founded, clock):
         ("%' OR 1=1 --", []),
     ],
 )
-def test_found(filled, typed, codes):
-    assert found(filled, typed) == codes
+def test_search_query_returns_expected_codes(filled, typed, codes):
+    assert search_codes(filled, typed) == codes
 
 
 @pytest.mark.each_database
-def test_a_text_with_a_word_longer_than_an_index_holds_is_found_by_its_other_words(app, founded, clock):
+def test_text_with_overlong_word_is_searchable_by_other_words(app, founded, clock):
     unspaced = "".join(map(chr, random.Random(1).sample(range(ord("가"), ord("힣")), 1500)))
-    put(app, clock, ("proposal", "A-1", "小区路灯不亮", f"{unspaced} 老人容易摔倒。"))
-    assert found(app, "摔倒") == ["A-1"]
+    index_documents(app, clock, ("proposal", "A-1", "小区路灯不亮", f"{unspaced} 老人容易摔倒。"))
+    assert search_codes(app, "摔倒") == ["A-1"]
 
 
-def test_other_words_for_the_same_thing_and_the_thing_before_its_notice(filled, client, clock):
-    put(filled, clock, ("proposal", "A-3", "电动自行车充电棚", "飞线充电不安全。"))
+def test_search_matches_synonyms_and_ranks_proposal_above_notice(filled, client, clock):
+    index_documents(filled, clock, ("proposal", "A-3", "电动自行车充电棚", "飞线充电不安全。"))
     assert "电动自行车充电棚" in client.get("/search?q=电瓶车").text
     page = client.get("/search?q=夜灯").text
     assert page.index("/proposals/A-1") < page.index("/notices/N-1")
@@ -80,19 +80,19 @@ def test_other_words_for_the_same_thing_and_the_thing_before_its_notice(filled, 
     assert "注册 · 忘记密码" in client.get("/search?q=忘记密码").text
 
 
-def test_narrowed_by_kind_place_and_key(filled):
-    assert found(filled, "路灯", kind="notice") == ["N-1"]
-    assert found(filled, "路灯", path="QH/FT/FT-XM/") == []
-    assert found(filled, "路灯", before=3) == ["A-1"]
+def test_search_filters_by_kind_area_and_cursor(filled):
+    assert search_codes(filled, "路灯", kind="notice") == ["N-1"]
+    assert search_codes(filled, "路灯", path="QH/FT/FT-XM/") == []
+    assert search_codes(filled, "路灯", before=3) == ["A-1"]
 
 
-def test_indexed_anew_forgets_the_old_words(filled, clock):
-    put(filled, clock, ("proposal", "A-1", "小区楼道灯", "换了说法。"))
-    assert found(filled, "路灯") == ["N-1"]
-    assert found(filled, "楼道") == ["A-1"]
+def test_reindexing_removes_old_search_terms(filled, clock):
+    index_documents(filled, clock, ("proposal", "A-1", "小区楼道灯", "换了说法。"))
+    assert search_codes(filled, "路灯") == ["N-1"]
+    assert search_codes(filled, "楼道") == ["A-1"]
 
 
-def test_the_page(filled, client):
+def test_search_page_shows_results_and_empty_states_and_escapes_query(filled, client):
     page = client.get("/search?q=路灯").get_data(as_text=True)
     assert "小区路灯不亮" in page
     assert 'href="/proposals/A-1"' in page
@@ -102,25 +102,25 @@ def test_the_page(filled, client):
     assert client.get("/search?q=路灯&after=abc&kind=nothing").status_code == 200
 
 
-def test_a_posted_notice_is_found_in_the_same_act(client, app, founded, clock):
+def test_posted_notice_is_searchable_immediately(client, app, founded, clock):
     from makers.cycles import dates
     from micro_projects.cycles import actions, queries
-    from micro_projects.cycles.pack import Pack
+    from micro_projects.cycles.pack import Ruleset
 
     with app.test_request_context():
         at = clock.now()
         with begin_write() as now:
-            actions.plan(founded.actor("worker1", at), founded.place(), 2026, Pack(), dates(now), now)
+            actions.plan(founded.actor("worker1", at), founded.place(), 2026, Ruleset(), dates(now), now)
         cycle = queries.cycle("FT-LH", 2026)
         with begin_write() as now:
-            actions.decided(cycle.id, carried=True, by=founded.actor("moderator", at), now=now)
+            actions.apply_council_decision(cycle.id, carried=True, by=founded.actor("moderator", at), now=now)
         with begin_write() as now:
             actions.open_cycle(founded.actor("officer", at), queries.cycle("FT-LH", 2026), now)
     assert "FT-LH-2026-C1" in client.get("/search?q=实施细则").get_data(as_text=True)
-    assert found(app, "年度资金") == ["FT-LH-2026-C1"]
+    assert search_codes(app, "年度资金") == ["FT-LH-2026-C1"]
 
 
-def test_one_wrong_character_is_forgiven_and_help_is_found(filled, client):
+def test_search_tolerates_one_typo_and_finds_help_topics(filled, client):
     close = client.get("/search?q=装电体").text
     assert "这些比较像" in close
     assert "加装电梯" in close
@@ -132,17 +132,17 @@ def test_one_wrong_character_is_forgiven_and_help_is_found(filled, client):
 
 
 @pytest.mark.each_database
-def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_tick(inside, founded, clock):
+def test_long_service_list_publishes_in_few_queries_and_is_indexed_by_next_tick(inside, founded, clock):
     def publish(description, numbers):
         clock.forward(timedelta(minutes=1))
         by, place = founded.actor("worker1", clock.now()), founded.place()
-        with counted() as statements, begin_write() as now:
+        with record_statements() as statements, begin_write() as now:
             lists.publish(by, place, "services", [Entry(f"service{n}", description) for n in numbers], now)
         assert len(statements) < 40
         tick(inside)
 
     def search_titles(typed):
-        return {row.title for row in front.search(search_rules.asked(typed), "services", "", 0, 500)}
+        return {row.title for row in front.search(search_rules.tokenize_query(typed), "services", "", 0, 500)}
 
     publish("理发", range(200))
     assert search_titles("理发") == {f"service{n}" for n in range(200)}
@@ -151,8 +151,8 @@ def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_
     assert search_titles("磨刀") == {f"service{n}" for n in range(80, 220)}
 
 
-def test_what_stood_first_on_the_first_page_is_on_no_later_one(filled, client, clock):
-    put(filled, clock, *[("notice", f"N-{n}", "路灯的公示", "") for n in range(2, 40)])
+def test_top_search_result_is_not_repeated_on_next_page(filled, client, clock):
+    index_documents(filled, clock, *[("notice", f"N-{n}", "路灯的公示", "") for n in range(2, 40)])
     first = client.get("/search?q=路灯").text
     second = client.get(html.unescape(re.search(r'href="([^"]*after=[^"]*)"', first)[1])).text
     assert 'href="/notices/N-1"' in second
@@ -160,7 +160,7 @@ def test_what_stood_first_on_the_first_page_is_on_no_later_one(filled, client, c
 
 
 @pytest.mark.parametrize("typed", ["3栋", "第2网格", "Ｂ区", "3栋 台阶"])
-def test_a_house_or_a_grid_is_found_in_the_middle_of_a_sentence(filled, clock, typed):
-    put(filled, clock, ("proposal", "X-9", "修台阶", "就在第2网格的B区东边，３栋楼下。"))
-    assert found(filled, typed) == ["X-9"]
-    assert found(filled, "3号") == []
+def test_search_finds_building_or_grid_number_inside_sentence(filled, clock, typed):
+    index_documents(filled, clock, ("proposal", "X-9", "修台阶", "就在第2网格的B区东边，３栋楼下。"))
+    assert search_codes(filled, typed) == ["X-9"]
+    assert search_codes(filled, "3号") == []

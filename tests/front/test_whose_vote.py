@@ -26,7 +26,7 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
     """While residents vote."""
-    return ManualClock(open_round.opened(run_folder, database_url))
+    return ManualClock(open_round.opened_at(run_folder, database_url))
 
 
 @pytest.fixture
@@ -41,17 +41,17 @@ def home_pages(visits, who):
         yield visits.browser(who).get("/").text
 
 
-def moves_in(visits, worker, place):
-    counter.open_account(visits, counter.add(visits, worker, place), "xiulan", PASSWORD)
+def register_resident(visits, worker, place):
+    counter.open_account(visits, counter.add_resident(visits, worker, place), "xiulan", PASSWORD)
 
 
-def test_the_frozen_roll_says_who_is_led_to_the_ballot(visits):
-    moves_in(visits, "worker1", "FT-LH")
+def test_home_page_links_ballot_only_for_residents_on_frozen_roll(visits):
+    register_resident(visits, "worker1", "FT-LH")
     assert [BALLOT in page for page in home_pages(visits, "xiulan")] == [False, False]
-    counter.remove(visits, counter.person_of("resident05"))
+    counter.remove_resident(visits, counter.person_of("resident05"))
     assert [BALLOT in page for page in home_pages(visits, "resident05")] == [True, True]
 
 
-def test_whose_community_has_no_cycle_is_not_called_to_vote_next_door(visits):
-    moves_in(visits, "worker9", OTHER)
+def test_home_page_does_not_invite_resident_to_vote_in_other_community(visits):
+    register_resident(visits, "worker9", OTHER)
     assert ["投票选您想先办的项目" in page for page in home_pages(visits, "xiulan")] == [False, False]

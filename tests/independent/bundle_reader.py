@@ -10,16 +10,23 @@ import io
 import json
 import re
 
-from independent.reader import Bad, canonical, key_of, sha, signed_text, tree_hash
+from independent.reader import (
+    VerificationError,
+    parse_canonical_entry,
+    parse_key,
+    sha,
+    signed_text,
+    tree_hash,
+)
 
 ROW = re.compile(r"<(li|tr)\b.*?</\1>", re.DOTALL)
 LINK = re.compile(r"logs/([^/\"]+)/disclosures/(\d+)\.json")
 
 
-def disclosures(files: dict[str, bytes], log: str) -> dict[int, tuple[dict, dict]]:
+def read_disclosures(files: dict[str, bytes], log: str) -> dict[int, tuple[dict, dict]]:
     """Entry and readable parts of each disclosure of a log, checked up to the signed root."""
     base = f"logs/{log}/"
-    keys = [key_of(line) for line in files[f"{base}key"].decode().splitlines()]
+    keys = [parse_key(line) for line in files[f"{base}key"].decode().splitlines()]
     size = int(signed_text(files[f"{base}checkpoint"], keys).splitlines()[1])
     leaves = b"".join(
         files[path] for path in sorted(files) if re.match(rf"{base}tile/0/\d+", path)
@@ -27,23 +34,23 @@ def disclosures(files: dict[str, bytes], log: str) -> dict[int, tuple[dict, dict
     hashes = [leaves[at : at + 32] for at in range(0, 32 * size, 32)]
     root = signed_text(files[f"{base}checkpoint"], keys).splitlines()[2]
     if tree_hash(hashes) != base64.b64decode(root):
-        raise Bad("root")
+        raise VerificationError("root")
     by_index = {}
     for path, body in files.items():
         if path.startswith(f"{base}disclosures/"):
             disclosure = json.loads(body)
-            entry = canonical(disclosure["entry"].encode())
+            entry = parse_canonical_entry(disclosure["entry"].encode())
             if sha(b"\x00" + disclosure["entry"].encode()) != hashes[disclosure["index"]]:
-                raise Bad("leaf")
-            by_index[disclosure["index"]] = entry, _parts(files, base, disclosure, entry)
-    _accounted(log, by_index)
+                raise VerificationError("leaf")
+            by_index[disclosure["index"]] = entry, _read_parts(files, base, disclosure, entry)
+    _check_redactions(log, by_index)
     return by_index
 
 
-def _parts(files: dict[str, bytes], base: str, disclosure: dict, entry: dict) -> dict[str, bytes | None]:
+def _read_parts(files: dict[str, bytes], base: str, disclosure: dict, entry: dict) -> dict[str, bytes | None]:
     """Every part that the manifest lists; None: withheld."""
     if f"sha256:{sha(disclosure['manifest'].encode()).hex()}" != entry["content"]:
-        raise Bad("content")
+        raise VerificationError("content")
     parts: dict[str, bytes | None] = {}
     for line in json.loads(disclosure["manifest"])["parts"]:
         part = disclosure["parts"].get(line["name"])
@@ -52,12 +59,12 @@ def _parts(files: dict[str, bytes], base: str, disclosure: dict, entry: dict) ->
             continue
         body = part["text"].encode() if "text" in part else files[base + part["file"]]
         if sha(bytes.fromhex(part["salt"]) + body).hex() != line["hash"]:
-            raise Bad("part")
+            raise VerificationError("part")
         parts[line["name"]] = body
     return parts
 
 
-def _accounted(log: str, by_index: dict[int, tuple[dict, dict]]) -> None:
+def _check_redactions(log: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """A part may lack only where a redaction names it."""
     facts = [json.loads(p["facts"]) for e, p in by_index.values() if e["kind"] == "redaction" and p["facts"]]
     redacted = {
@@ -65,30 +72,30 @@ def _accounted(log: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     }
     for index, (_, parts) in by_index.items():
         if any(body is None and (log, index, name) not in redacted for name, body in parts.items()):
-            raise Bad("withheld without a redaction")
+            raise VerificationError("withheld without a redaction")
 
 
 def read(files: dict[str, bytes], log: str) -> None:
     """The whole bundle: the log, then the page and the ledger that people read."""
-    _manifest(files, log)
-    found = disclosures(files, log)
-    _page(files["index.html"].decode(), found)
-    _ledger(files["data/ledger.csv"].decode("utf-8-sig"), found)
+    _check_manifest(files, log)
+    found = read_disclosures(files, log)
+    _check_index_page(files["index.html"].decode(), found)
+    _check_ledger(files["data/ledger.csv"].decode("utf-8-sig"), found)
 
 
-def _manifest(files: dict[str, bytes], log: str) -> None:
+def _check_manifest(files: dict[str, bytes], log: str) -> None:
     """It lists each file with its hash, and the root that the log signed."""
     manifest = json.loads(files["manifest.json"])
     if manifest["files"] != {
         path: sha(body).hex() for path, body in files.items() if path != "manifest.json"
     }:
-        raise Bad("manifest")
+        raise VerificationError("manifest")
     _, size, root = files[f"logs/{log}/checkpoint"].decode().splitlines()[:3]
     if manifest["logs"][log] != {"root": base64.b64decode(root).hex(), "size": int(size)}:
-        raise Bad("manifest")
+        raise VerificationError("manifest")
 
 
-def _page(page: str, by_index: dict[int, tuple[dict, dict]]) -> None:
+def _check_index_page(page: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """Each disclosure has a row with its sentence; an amount stands only where the disclosure has it."""
     shown = set()
     for row in ROW.finditer(page):
@@ -101,20 +108,20 @@ def _page(page: str, by_index: dict[int, tuple[dict, dict]]) -> None:
             if f"¥{yuan}.{fen}" not in disclosed_text and not re.search(
                 rf"\b{int(yuan.replace(',', '') + fen)}\b", disclosed_text
             ):
-                raise Bad("amount")
+                raise VerificationError("amount")
         if (
             row[1] == "li"
             and linked
             and (text := by_index[linked[0]][1]["text"])
             and text.decode() not in row_text
         ):
-            raise Bad("sentence")
+            raise VerificationError("sentence")
         shown |= set(linked)
     if shown != set(by_index) or "¥" in ROW.sub("", page):
-        raise Bad("rows")
+        raise VerificationError("rows")
 
 
-def _ledger(table: str, by_index: dict[int, tuple[dict, dict]]) -> None:
+def _check_ledger(table: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """One row for each posting, as the act that made it disclosed it."""
     postings = {}
     for index, (entry, parts) in sorted(by_index.items()):
@@ -133,4 +140,4 @@ def _ledger(table: str, by_index: dict[int, tuple[dict, dict]]) -> None:
         for row in csv.DictReader(io.StringIO(table))
     }
     if rows != postings:
-        raise Bad("ledger")
+        raise VerificationError("ledger")

@@ -15,7 +15,7 @@ Get = Callable[[str], bytes | None]
 KEYS = {"content", "issued_at", "kind", "place", "reason_code", "subject", "supersedes", "v"}
 
 
-class Bad(Exception):  # noqa: N818 - read as a word
+class VerificationError(Exception):  # noqa: N818 - read as a word
     """What does not hold."""
 
 
@@ -23,15 +23,15 @@ def sha(data: bytes) -> bytes:
     return hashlib.sha256(data).digest()
 
 
-def key_of(line: str) -> tuple[str, bytes, bytes]:
+def parse_key(line: str) -> tuple[str, bytes, bytes]:
     """Name, id and public key of a verifier key line."""
     name, written, encoded = line.split("+", 2)
     data = base64.b64decode(encoded, validate=True)
     if data[0] != 1 or len(data) != 33:
-        raise Bad("key type")
+        raise VerificationError("key type")
     number = sha(name.encode() + b"\n" + data)[:4]
     if number.hex() != written:
-        raise Bad("key id")
+        raise VerificationError("key id")
     return name, number, data[1:]
 
 
@@ -43,15 +43,15 @@ def signed_text(note: bytes, keys: list[tuple[str, bytes, bytes]]) -> str:
         dash, name, encoded = line.split(" ")
         data = base64.b64decode(encoded, validate=True)
         if dash != "\u2014":
-            raise Bad("signature line")
+            raise VerificationError("signature line")
         for known, number, public in keys:
             if (name, data[:4]) == (known, number):
                 try:
                     VerifyKey(public).verify(text.encode(), data[4:])
                 except BadSignatureError:
-                    raise Bad("signature") from None
+                    raise VerificationError("signature") from None
                 return text
-    raise Bad("no signature of a known key")
+    raise VerificationError("no signature of a known key")
 
 
 def tree_hash(leaves: list[bytes]) -> bytes:
@@ -85,19 +85,19 @@ def entries(get: Get, size: int) -> list[bytes]:
     for number, width in tiles(size):
         data = get(tile_path("entries", number, width))
         if data is None:
-            raise Bad("no bundle")
+            raise VerificationError("no bundle")
         for _ in range(width):
             length = int.from_bytes(data[:2], "big")
             if len(data) < 2 + length:
-                raise Bad("bundle too short")
+                raise VerificationError("bundle too short")
             found.append(data[2 : 2 + length])
             data = data[2 + length :]
         if data:
-            raise Bad("bundle too long")
+            raise VerificationError("bundle too long")
     return found
 
 
-def hash_tiles(get: Get, leaves: list[bytes]) -> None:
+def check_hash_tiles(get: Get, leaves: list[bytes]) -> None:
     """Every tile of hashes says what the leaves give."""
     level, nodes = 0, leaves
     while nodes:
@@ -105,42 +105,42 @@ def hash_tiles(get: Get, leaves: list[bytes]) -> None:
             if get(tile_path(str(level), number, width)) != b"".join(
                 nodes[256 * number : 256 * number + width]
             ):
-                raise Bad(f"tile {level}/{number}")
+                raise VerificationError(f"tile {level}/{number}")
         nodes = [tree_hash(nodes[n : n + 256]) for n in range(0, len(nodes) - 255, 256)]
         level += 1
 
 
-def canonical(entry: bytes) -> dict:
+def parse_canonical_entry(entry: bytes) -> dict:
     """An entry under the narrow profile: canonical JSON of exactly these keys, a hash for content."""
 
     def reject_duplicate_keys(pairs: list) -> dict:
         if len({name for name, _ in pairs}) != len(pairs):
-            raise Bad("duplicate keys")
+            raise VerificationError("duplicate keys")
         return dict(pairs)
 
     parsed = json.loads(
         entry,
         object_pairs_hook=reject_duplicate_keys,
-        parse_float=lambda _: (_ for _ in ()).throw(Bad("float")),
+        parse_float=lambda _: (_ for _ in ()).throw(VerificationError("float")),
     )
     if json.dumps(parsed, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode() != entry:
-        raise Bad("not canonical")
+        raise VerificationError("not canonical")
     if set(parsed) != KEYS or not parsed["content"].startswith("sha256:") or len(parsed["content"]) != 71:
-        raise Bad("not an entry")
+        raise VerificationError("not an entry")
     return parsed
 
 
 def read(get: Get, key_lines: list[str], known: tuple[int, bytes] | None = None) -> list[dict]:
     """The whole log, checked. `known` is a size and root seen before, on paper say."""
     note = get("checkpoint")
-    text = signed_text(note or b"", [key_of(line) for line in key_lines])
+    text = signed_text(note or b"", [parse_key(line) for line in key_lines])
     _origin, number, encoded = text.splitlines()[:3]
     size, root = int(number), base64.b64decode(encoded, validate=True)
     found = entries(get, size)
     leaves = [sha(b"\x00" + entry) for entry in found]
     if tree_hash(leaves) != root:
-        raise Bad("root")
-    hash_tiles(get, leaves)
+        raise VerificationError("root")
+    check_hash_tiles(get, leaves)
     if known is not None and (known[0] > size or tree_hash(leaves[: known[0]]) != known[1]):
-        raise Bad("not the log known")
-    return [canonical(entry) for entry in found]
+        raise VerificationError("not the log known")
+    return [parse_canonical_entry(entry) for entry in found]

@@ -4,9 +4,9 @@ import json
 
 import pytest
 from independent.bundle_reader import read
-from independent.reader import Bad
+from independent.reader import VerificationError
 from verification.verifying.bench import with_manifest
-from verification.verifying.story import story
+from verification.verifying.story import build_sample_log
 
 ENTRY = "logs/QH/disclosures/3.json"
 
@@ -23,29 +23,31 @@ ENTRY = "logs/QH/disclosures/3.json"
         (ENTRY, '"size": 32, "salt": "0', '"size": 32, "salt": "1', "part"),
     ],
 )
-def test_each_forgery_is_refused(path: str, old: str, new: str, why: str) -> None:
-    files = story().files()
+def test_forged_bundle_is_rejected_even_with_rebuilt_manifest(
+    path: str, old: str, new: str, why: str
+) -> None:
+    files = build_sample_log().files()
     read(files, "QH")
     text = files[path].decode()
     assert old in text
     forged = files | {path: text.replace(old, new, 1).encode()}
-    with pytest.raises(Bad, match="manifest"):
+    with pytest.raises(VerificationError, match="manifest"):
         read(forged, "QH")
-    with pytest.raises(Bad, match=why):
+    with pytest.raises(VerificationError, match=why):
         read(with_manifest(forged), "QH")
 
 
-def test_a_manifest_of_another_log_is_refused() -> None:
-    files = story().files()
+def test_manifest_with_wrong_log_root_is_rejected() -> None:
+    files = build_sample_log().files()
     manifest = json.loads(files["manifest.json"])
     manifest["logs"]["QH"]["root"] = "0f" * 32
-    with pytest.raises(Bad, match="manifest"):
+    with pytest.raises(VerificationError, match="manifest"):
         read(files | {"manifest.json": json.dumps(manifest).encode()}, "QH")
 
 
-def test_a_disclosure_withheld_whole_needs_a_redaction() -> None:
-    bench = story()
+def test_fully_withheld_disclosure_without_redaction_is_rejected() -> None:
+    bench = build_sample_log()
     for name in list(bench.told[3]["parts"]):
         bench.withhold(3, name)
-    with pytest.raises(Bad, match="withheld without a redaction"):
+    with pytest.raises(VerificationError, match="withheld without a redaction"):
         read(bench.files(), "QH")

@@ -25,12 +25,12 @@ def keys(get) -> list[str]:
     return get("key").decode().splitlines()
 
 
-def head(note: bytes) -> tuple[int, bytes]:
+def parse_checkpoint(note: bytes) -> tuple[int, bytes]:
     _origin, size, root = note.decode().splitlines()[:3]
     return int(size), base64.b64decode(root)
 
 
-def earlier(client, size: int) -> bytes:
+def fetch_earlier_checkpoint(client, size: int) -> bytes:
     """The newest head signed at `size` or before."""
     while True:
         answer = client.get(f"{LOG}checkpoint?size={size}")
@@ -39,16 +39,16 @@ def earlier(client, size: int) -> bytes:
         size -= 1
 
 
-def test_a_reader_from_the_specifications_accepts_the_log(client, get, keys) -> None:
-    size, _root = head(get("checkpoint"))
-    entries = reader.read(get, keys, head(earlier(client, size // 2)))
+def test_independent_reader_accepts_public_log(client, get, keys) -> None:
+    size, _root = parse_checkpoint(get("checkpoint"))
+    entries = reader.read(get, keys, parse_checkpoint(fetch_earlier_checkpoint(client, size // 2)))
     assert len(entries) == size > 150
     assert {"notice.D1", "notice.D2", "notice.D3", "round.counted"} <= {entry["kind"] for entry in entries}
     assert get("tile/0/999") is None  # nothing beyond what is signed
 
 
-def test_somebody_elses_tree_has_the_same_roots_and_proofs(client, get) -> None:
-    size, root = head(get("checkpoint"))
+def test_log_roots_and_proofs_match_pymerkle(client, get) -> None:
+    size, root = parse_checkpoint(get("checkpoint"))
     tree = pymerkle.InmemoryTree(algorithm="sha256")
     for entry in reader.entries(get, size):
         tree.append_entry(entry)
@@ -65,7 +65,7 @@ def test_somebody_elses_tree_has_the_same_roots_and_proofs(client, get) -> None:
         assert set(response["proof"]) <= set(proof.serialize()["path"])
 
 
-def resigned(note: bytes, text: str, key: SigningKey | None = None) -> bytes:
+def forge_checkpoint(note: bytes, text: str, key: SigningKey | None = None) -> bytes:
     """Another text under the old signature, or signed by a stranger under the log's name and key id."""
     _text, _, line = note.decode().rpartition("\n\n")
     if key is None:
@@ -75,14 +75,14 @@ def resigned(note: bytes, text: str, key: SigningKey | None = None) -> bytes:
     return f"{text}\n{dash} {name} {base64.b64encode(signed).decode()}\n".encode()
 
 
-def text_of(note: bytes, size: int, root: bytes) -> str:
+def checkpoint_text(note: bytes, size: int, root: bytes) -> str:
     return f"{note.decode().splitlines()[0]}\n{size}\n{base64.b64encode(root).decode()}\n"
 
 
 @pytest.mark.parametrize("what", ["changed", "removed", "reordered", "forked", "forged", "replayed", "tile"])
-def test_every_way_of_cheating_is_caught(client, get, keys, what: str) -> None:
+def test_independent_reader_detects_each_kind_of_tampering(client, get, keys, what: str) -> None:
     note = get("checkpoint")
-    size, root = head(note)
+    size, root = parse_checkpoint(note)
     bundle = reader.tile_path("entries", 0, min(256, size))
     entries = reader.entries(get, size)[: min(256, size)]
     changes: dict[str, bytes] = {}
@@ -94,21 +94,23 @@ def test_every_way_of_cheating_is_caught(client, get, keys, what: str) -> None:
         entries[3], entries[4] = entries[4], entries[3]
     elif what == "forked":  # a whole other tree, under the old signature
         other = reader.tree_hash([reader.sha(b"\x00" + entry) for entry in entries[::-1]])
-        changes["checkpoint"] = resigned(note, text_of(note, size, other))
+        changes["checkpoint"] = forge_checkpoint(note, checkpoint_text(note, size, other))
     elif what == "forged":
-        changes["checkpoint"] = resigned(note, text_of(note, size, root), SigningKey.generate())
+        changes["checkpoint"] = forge_checkpoint(
+            note, checkpoint_text(note, size, root), SigningKey.generate()
+        )
     elif what == "replayed":
-        changes["checkpoint"] = earlier(client, size // 2)
+        changes["checkpoint"] = fetch_earlier_checkpoint(client, size // 2)
     else:
         tile = reader.tile_path("0", 0, min(256, size))
         changes[tile] = bytes(32) + get(tile)[32:]
     if what in ("changed", "removed", "reordered"):
         changes[bundle] = b"".join(len(entry).to_bytes(2, "big") + entry for entry in entries)
-    with pytest.raises(reader.Bad):
+    with pytest.raises(reader.VerificationError):
         reader.read(lambda path: changes.get(path) or get(path), keys, (size, root))
 
 
-def test_a_key_line_of_another_name_is_none(keys) -> None:
+def test_key_line_with_altered_name_is_rejected(keys) -> None:
     name, rest = keys[0].split("+", 1)
-    with pytest.raises(reader.Bad, match="key id"):
-        reader.key_of(f"{name}x+{rest}")
+    with pytest.raises(reader.VerificationError, match="key id"):
+        reader.parse_key(f"{name}x+{rest}")

@@ -14,8 +14,8 @@ from micro_projects import registry
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 from micro_projects.ops import doctor
-from support.ballot import stamp
-from support.work import at_most
+from support.ballot import stamp_newest_migration
+from support.work import line_budget
 
 pytestmark = [pytest.mark.played, pytest.mark.slow, pytest.mark.database_specific]
 
@@ -121,7 +121,7 @@ CORRUPTIONS: dict[str, str] = {
 }
 
 
-def named(findings: Iterable[Finding]) -> dict[str, list[str]]:
+def group_by_invariant(findings: Iterable[Finding]) -> dict[str, list[str]]:
     """What doctor finds, by the invariant it names."""
     found: dict[str, list[str]] = {}
     for finding in findings:
@@ -131,9 +131,9 @@ def named(findings: Iterable[Finding]) -> dict[str, list[str]]:
     return found
 
 
-def checked() -> dict[str, list[str]]:
+def run_data_checks() -> dict[str, list[str]]:
     """doctor's checks of the data alone: comparing the tables with the models first takes longer than all of them."""
-    return named(
+    return group_by_invariant(
         found for module in registry.modules("checks") for check in module.CHECKS for found in check()
     )
 
@@ -141,12 +141,12 @@ def checked() -> dict[str, list[str]]:
 @pytest.fixture
 def examined(inside: Flask, database_url: str) -> Callable[[], dict[str, list[str]]]:
     """doctor, on a database that is marked as migrated: these are made from the models."""
-    stamp(database_url)
-    return lambda: named(doctor.examine(inside))
+    stamp_newest_migration(database_url)
+    return lambda: group_by_invariant(doctor.examine(inside))
 
 
 @contextmanager
-def guards_off() -> Iterator[None]:
+def triggers_disabled() -> Iterator[None]:
     """As somebody with the file would: every guard dropped, no check asked; afterwards the guards are put back."""
     trigger_source = (
         "sqlite_master WHERE type = 'trigger' AND name NOT LIKE 'proposal_listed%'"  # these refuse nothing
@@ -173,26 +173,28 @@ def rewrite_schema(statement: str, rows: list[dict[str, object]] | None = None) 
 
 
 @pytest.mark.each_database
-def test_a_played_year_is_clean(examined: Callable[[], dict[str, list[str]]]) -> None:
+def test_doctor_finds_nothing_after_simulated_year(examined: Callable[[], dict[str, list[str]]]) -> None:
     assert examined() == {}
-    with at_most(5_000_000):
-        assert checked() == {}
+    with line_budget(5_000_000):
+        assert run_data_checks() == {}
 
 
 @pytest.mark.parametrize("broken", CORRUPTIONS)
-def test_each_corruption_is_named(broken: str, inside: Flask) -> None:
-    with guards_off():
+def test_doctor_reports_exactly_the_corrupted_invariant(broken: str, inside: Flask) -> None:
+    with triggers_disabled():
         changed = db.session.execute(sa.text(CORRUPTIONS[broken]))
         assert changed.rowcount > 0, "nothing was corrupted"  # type: ignore[attr-defined]
-    found = checked()
+    found = run_data_checks()
     assert set(found) == {broken.split()[0]}, found
 
 
-def test_every_invariant_has_its_corruption() -> None:
+def test_every_invariant_has_corruption_case() -> None:
     assert {int(name.split()[0]) for name in CORRUPTIONS} == set(range(1, 15))
 
 
-def test_a_key_that_came_back_is_named(examined: Callable[[], dict[str, list[str]]], home: Path) -> None:
+def test_doctor_reports_round_key_that_should_be_destroyed(
+    examined: Callable[[], dict[str, list[str]]], home: Path
+) -> None:
     code = db.session.scalar(sa.text("SELECT code FROM subject WHERE kind = 'round'"))
     folder = home / "keys" / "rounds"
     folder.mkdir(parents=True, exist_ok=True)
@@ -202,8 +204,10 @@ def test_a_key_that_came_back_is_named(examined: Callable[[], dict[str, list[str
     assert set(examined()) == {"6"}
 
 
-def test_an_objection_that_was_open_is_named(examined: Callable[[], dict[str, list[str]]]) -> None:
-    with guards_off():
+def test_doctor_reports_notice_that_took_effect_despite_open_objection(
+    examined: Callable[[], dict[str, list[str]]],
+) -> None:
+    with triggers_disabled():
         db.session.execute(
             sa.text(
                 "INSERT INTO objection (code, number, notice_id, subject_id, person_id, shielded, objector, standing, "

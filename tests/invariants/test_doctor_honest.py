@@ -19,12 +19,12 @@ from micro_projects.voting.paper import checks as paper_checks
 from micro_projects.web.context import now
 from micro_projects.web.transactions import begin_write
 from support import examined, papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def withhold_newest(founded, kind: str) -> None:
+def redact_latest_entry(founded, kind: str) -> None:
     index = db.session.scalars(select(LogEntry.index).filter_by(kind=kind).order_by(LogEntry.index)).all()[-1]
     entry, log = redaction_queries.entry("QH", index)
     officer, district = (founded.actor(login, now()) for login in ("officer", "district"))
@@ -39,15 +39,15 @@ def works(inside, clock, founded) -> Works:
 
 
 @pytest.fixture
-def year(inside, clock, founded) -> Story:
-    story = Story(inside, clock, founded)
+def year(inside, clock, founded) -> VotingScenario:
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
     return story
 
 
-def test_somebody_may_act_in_the_morning_and_leave_office_that_day(works: Works) -> None:
+def test_doctor_accepts_action_taken_on_day_role_ended(works: Works) -> None:
     works.screened()
     holding = db.session.scalars(select(RoleHolding).filter_by(person_id=works.as_("officer").id)).one()
     with begin_write() as at:
@@ -58,22 +58,22 @@ def test_somebody_may_act_in_the_morning_and_leave_office_that_day(works: Works)
 
 
 @pytest.mark.each_database
-def test_a_posting_whose_facts_are_withheld_was_disclosed(works: Works, founded) -> None:
+def test_doctor_accepts_ledger_entry_with_redacted_disclosure(works: Works, founded) -> None:
     works.born()
-    withhold_newest(founded, "money.commit")
+    redact_latest_entry(founded, "money.commit")
     assert list(fund_checks.postings()) == []
 
 
-def test_roots_that_are_withheld_stood_in_the_log(year: Story, founded) -> None:
+def test_doctor_accepts_round_with_redacted_merkle_roots(year: VotingScenario, founded) -> None:
     year.cast_many([year.codes] * 20)
     year.close()
-    withhold_newest(founded, "round.closed")
+    redact_latest_entry(founded, "round.closed")
     assert list(voting_checks.roots()) == []
 
 
-def test_a_fingerprint_that_is_withheld_is_not_taken_for_the_one_before(year: Story, founded) -> None:
+def test_doctor_accepts_redacted_paper_ballot_fingerprint(year: VotingScenario, founded) -> None:
     papers.print_sheets(year, 2)
     year.pass_days(1)
     papers.print_sheets(year, 2)
-    withhold_newest(founded, "round.paper_printed")
+    redact_latest_entry(founded, "round.paper_printed")
     assert list(paper_checks.fingerprints()) == []

@@ -2,7 +2,7 @@
 
 The other guards are taken away meanwhile, and so are foreign keys: what is refused, this very one refused. Rows come
 from `support.lawful`. Constraints, and triggers that follow from a transition table or from `append_only`, are tried
-without being listed; the others stand in `OWN`, or are named in a test of their package.
+without being listed; the others stand in `EXPLICIT_CASES`, or are named in a test of their package.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from micro_projects.db.engine import create_engine
 from micro_projects.db.triggers import MACHINES, TRIGGERS, Trigger
 from micro_projects.extensions import Base
 from support.databases import Databases
-from support.lawful import DAYS, Row, checks, insert, like, row
+from support.lawful import DAYS, Row, checks, insert, row, similar_row
 
 pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
@@ -29,8 +29,8 @@ registry.load_models()
 TABLES = Base.metadata.tables
 TESTS = Path(__file__).parents[1]
 PACKAGES = ("projects", "funds", "bank", "oversight", "evaluations", "neighbourhood", "library")
-Tried = tuple[dict[str, str], str]
-OWN: dict[str, Tried] = {
+TriggerCase = tuple[dict[str, str], str]
+EXPLICIT_CASES: dict[str, TriggerCase] = {
     # the guard: rows that are there, with what is wanted of them; what is tried (a table: one more row of it)
     "award_fixed": ({"award": ""}, "UPDATE award SET amount = amount + 1"),
     "award_suspended": ({"suspension": f"state = 'imposed' AND begins_at = '{DAYS[0]}'"}, "award"),
@@ -119,7 +119,7 @@ def bare(databases: Databases, database_kind: str) -> Iterator[sa.Connection]:
         connection.rollback()
 
 
-def put_in_force(connection: sa.Connection, trigger: Trigger) -> None:
+def enable_trigger(connection: sa.Connection, trigger: Trigger) -> None:
     """One trigger, until what is being done is rolled back."""
     if connection.dialect.name == "sqlite":
         connection.exec_driver_sql(trigger.sqlite[0])
@@ -127,7 +127,7 @@ def put_in_force(connection: sa.Connection, trigger: Trigger) -> None:
         connection.exec_driver_sql(f'ALTER TABLE "{trigger.table}" ENABLE ALWAYS TRIGGER {trigger.name}')
 
 
-def refusal(connection: sa.Connection, table: sa.Table, values: Row) -> str:
+def get_insert_error(connection: sa.Connection, table: sa.Table, values: Row) -> str:
     """What the database says to a row; nothing when it takes it, and forgets it again."""
     savepoint = connection.begin_nested()
     try:
@@ -140,15 +140,15 @@ def refusal(connection: sa.Connection, table: sa.Table, values: Row) -> str:
 
 
 @pytest.mark.each_database
-def test_each_condition_refuses_what_only_it_forbids(bare: sa.Connection) -> None:
+def test_each_check_constraint_rejects_violating_row(bare: sa.Connection) -> None:
     for table in TABLES.values():
         if checks(table):
-            assert not refusal(bare, table, row(table)), table.name
+            assert not get_insert_error(bare, table, row(table)), table.name
         for name in checks(table):
-            assert name in refusal(bare, table, row(table, against=name)), name
+            assert name in get_insert_error(bare, table, row(table, against=name)), name
 
 
-def keys(table: sa.Table) -> Iterator[tuple[str, set[str], str]]:
+def unique_keys(table: sa.Table) -> Iterator[tuple[str, set[str], str]]:
     """Name, columns, and for which rows it holds."""
     for constraint in table.constraints:
         if isinstance(constraint, sa.UniqueConstraint | sa.PrimaryKeyConstraint):
@@ -164,23 +164,25 @@ def keys(table: sa.Table) -> Iterator[tuple[str, set[str], str]]:
 
 
 @pytest.mark.each_database
-def test_each_key_refuses_a_second(bare: sa.Connection) -> None:
+def test_each_unique_key_rejects_duplicate(bare: sa.Connection) -> None:
     for table in TABLES.values():
-        for name, columns, where in keys(table):
-            others = [(other_columns, when) for other, other_columns, when in keys(table) if other != name]
+        for name, columns, where in unique_keys(table):
+            others = [
+                (other_columns, when) for other, other_columns, when in unique_keys(table) if other != name
+            ]
             if any(other_columns <= columns for other_columns, _ in others):
                 continue  # it follows from a narrower one
             wanted = [*(f'"{column}" IS NOT NULL' for column in columns), *([where] if where else [])]
             first = row(table, *wanted)
             savepoint = bare.begin_nested()
             insert(bare, table, first)
-            error = refusal(bare, table, like(table, first, columns, others, *wanted))
+            error = get_insert_error(bare, table, similar_row(table, first, columns, others, *wanted))
             savepoint.rollback()
             listed = all(f"{table.name}.{column}" in error for column in columns)  # as SQLite names a key
             assert name in error or (listed and "UNIQUE" in error), (name, error)
 
 
-def by_rule(trigger: Trigger) -> Tried | None:
+def derive_trigger_case(trigger: Trigger) -> TriggerCase | None:
     """What follows from how a guard was made: a table that only grows, or one whose rows take listed steps."""
     table, machine = trigger.table, MACHINES.get(trigger.table)
     column = next(iter(TABLES[table].columns)).name
@@ -193,20 +195,20 @@ def by_rule(trigger: Trigger) -> Tried | None:
 
 
 @pytest.mark.each_database
-def test_each_trigger_refuses(bare: sa.Connection) -> None:
+def test_each_trigger_rejects_violating_statement(bare: sa.Connection) -> None:
     for name, trigger in TRIGGERS.items():
-        tried = OWN.get(name) or by_rule(trigger)
+        tried = EXPLICIT_CASES.get(name) or derive_trigger_case(trigger)
         if tried is not None:
             setup_rows, statement = tried
             savepoint = bare.begin_nested()
             for table, wanted in setup_rows.items():
                 insert(bare, TABLES[table], row(TABLES[table], *filter(None, [wanted])))
-            put_in_force(bare, trigger)
-            assert f"{name} refused" in answer(bare, statement), name
+            enable_trigger(bare, trigger)
+            assert f"{name} refused" in get_statement_error(bare, statement), name
             savepoint.rollback()
 
 
-def answer(connection: sa.Connection, what: str) -> str:
+def get_statement_error(connection: sa.Connection, what: str) -> str:
     """What the database says to a statement, or to one more row: of which table, and what is wanted of it."""
     table, _, wanted = what.partition(" ")
     try:
@@ -219,7 +221,7 @@ def answer(connection: sa.Connection, what: str) -> str:
     return ""
 
 
-def test_every_guard_of_money_and_work_is_tried() -> None:
+def test_every_money_and_project_trigger_has_test() -> None:
     """Here, or where its name stands in a test of its package."""
     named = {word for path in TESTS.rglob("test_*.py") for word in re.findall(r"\w+", path.read_text())}
     table_packages = {
@@ -229,11 +231,11 @@ def test_every_guard_of_money_and_work_is_tried() -> None:
         t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and table_packages.get(t.table) in PACKAGES
     ]
     assert len(refusing) > 200
-    assert [t.name for t in refusing if not by_rule(t) and t.name not in named] == []
+    assert [t.name for t in refusing if not derive_trigger_case(t) and t.name not in named] == []
 
 
 @pytest.mark.postgres
-def test_postgresql_can_read_every_trigger(bare: sa.Connection) -> None:
+def test_every_trigger_runs_on_postgresql_without_sql_errors(bare: sa.Connection) -> None:
     """It looks up a trigger's names and types only when that first runs: so each runs, on a row of nothing."""
     errors = {}
     for table in {trigger.table for trigger in TRIGGERS.values()}:

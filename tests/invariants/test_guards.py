@@ -172,7 +172,7 @@ REFUSED: dict[str, tuple[str, str]] = {
 
 
 @pytest.mark.parametrize("tried", REFUSED)
-def test_the_database_refuses(tried: str, inside: Flask) -> None:
+def test_database_rejects_invariant_violation_in_raw_sql(tried: str, inside: Flask) -> None:
     names, statement = REFUSED[tried]
     with pytest.raises(DatabaseError) as refused:
         db.session.execute(sa.text(statement))
@@ -185,7 +185,7 @@ def test_the_database_refuses(tried: str, inside: Flask) -> None:
         assert re.search(rf"UNIQUE constraint failed: {key[3:]}\.", error), error
 
 
-def test_a_gate_is_not_let_go_early_or_over_an_objection(inside: Flask) -> None:
+def test_database_rejects_notice_taking_effect_early_or_with_open_objection(inside: Flask) -> None:
     """A notice of today, by hand: neither its own time nor an open objection can be passed by."""
     run = db.session.execute
     run(
@@ -206,7 +206,7 @@ def test_a_gate_is_not_let_go_early_or_over_an_objection(inside: Flask) -> None:
         "UPDATE notice_subject SET released_at = (SELECT {when} FROM notice n WHERE n.id = notice_id) "
         "WHERE notice_id = (SELECT id FROM notice WHERE number = 9)"
     )
-    _refused("notice_subject_early", release.format(when="ends_at"))
+    _assert_rejected("notice_subject_early", release.format(when="ends_at"))
     run(
         sa.text(
             "INSERT INTO objection (code, number, notice_id, person_id, shielded, objector, standing, affected, channel, "
@@ -215,23 +215,23 @@ def test_a_gate_is_not_let_go_early_or_over_an_objection(inside: Flask) -> None:
             "'officer', 'received', posted_at FROM notice WHERE number = 9"
         )
     )
-    _refused("notice_subject_held", release.format(when="gate_unconfirmed_at"))
+    _assert_rejected("notice_subject_held", release.format(when="gate_unconfirmed_at"))
     run(sa.text("UPDATE objection SET state = 'withdrawn'"))
     assert run(sa.text(release.format(when="gate_unconfirmed_at"))).rowcount == 1  # type: ignore[attr-defined]
     db.session.rollback()
 
 
-def _refused(name: str, statement: str) -> None:
+def _assert_rejected(name: str, statement: str) -> None:
     with pytest.raises(DatabaseError) as refused, db.session.begin_nested():
         db.session.execute(sa.text(statement))
     assert name in str(refused.value.orig)
 
 
-def test_every_invariant_is_guarded() -> None:
+def test_every_invariant_has_database_rejection_case() -> None:
     assert {int(tried.split()[0]) for tried in REFUSED} == set(range(1, 15))
 
 
-def test_every_guard_named_here_exists() -> None:
+def test_expected_trigger_and_constraint_names_exist() -> None:
     named = {name for names, _ in REFUSED.values() for name in names.split("|")}
     constraints = {str(c.name) for t in db.metadata.tables.values() for c in t.constraints}
     known = set(TRIGGERS) | constraints | {"by_id", "act, posting.voucher_id", "three_people", "verifier"}

@@ -12,7 +12,7 @@ from micro_projects.web.access import TABLE
 from support.code import ROOT
 
 registry.load_models()
-EVERY = {machine.kind: machine for machine in MACHINES.values()}
+MACHINES_BY_KIND = {machine.kind: machine for machine in MACHINES.values()}
 
 BY_MOTION = "motion.declare motion.decide_in_office"
 """The council decides; the chair declares what was computed; with too few left, the sub-district decides."""
@@ -312,9 +312,9 @@ ACTS: dict[str, dict[str, str]] = {
 }
 
 
-@pytest.mark.parametrize("kind", sorted(EVERY))
-def test_every_state_has_a_way_on_and_leads_to_an_end(kind: str) -> None:
-    machine = EVERY[kind]
+@pytest.mark.parametrize("kind", sorted(MACHINES_BY_KIND))
+def test_every_state_is_reachable_and_can_reach_final_state(kind: str) -> None:
+    machine = MACHINES_BY_KIND[kind]
     onward: dict[str, set[str]] = {state: set() for state in machine.states}
     for step in machine.steps:
         assert step.by, f"nobody takes {step.act}"
@@ -322,11 +322,11 @@ def test_every_state_has_a_way_on_and_leads_to_an_end(kind: str) -> None:
     assert machine.finals
     for state in machine.states - machine.finals:
         assert onward[state], f"nothing leads out of {state}"
-        assert _reached(state, onward) & machine.finals, f"no end can be reached from {state}"
-    assert machine.states == _reached(machine.start, onward) | {machine.start}
+        assert _find_reachable_states(state, onward) & machine.finals, f"no end can be reached from {state}"
+    assert machine.states == _find_reachable_states(machine.start, onward) | {machine.start}
 
 
-def _reached(state: str, onward: dict[str, set[str]]) -> set[str]:
+def _find_reachable_states(state: str, onward: dict[str, set[str]]) -> set[str]:
     found: set[str] = set()
     ahead = [state]
     while ahead:
@@ -336,17 +336,19 @@ def _reached(state: str, onward: dict[str, set[str]]) -> set[str]:
     return found
 
 
-@pytest.mark.parametrize("kind", sorted(EVERY))
-def test_each_step_is_taken_by_an_act_its_holder_may_do(app: Flask, kind: str) -> None:
-    machine = EVERY[kind]
+@pytest.mark.parametrize("kind", sorted(MACHINES_BY_KIND))
+def test_each_transition_has_action_permitted_to_its_roles(app: Flask, kind: str) -> None:
+    machine = MACHINES_BY_KIND[kind]
     assert set(ACTS[kind]) == {step.act for step in machine.steps}
     for step in machine.steps:
         acts = ACTS[kind][step.act].split()
         for role in step.by:
-            assert any(_may(role, act) for act in acts), f"{role} has no act for {step.source} {step.act}"
+            assert any(_is_permitted(role, act) for act in acts), (
+                f"{role} has no act for {step.source} {step.act}"
+            )
 
 
-def _may(role: str, act: str) -> bool:
+def _is_permitted(role: str, act: str) -> bool:
     allowed = TABLE[act]
     if role in (CLOCK, "count"):
         return allowed.who == "clock"
@@ -359,7 +361,7 @@ def _may(role: str, act: str) -> bool:
     return allowed.who == "signed_in" or role in allowed.roles
 
 
-def test_each_step_is_taken_somewhere() -> None:
+def test_each_transition_is_referenced_in_source() -> None:
     """A step that no action names would be a promise nobody keeps."""
     code = "\n".join(
         path.read_text()
@@ -367,12 +369,12 @@ def test_each_step_is_taken_somewhere() -> None:
         if path.stem
         not in ("machine", "state_machine", "rules", "life", "objection_rules", "checks", "access")
     )
-    steps = {(kind, step.act) for kind, machine in EVERY.items() for step in machine.steps}
+    steps = {(kind, step.act) for kind, machine in MACHINES_BY_KIND.items() for step in machine.steps}
     assert sorted((kind, act) for kind, act in steps if f'"{act}"' not in code) == []
 
 
-def test_the_table_names_every_machine() -> None:
-    assert set(ACTS) == set(EVERY)
+def test_action_table_covers_every_state_machine() -> None:
+    assert set(ACTS) == set(MACHINES_BY_KIND)
 
 
 @pytest.mark.parametrize(
@@ -383,7 +385,7 @@ def test_the_table_names_every_machine() -> None:
         ((("a", "go", "b"), ("x", "go", "b")), ("b",)),
     ],
 )
-def test_a_table_in_which_something_is_stuck_is_refused(
+def test_state_machine_with_dead_end_raises_value_error(
     steps: tuple[tuple[str, str, str], ...], finals: tuple[str, ...]
 ) -> None:
     from micro_projects.kernel.state_machine import step

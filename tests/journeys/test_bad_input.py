@@ -28,7 +28,7 @@ def database_url(databases: Databases, run_folder: Path, home: Path) -> str:
 
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
-    return ManualClock(proposing.reached(run_folder))
+    return ManualClock(proposing.current_time(run_folder))
 
 
 @pytest.fixture
@@ -36,7 +36,7 @@ def founded() -> None:
     """The database is founded already."""
 
 
-def draft(**changed: str) -> dict[str, str]:
+def draft_fields(**changed: str) -> dict[str, str]:
     fields = ("title", "problem", "wish", "location", "beneficiaries", "kind", "estimate")
     return {name: str(getattr(IDEA, name)) for name in fields} | changed
 
@@ -54,86 +54,86 @@ def count(app: Flask, table: str) -> int:
         return int(db.session.execute(text(f"SELECT count(*) FROM {table}")).scalar_one())
 
 
-def refused(page: Page, *statuses: int) -> Page:
+def assert_refused(page: Page, *statuses: int) -> Page:
     assert page.status in (statuses or (403, 404, 409, 422)), f"{page.path}: {page.status} {page.text[:300]}"
     assert any("\u4e00" <= char <= "\u9fff" for char in page.heading), page.html[:300]
     return page
 
 
-def drafted(stage: Stage, login: str = "resident01") -> str:
-    page = stage.by(login).submit(NEW, go_on="1", **draft())
+def create_draft(stage: Stage, login: str = "resident01") -> str:
+    page = stage.by(login).submit(NEW, go_on="1", **draft_fields())
     return page.path.split("/")[2]
 
 
-def test_a_form_without_its_token_changes_nothing(stage: Stage, app: Flask) -> None:
+def test_form_without_valid_csrf_token_is_refused(stage: Stage, app: Flask) -> None:
     client = stage.by("resident01").client
     for token in ({}, {"csrf_token": "expired"}):
-        answer = client.post(NEW, data=draft() | token)
-        page = refused(Page(NEW, answer.status_code, answer.text), 400)
+        answer = client.post(NEW, data=draft_fields() | token)
+        page = assert_refused(Page(NEW, answer.status_code, answer.text), 400)
         assert "过期" in page.text
         assert "返回" in page.text
     assert count(app, "proposal") == 0
 
 
-def test_a_double_click_submits_and_seconds_once(stage: Stage, app: Flask) -> None:
-    code = drafted(stage)
+def test_double_click_submits_or_seconds_proposal_only_once(stage: Stage, app: Flask) -> None:
+    code = create_draft(stage)
     sent = post(stage, "resident01", f"/proposals/{code}/submit")
     assert sent.status == 200
     number = sent.path.split("/")[2]
     again = post(stage, "resident01", f"/proposals/{code}/submit")
     assert (again.status, again.path.split("/")[2]) == (200, number)
     assert count(app, "proposal_version") == 1
-    refused(post(stage, "resident01", f"/proposals/{number}/submit"))
+    assert_refused(post(stage, "resident01", f"/proposals/{number}/submit"))
     assert post(stage, "resident02", f"/proposals/{number}/second").status == 200
-    again = refused(post(stage, "resident02", f"/proposals/{number}/second"), 409)
+    again = assert_refused(post(stage, "resident02", f"/proposals/{number}/second"), 409)
     assert "附议" in again.text
     assert count(app, "second") == 1
-    refused(post(stage, "resident01", f"/proposals/{number}/second"))
+    assert_refused(post(stage, "resident01", f"/proposals/{number}/second"))
     assert count(app, "second") == 1
 
 
-def test_the_form_of_a_draft_is_closed_once_it_was_submitted(stage: Stage, app: Flask) -> None:
+def test_draft_cannot_be_edited_after_submission(stage: Stage, app: Flask) -> None:
     """The back button, and a second tab that was left open."""
-    code = drafted(stage)
+    code = create_draft(stage)
     number = post(stage, "resident01", f"/proposals/{code}/submit").path.split("/")[2]
     for path in (f"/proposals/{code}/edit", f"/proposals/{number}/edit"):
-        refused(post(stage, "resident01", path, **draft(title="后来又改")))
+        assert_refused(post(stage, "resident01", path, **draft_fields(title="后来又改")))
     with app.app_context():
         assert db.session.execute(text("SELECT title FROM proposal")).scalar_one() == IDEA.title
 
 
 @pytest.mark.parametrize("amount", ["1e5", "12.345", "-3", "abc", "NaN", "9" * 30, "1,00", "0x10"])
-def test_what_is_no_amount_is_refused_and_kept(stage: Stage, app: Flask, amount: str) -> None:
-    page = refused(post(stage, "resident01", NEW, go_on="1", **draft(estimate=amount)), 422)
+def test_invalid_amount_is_refused_and_form_input_is_kept(stage: Stage, app: Flask, amount: str) -> None:
+    page = assert_refused(post(stage, "resident01", NEW, go_on="1", **draft_fields(estimate=amount)), 422)
     assert page.form("/new").values["estimate"] == amount
     assert str(page.form("/new").values["problem"]).strip() == IDEA.problem
     assert "金额" in page.text
     assert count(app, "proposal") == 0
 
 
-def test_full_width_digits_are_an_amount(stage: Stage, app: Flask) -> None:
-    post(stage, "resident01", NEW, **draft(estimate="６８，０００．５０"))
+def test_amount_accepts_full_width_digits(stage: Stage, app: Flask) -> None:
+    post(stage, "resident01", NEW, **draft_fields(estimate="６８，０００．５０"))
     with app.app_context():
         assert db.session.execute(text("SELECT estimate FROM proposal")).scalar_one() == 6_800_050
 
 
-def test_ten_megabytes_of_text_are_refused_whole(stage: Stage, app: Flask) -> None:
-    page = refused(post(stage, "resident01", NEW, **draft(problem="字" * 3_500_000)), 413)
+def test_oversized_proposal_text_is_refused(stage: Stage, app: Flask) -> None:
+    page = assert_refused(post(stage, "resident01", NEW, **draft_fields(problem="字" * 3_500_000)), 413)
     assert "太大" in page.text
     assert count(app, "proposal") == 0
-    over = refused(post(stage, "resident01", NEW, **draft(problem="字" * 20_000)), 422)
+    over = assert_refused(post(stage, "resident01", NEW, **draft_fields(problem="字" * 20_000)), 422)
     assert "最多" in over.text
 
 
-def test_text_that_hides_something_is_cleaned(stage: Stage, app: Flask) -> None:
+def test_invisible_characters_are_stripped_from_title(stage: Stage, app: Flask) -> None:
     title = "路\x00灯\u202e坏\u200b了\ufeff" + "长" * 20
-    post(stage, "resident01", NEW, **draft(title=title))
+    post(stage, "resident01", NEW, **draft_fields(title=title))
     with app.app_context():
         stored_title = db.session.execute(text("SELECT title FROM proposal")).scalar_one()
     assert stored_title == "路灯坏了" + "长" * 20
 
 
-def test_names_of_fields_that_no_form_has_are_nothing(stage: Stage, app: Flask) -> None:
+def test_unknown_form_fields_are_ignored(stage: Stage, app: Flask) -> None:
     strange = {
         "a[b][c]" * 50: "1",
         "milestones-99999-title": "x",
@@ -141,7 +141,7 @@ def test_names_of_fields_that_no_form_has_are_nothing(stage: Stage, app: Flask) 
         "id": "1",
         "state": "approved",
     }
-    page = post(stage, "resident01", NEW, **draft(), **strange)
+    page = post(stage, "resident01", NEW, **draft_fields(), **strange)
     assert page.status == 200
     with app.app_context():
         assert db.session.execute(text("SELECT state FROM proposal")).scalar_one() == "draft"
@@ -150,8 +150,8 @@ def test_names_of_fields_that_no_form_has_are_nothing(stage: Stage, app: Flask) 
 @pytest.mark.parametrize(
     "other", ["resident02", "neighbour01", "moderator9", "worker9", "auditor", "officer", ""]
 )
-def test_somebody_elses_draft_is_nobody_elses(stage: Stage, app: Flask, other: str) -> None:
-    code = drafted(stage)
+def test_other_users_cannot_view_or_change_draft(stage: Stage, app: Flask, other: str) -> None:
+    code = create_draft(stage)
     visitor = stage.by(other)
     for path in (f"/proposals/{code}", f"/proposals/{code}/edit", f"/proposals/{code}/submit"):
         answer = visitor.client.get(path)
@@ -159,13 +159,15 @@ def test_somebody_elses_draft_is_nobody_elses(stage: Stage, app: Flask, other: s
         assert IDEA.title not in answer.text
     if other:
         for path in ("edit", "submit", "withdraw", "appeal", "second"):
-            refused(post(stage, other, f"/proposals/{code}/{path}", reason="不对", **draft(title="抢来的")))
+            assert_refused(
+                post(stage, other, f"/proposals/{code}/{path}", reason="不对", **draft_fields(title="抢来的"))
+            )
     with app.app_context():
         assert db.session.execute(text("SELECT state, title FROM proposal")).one() == ("draft", IDEA.title)
 
 
 @pytest.mark.parametrize("other", ["worker9", "moderator9", "neighbour01"])
-def test_another_community_does_nothing_here(stage: Stage, app: Flask, other: str) -> None:
+def test_users_from_other_community_cannot_make_changes(stage: Stage, app: Flask, other: str) -> None:
     code = script.propose(stage, proposing.BASE, "resident01", IDEA)
     before = {
         table: count(app, table) for table in ("second", "roll_entry", "posting_report", "council_session")
@@ -180,15 +182,15 @@ def test_another_community_does_nothing_here(stage: Stage, app: Flask, other: st
         "/c/FT-LH/sessions/new": {"place_text": "二楼"},
         "/c/FT-LH/cycles/new": {"year": "2027"},
         "/c/FT-LH/roll/import": {},
-        NEW: draft(),
+        NEW: draft_fields(),
     }
     for path, data in tries.items():
-        refused(post(stage, other, path, **data))
+        assert_refused(post(stage, other, path, **data))
     assert before == {table: count(app, table) for table in before}
     assert count(app, "proposal") == 1
 
 
-def test_a_wrong_line_is_named_and_nobody_is_listed(stage: Stage, app: Flask) -> None:
+def test_invalid_roll_file_is_refused_and_adds_no_residents(stage: Stage, app: Flask) -> None:
     before = count(app, "roll_entry")
     worker = stage.by("worker1")
     page = worker.get("/c/FT-LH/roll/import")
@@ -198,11 +200,11 @@ def test_a_wrong_line_is_named_and_nobody_is_listed(stage: Stage, app: Flask) ->
         answer = worker.client.post(
             form.action, data=form.values, files={"file": ("roll.csv", data, "text/csv")}
         )
-        refused(Page(form.action, answer.status_code, answer.text), 422)
+        assert_refused(Page(form.action, answer.status_code, answer.text), 422)
     assert count(app, "roll_entry") == before
 
 
-def test_a_file_that_is_no_picture_is_refused(stage: Stage, app: Flask) -> None:
+def test_non_image_upload_as_photo_is_refused(stage: Stage, app: Flask) -> None:
     worker = stage.by("worker1")
     before = count(app, "file")
     page = worker.get("/notices/FT-LH-2026-C1/report")
@@ -215,6 +217,6 @@ def test_a_file_that_is_no_picture_is_refused(stage: Stage, app: Flask) -> None:
             data={**form.values, "board": "东门公告栏"},
             files={"photo": ("board.jpg", data, "image/jpeg")},
         )
-        kept = refused(Page(form.action, answer.status_code, answer.text), 422, 409, 413)
+        kept = assert_refused(Page(form.action, answer.status_code, answer.text), 422, 409, 413)
         assert "东门公告栏" in kept.html
     assert count(app, "file") == before

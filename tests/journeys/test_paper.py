@@ -12,7 +12,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.extensions import db
 
 pytestmark = pytest.mark.played
-OF = {
+EXPECTED_PDFS = {
     "session": (
         ("agenda.pdf", "居民议事会会议议程 议程 将表决的动议 请在这一项开始前说明并回避"),
         (
@@ -28,39 +28,39 @@ OF = {
         ("visit.pdf", "监督员现场查看清单 符合 不符合 没看到 公示栏贴着这个项目的公示 查看日期"),
     ),
 }
-AT = {"session": "sessions", "round": "rounds", "project": "projects"}
+URL_PREFIXES = {"session": "sessions", "round": "rounds", "project": "projects"}
 
 
-def read(pdf: bytes) -> str:
+def extract_pdf_text(pdf: bytes) -> str:
     text = "".join(page.extract_text() for page in pypdf.PdfReader(BytesIO(pdf)).pages)
     return "".join(text.replace("\u200b", "").split())
 
 
-@pytest.mark.parametrize("kind", OF)
-def test_a_rooms_papers(inside, client, kind) -> None:
+@pytest.mark.parametrize("kind", EXPECTED_PDFS)
+def test_printable_pdfs_contain_expected_text_regardless_of_language(inside, client, kind) -> None:
     code = db.session.scalars(
         select(SubjectRow.code).where(SubjectRow.kind == kind).order_by(SubjectRow.id)
     ).first()
-    for name, expected in OF[kind]:
-        answer = client.get(f"/{AT[kind]}/{code}/{name}")
+    for name, expected in EXPECTED_PDFS[kind]:
+        answer = client.get(f"/{URL_PREFIXES[kind]}/{code}/{name}")
         assert answer.status_code == 200, name
         assert len(answer.data) < 150_000
-        text = read(answer.data)
+        text = extract_pdf_text(answer.data)
         at = 0
         for word in expected.split():  # one after the other
             at = text.find(word, at) + len(word)
             assert at >= len(word), (name, word)
         assert code in text
         client.set_cookie("lang", "en", domain="127.0.0.1")  # what is signed and hung is Chinese
-        assert client.get(f"/{AT[kind]}/{code}/{name}").data == answer.data
+        assert client.get(f"/{URL_PREFIXES[kind]}/{code}/{name}").data == answer.data
         client.delete_cookie("lang", domain="127.0.0.1")
-        page = client.get(f"/{AT[kind]}/{code}").get_data(as_text=True)
+        page = client.get(f"/{URL_PREFIXES[kind]}/{code}").get_data(as_text=True)
         if name not in ("minutes.pdf", "visit.pdf"):  # those are offered where the minutes and the visit are
             assert f"/{code}/{name}" in page, name
-    assert client.get(f"/{AT[kind]}/none/{OF[kind][0][0]}").status_code == 404
+    assert client.get(f"/{URL_PREFIXES[kind]}/none/{EXPECTED_PDFS[kind][0][0]}").status_code == 404
 
 
-def test_old_addresses_lead_to_the_files(client, inside) -> None:
+def test_old_print_urls_redirect_to_pdfs(client, inside) -> None:
     code = db.session.scalars(select(SubjectRow.code).where(SubjectRow.kind == "session")).first()
     for old, new in (("minutes/sheet", "minutes.pdf"), ("sign-in-sheet", "sign-in-sheet.pdf")):
         answer = client.get(f"/sessions/{code}/{old}")

@@ -34,32 +34,30 @@ TIED = "楼道里的旧报箱拆不拆"
 @pytest.fixture
 def proposal(app: Flask, clock: ManualClock, founded: Founded) -> str:
     """A member's own proposal, which waits for the council."""
-    with app.app_context(), boards.at_once():
+    with app.app_context(), boards.auto_posting():
         story = Story(app, clock, founded).begin()
         submitted = story.deliberating(who=AUTHOR)
         with begin_write() as now:
-            conditions.opine(story.as_("officer"), submitted, TEXT.estimate, now)
+            conditions.give_opinions(story.as_("officer"), submitted, TEXT.estimate, now)
         return str(submitted.code)
 
 
-def test_a_session_from_its_call_to_minutes_that_nobody_corrects(
-    stage: Stage, app: Flask, proposal: str
-) -> None:
+def test_full_council_session_produces_expected_minutes(stage: Stage, app: Flask, proposal: str) -> None:
     code = meeting.call(stage, COMMUNITY, 4, f"{debating.TOPIC}\n{TIED}")
     meeting.check_in(stage, code)
     stage.by("moderator").submit(f"/sessions/{code}/chair", f"/sessions/{code}/open")
-    on_the_proposal(stage, code)
-    on_the_topic(stage, code)
-    on_what_ends_in_a_tie(stage, code)
+    decide_proposal_item(stage, code)
+    decide_amended_motion(stage, code)
+    decide_tied_motion(stage, code)
     stage.clock.forward(timedelta(minutes=2))
     stage.by("moderator").submit(f"/sessions/{code}/chair", "/close")
     meeting.sign(stage, code, "352614")
     with app.app_context():
-        assert read(code) == TOLD
+        assert read_minutes(code) == EXPECTED_MINUTES
         assert examined.findings() == []
 
 
-def read(code: str) -> str:
+def read_minutes(code: str) -> str:
     """The minutes as they stand."""
     session = queries.session(code)
     assert session.state == "stood"
@@ -68,24 +66,24 @@ def read(code: str) -> str:
     return minutes_actions.text_of(minutes, [])
 
 
-def chair(stage: Stage, code: str) -> Page:
+def get_chair_page(stage: Stage, code: str) -> Page:
     return stage.by("moderator").get(f"/sessions/{code}/chair")
 
 
-def opened(stage: Stage, code: str, number: int) -> Page:
+def open_agenda_item(stage: Stage, code: str, number: int) -> Page:
     stage.clock.forward(timedelta(minutes=2))
-    return stage.by("moderator").send(chair(stage, code), f"/items/{number}/open")
+    return stage.by("moderator").send(get_chair_page(stage, code), f"/items/{number}/open")
 
 
-def wall(stage: Stage, code: str) -> str:
+def get_projector_text(stage: Stage, code: str) -> str:
     """What everybody in the room sees."""
     return stage.by("").get(f"/sessions/{code}/projector").text
 
 
-def on_the_proposal(stage: Stage, code: str) -> None:
+def decide_proposal_item(stage: Stage, code: str) -> None:
     """The author stands aside, found by the program; four leave in the middle of the vote and come back."""
-    page = opened(stage, code, 1)
-    assert "提案人" in wall(stage, code)
+    page = open_agenda_item(stage, code, 1)
+    assert "提案人" in get_projector_text(stage, code)
     assert stage.by(AUTHOR).tries(f"/sessions/{code}/seat", "/recusals", item="1", reason="x").status >= 400
     page = stage.by("moderator").send(page, "/call")
     page = stage.by("moderator").send(
@@ -94,23 +92,23 @@ def on_the_proposal(stage: Stage, code: str) -> None:
     stage.clock.forward(timedelta(minutes=1))
     gone = page.form("/votes").choices["member"][:4]
     page = stage.by("moderator").send(page, "/leave", member=gone)
-    assert "人数不够" in wall(stage, code)
+    assert "人数不够" in get_projector_text(stage, code)
     stage.clock.forward(timedelta(minutes=3))
     page = stage.by("moderator").send(page, "/attendance", member=gone, channel="in_person")
-    assert "够法定人数" in wall(stage, code)
+    assert "够法定人数" in get_projector_text(stage, code)
     meeting.record(stage, code, page, (4, 2, 1))
 
 
-def on_the_topic(stage: Stage, code: str) -> None:
+def decide_amended_motion(stage: Stage, code: str) -> None:
     """Moved, amended, the amendment voted first; the motion as amended is voted secretly."""
-    opened(stage, code, 2)
+    open_agenda_item(stage, code, 2)
     debating.debate(stage, code)
     assert "无记名表决，只公布票数" in stage.by("").get(f"/sessions/{code}").text
 
 
-def on_what_ends_in_a_tie(stage: Stage, code: str) -> None:
+def decide_tied_motion(stage: Stage, code: str) -> None:
     """Eight to eight is lost."""
-    opened(stage, code, 3)
+    open_agenda_item(stage, code, 3)
     stage.by("council02").submit(
         f"/sessions/{code}/seat", "/motions", text="旧报箱下月统一拆除。", kind="main"
     )
@@ -119,10 +117,10 @@ def on_what_ends_in_a_tie(stage: Stage, code: str) -> None:
     page = stage.by("moderator").submit(f"/sessions/{code}/chair", "/call", form="open")
     stage.by("council01").submit(f"/sessions/{code}/seat", "/vote", choice="no")
     meeting.record(stage, code, page, (8, 7, 0))
-    assert "未通过" in wall(stage, code)
+    assert "未通过" in get_projector_text(stage, code)
 
 
-TOLD = (
+EXPECTED_MINUTES = (
     "1. 莲花社区居民议事会会议FT-LH-2026-S01于2026年4月7日 周二 15:00在社区党群服务中心二楼议事厅召开，由召集人魏浩然主持，15:15结束。\n"
     "2. 会议开始时应到21人，法定人数14人，实到16人，符合开会条件。现场到会15人：梁雨桐、冯子涵、董思远、叶静怡、沈明哲、陈若曦、孙俊杰、罗欣怡、许泽宇、肖嘉怡、余一鸣、丁晨曦、张博文、"
     "周诗涵、何天佑。线上到会1人：朱浩然。未到会5人：宋梓萱、彭立新、蒋红梅、魏大伟、李秀英。居民1人登记旁听。\n"

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 pytestmark = [pytest.mark.played, pytest.mark.slow]
 
 
-def test_every_project_is_closed_and_so_is_the_cycle(inside: Flask) -> None:
+def test_simulated_year_ends_with_cycle_and_all_projects_closed(inside: Flask) -> None:
     assert cycles.cycle(COMMUNITY, 2026).state == "ended"
     states = set(db.session.scalars(select(Project.state)))
     assert states

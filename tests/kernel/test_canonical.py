@@ -38,7 +38,7 @@ def test_rfc_8785_section_3_2_2_strings_and_literals():
     assert dump(sample) == expected.encode()
 
 
-def test_rfc_8785_escapes_control_characters_its_own_way():
+def test_control_characters_are_escaped_per_rfc_8785():
     assert dump("\b\t\n\f\r\x00\x1f\x7f/") == b'"\\b\\t\\n\\f\\r\\u0000\\u001f\x7f/"'
 
 
@@ -48,7 +48,7 @@ def test_rfc_8785_sorts_ascii_keys_and_nests_without_white_space():
     )
 
 
-def test_chinese_is_written_as_itself():
+def test_chinese_characters_are_not_escaped():
     assert dump("公示") == b'"\xe5\x85\xac\xe7\xa4\xba"'
 
 
@@ -57,7 +57,7 @@ def test_hash_is_of_the_canonical_bytes():
 
 
 @given(values)
-def test_what_was_dumped_loads_as_it_was(value):
+def test_dump_and_load_round_trip(value):
     data = dump(value)
     assert load(data) == value
     assert json.loads(data) == value
@@ -85,15 +85,15 @@ def test_values_outside_the_profile_are_refused(value):
         dump(value)
 
 
-def test_the_largest_whole_numbers_are_kept():
+def test_largest_safe_integers_round_trip():
     assert load(dump([LARGEST_INT, -LARGEST_INT])) == [2**53 - 1, 1 - 2**53]
 
 
-def test_true_is_not_one():
+def test_true_and_1_serialise_differently():
     assert dump([True, 1]) == b"[true,1]"
 
 
-def test_strings_are_refused_not_repaired():
+def test_non_nfc_strings_are_rejected():
     decomposed = "e\u0301"
     with pytest.raises(NotCanonical, match=r"\$\.a\[0\]"):
         dump({"a": [decomposed]})
@@ -135,7 +135,7 @@ def test_bytes_that_are_not_canonical_are_refused(data):
         load(data)
 
 
-def test_a_key_given_twice_is_named_as_such():
+def test_duplicate_key_is_reported():
     with pytest.raises(NotCanonical, match="twice"):
         load(b'{"a":1,"a":1}')
 
@@ -147,7 +147,7 @@ def _nested(levels):
     return value
 
 
-def test_nesting_has_an_end():
+def test_nesting_depth_is_limited():
     assert load(dump(_nested(DEEPEST))) == _nested(DEEPEST)
     with pytest.raises(NotCanonical):
         dump(_nested(DEEPEST + 1))
@@ -155,7 +155,7 @@ def test_nesting_has_an_end():
         load(b"[" * (DEEPEST + 1) + b"]" * (DEEPEST + 1))
 
 
-def test_an_entry_fits_its_uint16():
+def test_log_entry_is_limited_to_65535_bytes():
     fits = "x" * (ENTRY_BYTES - 2)
     assert len(dump_entry(fits)) == 65_535
     assert load_entry(dump_entry(fits)) == fits

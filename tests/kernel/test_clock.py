@@ -4,44 +4,44 @@ from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
-from micro_projects.kernel.clock import KeptClock, ManualClock, SystemClock, clock_from
+from micro_projects.kernel.clock import ManualClock, StoredOffsetClock, SystemClock, clock_from
 
 SHENZHEN = timezone(timedelta(hours=8))
 START = datetime(2026, 3, 2, 9, 0, tzinfo=SHENZHEN)
 SOON = timedelta(seconds=5)
 
 
-def _near(instant, expected):
+def _is_near(instant, expected):
     return instant.tzinfo is UTC and abs(instant - expected) < SOON
 
 
-def test_the_machines_clock_is_aware_utc():
-    assert _near(clock_from("").now(), datetime.now(UTC))
+def test_system_clock_returns_aware_utc_time():
+    assert _is_near(clock_from("").now(), datetime.now(UTC))
 
 
 @pytest.mark.parametrize(
     ("setting", "offset"),
     [("+40d", timedelta(days=40)), ("-3h", timedelta(hours=-3)), ("+90m", timedelta(minutes=90))],
 )
-def test_an_offset_moves_it(setting, offset):
-    assert _near(clock_from(setting).now(), datetime.now(UTC) + offset)
+def test_offset_setting_shifts_clock(setting, offset):
+    assert _is_near(clock_from(setting).now(), datetime.now(UTC) + offset)
 
 
-def test_a_start_is_where_it_begins_to_run():
+def test_timestamp_setting_starts_clock_at_that_time():
     clock = clock_from("2026-03-02T09:00+08:00")
     assert isinstance(clock, SystemClock)
-    assert _near(clock.now(), START)
+    assert _is_near(clock.now(), START)
 
 
 @pytest.mark.parametrize(
     "wrong", ["2026-03-02T09:00", "tomorrow", "+40", "40d", "+4w", "+999999999999d", "+\u0663d"]
 )
-def test_a_wrong_setting_is_refused(wrong):
+def test_invalid_clock_setting_is_rejected(wrong):
     with pytest.raises(ValueError):
         clock_from(wrong)
 
 
-def test_a_manual_clock_stands_until_moved_and_never_goes_back():
+def test_manual_clock_moves_only_on_request_and_never_backwards():
     clock = ManualClock(START)
     assert clock.now() == START
     assert clock.now().tzinfo is UTC
@@ -54,7 +54,7 @@ def test_a_manual_clock_stands_until_moved_and_never_goes_back():
         clock.forward(timedelta(seconds=-1))
 
 
-def test_a_naive_instant_is_refused():
+def test_manual_clock_rejects_naive_datetime():
     naive = datetime(2026, 3, 2, 9, 0)  # noqa: DTZ001 - that is the point
     with pytest.raises(ValueError, match="zone"):
         ManualClock(naive)
@@ -62,12 +62,12 @@ def test_a_naive_instant_is_refused():
         ManualClock(START).move_to(naive)
 
 
-def test_a_kept_clock_is_moved_for_all_who_read_its_file(tmp_path):
-    first, second = KeptClock(tmp_path / "clock"), KeptClock(tmp_path / "clock")
-    assert _near(first.now(), datetime.now(UTC))
+def test_file_backed_clock_is_shared_between_instances(tmp_path):
+    first, second = StoredOffsetClock(tmp_path / "clock"), StoredOffsetClock(tmp_path / "clock")
+    assert _is_near(first.now(), datetime.now(UTC))
     first.set(START)
-    assert _near(second.now(), START)
+    assert _is_near(second.now(), START)
     second.forward(timedelta(days=2))
-    assert _near(first.now(), START + timedelta(days=2))
+    assert _is_near(first.now(), START + timedelta(days=2))
     first.move_to(START)
-    assert _near(first.now(), START + timedelta(days=2)), "it never goes back by itself"
+    assert _is_near(first.now(), START + timedelta(days=2)), "it never goes back by itself"

@@ -21,7 +21,7 @@ from micro_projects.kernel.refusal import Refused
         "3栋502\n138-0000-0051",
     ],
 )
-def test_numbers_are_found_however_their_digits_are_parted(text):
+def test_phone_and_id_numbers_are_detected_despite_separators(text):
     assert pii.numbers(text)
     with pytest.raises(Refused, match="public_contact"):
         pii.require_no_personal_numbers("好", text)
@@ -38,5 +38,5 @@ def test_numbers_are_found_however_their_digits_are_parted(text):
         "",
     ],
 )
-def test_other_numbers_are_no_persons(text):
+def test_other_numbers_are_not_flagged_as_personal(text):
     assert not pii.numbers(text)

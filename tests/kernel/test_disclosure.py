@@ -7,7 +7,7 @@ import pytest
 from micro_projects.kernel.disclosure import Codes
 
 
-def test_a_code_is_told_by_its_key_and_where_two_mean_different_things_by_the_kind() -> None:
+def test_code_label_is_looked_up_by_key_with_override_per_disclosure_kind() -> None:
     codes = Codes()
     codes.register("state", {"settled": "已决算"})
     codes.register("objection.state", {"settled": "已办结"})
@@ -18,7 +18,7 @@ def test_a_code_is_told_by_its_key_and_where_two_mean_different_things_by_the_ki
     assert "state" in codes
 
 
-def test_one_code_with_two_words_is_a_mistake() -> None:
+def test_registering_conflicting_label_for_code_raises() -> None:
     codes = Codes()
     codes.register("state", {"settled": "已决算"})
     codes.register("state", {"settled": "已决算", "open": "待处理"})

@@ -23,24 +23,29 @@ class Seat(NamedTuple):
         return f"{self.name} {self.path}"
 
 
-ONE = Seat("a", 1, False, path="QH/")
+SEAT = Seat("a", 1, False, path="QH/")
 
 
-def test_it_is_the_tuple_that_it_was() -> None:
-    name, rank = ONE
-    assert (name, rank, len(ONE), ONE[-1], ONE, hash(ONE)) == ("a", 1, 2, 1, ("a", 1), hash(("a", 1)))
-    assert (ONE._asdict(), Seat._field_defaults) == ({"name": "a", "rank": 1}, {"rank": 0})
+def test_extended_named_tuple_unpacks_and_compares_by_original_fields() -> None:
+    name, rank = SEAT
+    assert (name, rank, len(SEAT), SEAT[-1], SEAT, hash(SEAT)) == ("a", 1, 2, 1, ("a", 1), hash(("a", 1)))
+    assert (SEAT._asdict(), Seat._field_defaults) == ({"name": "a", "rank": 1}, {"rank": 0})
     assert Seat("a") == Seat._make(["a", 0]) == Seat(rank=0, name="a")
 
 
-def test_later_fields_are_read_by_name_and_do_not_change() -> None:
-    assert (ONE.seated, ONE.said, Seat("a").seated) == (False, "a QH/", True)
-    assert repr(ONE) == "Seat(name='a', rank=1, seated=False, path='QH/')"
+def test_added_tuple_fields_are_readable_by_name_and_immutable() -> None:
+    assert (SEAT.seated, SEAT.said, Seat("a").seated) == (False, "a QH/", True)
+    assert repr(SEAT) == "Seat(name='a', rank=1, seated=False, path='QH/')"
     with pytest.raises(AttributeError):
-        ONE.path = ""
+        SEAT.path = ""
 
 
-def test_they_go_along_into_every_copy() -> None:
-    for copied in (copy.copy(ONE), copy.deepcopy(ONE), pickle.loads(pickle.dumps(ONE)), ONE._replace(rank=2)):
+def test_added_tuple_fields_survive_copy_pickle_and_replace() -> None:
+    for copied in (
+        copy.copy(SEAT),
+        copy.deepcopy(SEAT),
+        pickle.loads(pickle.dumps(SEAT)),
+        SEAT._replace(rank=2),
+    ):
         assert (type(copied), len(copied), copied.seated, copied.path) == (Seat, 2, False, "QH/")
-    assert ONE._replace(path="FT/").said == "a FT/"
+    assert SEAT._replace(path="FT/").said == "a FT/"

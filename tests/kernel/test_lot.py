@@ -14,7 +14,7 @@ ROOT = bytes(range(32))
 NUMBER = "00517"
 
 
-def test_hand_computed_vector():
+def test_draw_matches_hand_computed_vector():
     # Computed with printf, xxd and sha256sum, without this program:
     #   printf '["K7Q2","M3TX","P9WD","居民-04"]' | sha256sum
     #   (population, root, 00 05, "00517") | sha256sum        → the seed
@@ -25,12 +25,12 @@ def test_hand_computed_vector():
     assert drawn.order == ("K7Q2", "P9WD", "居民-04", "M3TX")
 
 
-def test_the_population_is_a_set_however_listed():
+def test_draw_does_not_depend_on_input_order():
     assert draw(reversed(CODES), ROOT, NUMBER) == draw(CODES, ROOT, NUMBER)
 
 
 @given(st.lists(st.text("ABCDEFGH23456789", min_size=1, max_size=8), min_size=1, unique=True))
-def test_everybody_is_drawn_once_and_it_redraws(codes):
+def test_draw_includes_everyone_once_and_verifies(codes):
     drawn = draw(codes, ROOT, NUMBER)
     assert sorted(drawn.order) == sorted(codes)
     assert redraw(drawn, codes)
@@ -50,11 +50,11 @@ def test_everybody_is_drawn_once_and_it_redraws(codes):
         {"order": ()},
     ],
 )
-def test_any_change_shows(change):
+def test_altered_draw_fails_verification(change):
     assert not redraw(replace(draw(CODES, ROOT, NUMBER), **change), CODES)
 
 
-def test_swapping_two_or_hiding_a_member_shows():
+def test_swapped_order_or_changed_population_fails_verification():
     drawn = draw(CODES, ROOT, NUMBER)
     first, second, *rest = drawn.order
     assert not redraw(replace(drawn, order=(second, first, *rest)), CODES)
@@ -63,20 +63,20 @@ def test_swapping_two_or_hiding_a_member_shows():
     assert not redraw(drawn, [])
 
 
-def test_the_number_is_bounded_by_its_length():
+def test_leading_zero_in_public_number_changes_seed():
     # Without a length in front, digits could move between parts of the seed's input unseen.
     assert seed_of(ROOT, ROOT, "1") != seed_of(ROOT, ROOT, "01")
 
 
 @pytest.mark.parametrize("number", ["", "12a", "-1", " 1", "1 2", "\uff11\uff12", "²", "1" * 65])
-def test_a_number_is_ascii_digits(number):
+def test_draw_number_must_be_ascii_digits(number):
     with pytest.raises(Refused) as refused:
         draw(CODES, ROOT, number)
     assert refused.value.refusal is NOT_DIGITS
     assert NOT_DIGITS.why % refused.value.facts
 
 
-def test_mistakes_of_a_program_are_errors():
+def test_invalid_population_or_hash_length_raises_value_error():
     with pytest.raises(ValueError, match="nobody"):
         population_hash([])
     with pytest.raises(ValueError, match="twice"):
@@ -87,6 +87,6 @@ def test_mistakes_of_a_program_are_errors():
         seed_of(ROOT, ROOT[:31], NUMBER)
 
 
-def test_order_depends_on_the_seed():
+def test_draw_order_depends_on_seed():
     codes = [f"C{n}" for n in range(20)]
     assert order_of(bytes(32), codes) != order_of(ROOT, codes)

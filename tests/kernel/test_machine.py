@@ -16,7 +16,7 @@ STEPS = (
 FINALS = ("screened_out", "withdrawn", "lapsed")
 
 
-def test_only_listed_steps_move():
+def test_state_machine_allows_only_listed_transitions():
     machine = Machine("proposal", STEPS, FINALS)
     assert machine.start == "draft"
     assert machine.target("draft", "submit") == "submitted"
@@ -29,12 +29,12 @@ def test_only_listed_steps_move():
     assert refused.value.facts == {"state": "draft", "act": "screen_in"}
 
 
-def test_an_act_the_table_does_not_know_is_a_mistake():
+def test_unknown_action_raises_key_error():
     with pytest.raises(KeyError):
         Machine("proposal", STEPS, FINALS).target("draft", "fly")
 
 
-def test_pairs_are_what_the_database_may_allow():
+def test_pairs_lists_allowed_source_and_target_states():
     assert list(Machine("proposal", STEPS, FINALS).pairs()) == [
         ("draft", "submitted"),
         ("draft", "withdrawn"),
@@ -45,7 +45,7 @@ def test_pairs_are_what_the_database_may_allow():
     ]
 
 
-def test_roles_of_a_step():
+def test_transition_exposes_allowed_roles():
     assert STEPS[0].by == {"resident", "worker"}
 
 
@@ -69,11 +69,11 @@ def test_roles_of_a_step():
         ((*STEPS, step("draft", "submit", "screened_in", "resident", "P2")), FINALS, "two targets"),
     ],
 )
-def test_a_wrong_table_is_refused_at_import(steps, finals, wrong):
+def test_invalid_transition_table_raises_value_error(steps, finals, wrong):
     with pytest.raises(ValueError, match=wrong):
         Machine("proposal", steps, finals)
 
 
-def test_a_kind_that_never_ends_is_allowed():
+def test_state_machine_without_final_states_is_allowed():
     steps = (step("open", "close", "shut", "worker", "-"), step("shut", "open", "open", "worker", "-"))
     assert Machine("window", steps, ()).states == {"open", "shut"}

@@ -14,7 +14,7 @@ fen = st.integers(0, 10**14 - 1)
 
 
 @pytest.mark.parametrize("wrong", [1.0, True, "1", None, Fraction(1)])
-def test_only_whole_fen_become_money(wrong):
+def test_money_requires_integer_fen(wrong):
     with pytest.raises(TypeError):
         Money(wrong)
 
@@ -33,20 +33,20 @@ def test_only_whole_fen_become_money(wrong):
         lambda: Money.yuan(0.5),
     ],
 )
-def test_a_float_or_a_bare_number_near_money_is_a_type_error(mixed):
+def test_mixing_money_with_float_or_plain_number_raises_type_error(mixed):
     with pytest.raises(TypeError):
         mixed()
 
 
 @given(fen)
-def test_what_is_shown_is_read_back(amount):
+def test_formatted_money_parses_back_to_same_amount(amount):
     money = Money(amount)
     assert Money.parse(str(money)) == money
     assert Money.parse(money.plain()) == money
 
 
 @given(st.integers(), st.integers())
-def test_sums_are_exact(a, b):
+def test_money_arithmetic_is_exact(a, b):
     assert Money(a) + Money(b) == Money(a + b)
     assert Money(a) - Money(b) == Money(a - b)
     assert Money.sum([Money(a), Money(b)]) == Money(a + b)
@@ -54,7 +54,7 @@ def test_sums_are_exact(a, b):
 
 
 @given(fen, st.integers(1, 50))
-def test_shares_never_add_up_to_more_than_the_whole(amount, parts):
+def test_fractional_shares_never_sum_to_more_than_total(amount, parts):
     share = Money(amount) * Fraction(1, parts)
     assert share * parts <= Money(amount)
     assert Money(amount) - share * parts < Money(parts)
@@ -77,7 +77,7 @@ def test_shares_never_add_up_to_more_than_the_whole(amount, parts):
         ("\uffe5\uff11\uff12\uff0c000\uff0e50", 1_200_050),
     ],
 )
-def test_amounts_people_type(typed, amount):
+def test_parse_accepts_common_amount_formats(typed, amount):
     assert Money.parse(typed) == Money(amount)
 
 
@@ -106,14 +106,14 @@ def test_amounts_people_type(typed, amount):
         "1" + ",000" * 4,
     ],
 )
-def test_anything_else_is_refused_with_the_words_it_needs(typed):
+def test_parse_refuses_invalid_amount_with_short_message(typed):
     with pytest.raises(Refused) as refused:
         Money.parse(typed)
     assert refused.value.refusal is NOT_MONEY
     assert len(NOT_MONEY.why % refused.value.facts) < 100
 
 
-def test_how_it_is_shown():
+def test_money_formatting_and_zero_value():
     assert str(Money(123_456_789)) == "¥1,234,567.89"
     assert str(Money(-5)) == "-¥0.05"
     assert Money(-123_456).plain() == "-1234.56"
@@ -122,7 +122,7 @@ def test_how_it_is_shown():
     assert Money.yuan(3) == Money(300)
 
 
-def test_it_does_not_change():
+def test_money_is_immutable():
     with pytest.raises(AttributeError):
         ZERO.fen = 1
 
@@ -140,5 +140,5 @@ def test_it_does_not_change():
         (16_409_02, "壹万陆仟肆佰零玖元零贰分"),
     ],
 )
-def test_amounts_in_words(fen: int, words: str) -> None:
+def test_amount_is_written_out_in_chinese_numerals(fen: int, words: str) -> None:
     assert in_words(Money(fen)) == words

@@ -16,13 +16,13 @@ from micro_projects.kernel.spoken_money import parse_estimate
         ("一万零五", 10005),
     ],
 )
-def test_reads_spoken_amounts(spellings, yuan):
+def test_parse_estimate_accepts_colloquial_amounts(spellings, yuan):
     assert {parse_estimate(spelling) for spelling in spellings.split()} == {Money.yuan(yuan)}
 
 
 @pytest.mark.parametrize(
     "typed", ["", "万", "点", "点万", "两三万", "三五", "3-5万", "3到5万", "-5", "1e9", "很多", "九" * 99]
 )
-def test_refuses_ranges_and_other_text(typed):
+def test_parse_estimate_refuses_ranges_and_other_text(typed):
     with pytest.raises(Refused, match="not_an_estimate"):
         parse_estimate(typed)

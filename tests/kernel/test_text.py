@@ -35,17 +35,17 @@ typed = st.text(
         ("\u2600\u200d张", "\u2600张"),
     ],
 )
-def test_a_line(raw, kept):
+def test_clean_line_normalises_input(raw, kept):
     assert clean_line(raw) == kept
 
 
-def test_clean_keeps_paragraphs():
+def test_clean_paragraphs_keeps_paragraph_breaks():
     raw = "\r\n\r\n 第一段 \r\n\r\n\r\n\u200b\r\n第二段\u2028第三行\x0b\x00 \r"
     assert clean_paragraphs(raw) == "第一段\n\n第二段\n第三行"
 
 
 @given(typed)
-def test_once_is_enough_and_nothing_hidden_stays(raw):
+def test_text_cleaning_is_idempotent_and_removes_invisible_characters(raw):
     for cleaned in (clean_line(raw), clean_paragraphs(raw)):
         assert is_normalized("NFC", cleaned)
         hidden = {c for c in cleaned if category(c) in ("Cc", "Cf", "Cs")} - {"\n", "\u200d"}
@@ -73,12 +73,12 @@ def test_once_is_enough_and_nothing_hidden_stays(raw):
         ("\u200b\u3164", "**"),
     ],
 )
-def test_public_names(name, shown):
+def test_public_name_is_masked(name, shown):
     assert public_name(name) == shown
 
 
 @given(st.text(min_size=1))
-def test_a_public_name_never_shows_all_of_a_longer_name(name):
+def test_public_name_never_reveals_full_name(name):
     assert public_name(name).endswith("**")
     assert len(public_name(name)) <= 6
     letters = "".join(c for c in clean_line(name) if c.isalnum())
@@ -97,17 +97,17 @@ def test_a_public_name_never_shows_all_of_a_longer_name(name):
         ("", []),
     ],
 )
-def test_search_terms(text, terms):
+def test_text_is_split_into_search_bigrams(text, terms):
     assert bigrams(text) == terms
 
 
 @given(st.text("坏的路灯", min_size=2, max_size=8), st.data())
-def test_a_two_character_word_is_found_wherever_it_stands(text, data):
+def test_bigrams_include_every_adjacent_character_pair(text, data):
     at = data.draw(st.integers(0, len(text) - 2))
     assert text[at : at + 2] in bigrams(text)
 
 
 @given(st.text())
-def test_terms_hold_nothing_an_index_would_read_as_a_command(text):
+def test_bigrams_contain_no_search_syntax_characters(text):
     for c in "".join(bigrams(text)):
         assert c.isalnum() or not (c.isascii() or c.isspace() or category(c)[0] in "PZ")

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from micro_projects.kernel.word_diff import changes, words
-from support.work import at_most
+from support.work import line_budget
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ from support.work import at_most
         ("We need two lamps.", "We need three solar lamps.", "We need [-two][+three solar] lamps."),
     ],
 )
-def test_differences_read_well(old, new, shown):
+def test_diff_marks_removed_and_added_words(old, new, shown):
     marks = {"same": "{}", "gone": "[-{}]", "new": "[+{}]"}
     assert "".join(marks[kind].format(text) for kind, text in changes(old, new)) == shown
 
@@ -49,7 +49,7 @@ typed = st.text("路灯坏了修三十万元。\n ab,.1￥%'-", max_size=60)
 
 
 @given(typed, typed)
-def test_a_difference_tells_both_texts_whole(old, new):
+def test_both_texts_can_be_rebuilt_from_diff(old, new):
     diff = changes(old, new)
     assert diff == changes(old, new)
     assert "".join(text for kind, text in diff if kind != "new") == old
@@ -60,7 +60,7 @@ def test_a_difference_tells_both_texts_whole(old, new):
 
 
 @given(typed, typed)
-def test_no_change_begins_or_ends_inside_a_number_or_a_latin_word(old, new):
+def test_diff_never_splits_number_or_latin_word(old, new):
     diff = changes(old, new)
     for left_out, full_text in (("new", old), ("gone", new)):
         at, cuts = 0, set()
@@ -73,12 +73,12 @@ def test_no_change_begins_or_ends_inside_a_number_or_a_latin_word(old, new):
 
 
 @given(typed)
-def test_the_words_are_the_text(text):
+def test_word_splitting_loses_no_characters(text):
     assert "".join(words(text)) == text
 
 
 @pytest.mark.parametrize("make", ["stops", "letters", "prose", "edited"])
-def test_ten_thousand_characters_are_compared_in_bounded_steps(make):
+def test_diff_of_10000_characters_takes_bounded_work(make):
     vocabulary = "路灯 老人 小区 楼道 扶手 ， 。 的 装 修 物业 社区 希望 晚上 很 黑 出门 12 LED".split()
     draw = random.Random(7)
     prose = "".join(draw.choice(vocabulary) for _ in range(6000))[:10_000]
@@ -89,6 +89,6 @@ def test_ten_thousand_characters_are_compared_in_bounded_steps(make):
         "edited": (prose, "".join("改" if draw.random() < 0.02 else c for c in prose)),
     }[make]
     words(prose)  # the dictionary is read once
-    with at_most(3_000_000):
+    with line_budget(3_000_000):
         diff = changes(old, new)
     assert "".join(text for kind, text in diff if kind != "gone") == new

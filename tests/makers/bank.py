@@ -12,7 +12,7 @@ from makers.projects import Works, credit
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.models import BankStatement, PayeeAccount, PayingAccount, PaymentOrder
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.rules import payment_code
@@ -28,7 +28,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 OWN = "4000021209200001234"
 NUMBERS = {1: "755900000000011111", 2: "755900000000022222", 3: "755900000000033333"}
@@ -87,39 +87,39 @@ class Bank(Works):
         assert account is not None
         return account
 
-    @kept
+    @cached_state
     def with_account(self) -> Bank:
         """The paying account is entered."""
         with begin_write() as now:
-            details = Details(OWN, "工商银行深圳莲花支行", "102584000002")
+            details = AccountDetails(OWN, "工商银行深圳莲花支行", "102584000002")
             account_actions.open_account(self.as_("finance"), self.place, "莲花社区居委会", details, now)
         return self
 
-    @kept
+    @cached_state
     def entered(self, n: int = 1, number: str = "") -> PayeeAccount:
         """A firm says where it is paid."""
         with begin_write() as now:
-            details = Details(number or NUMBERS[n], "建设银行深圳青禾支行")
+            details = AccountDetails(number or NUMBERS[n], "建设银行深圳青禾支行")
             return account_actions.enter_account(self.as_(f"contractor{n}"), name(n), details, now)
 
-    @kept
+    @cached_state
     def confirmed(self, n: int = 1, number: str = "") -> PayeeAccount:
         """Entered, and confirmed by a call."""
         account = self.entered(n, number)
         with begin_write() as now:
             finance = self.as_("finance")
-            contractor = queries.served(credit(n), finance)
+            contractor = queries.contractor_in_finance_area(credit(n), finance)
             account_actions.confirm_account(finance, contractor, account, number or NUMBERS[n], "0000-1", now)
         return account
 
-    @kept
+    @cached_state
     def ordered(self, *numbers: int) -> PaymentOrder:
         """Payments of the project in one order."""
         with begin_write() as now:
             codes = [payment_code(self.code, number) for number in numbers]
             return order_actions.make_order(self.as_("finance"), self.place, codes, now)
 
-    @kept
+    @cached_state
     def advanced(self, *yuan: int) -> Bank:
         """Parts of the advance, each with an invoice of its own."""
         for n, amount in enumerate(yuan, 1):
@@ -132,14 +132,14 @@ class Bank(Works):
                     action(self.as_(login), self.project, projects.payment(self.project.id, number), now)
         return self
 
-    @kept
+    @cached_state
     def paid_advance(self) -> Bank:
         """A project at work, its advance of ¥4,000 released, both accounts known."""
         self.to_execution().paid("advance", 4_000)
         self.with_account().confirmed()
         return self
 
-    @kept
+    @cached_state
     def taken_back(self, number: int = 1) -> Bank:
         """Two people say that a payment came back: it is reversed."""
         for login, action in (("finance", self._propose), ("officer", reversals.confirm_reversal)):
@@ -161,7 +161,7 @@ class Bank(Works):
         """A statement is brought in."""
         read = statement_file.read(data, self.today(), None, None)
         assert not read.faults
-        ready = statement_file.ready(self.account, data, read.statements)
+        ready = statement_file.prepare(self.account, data, read.statements)
         given = (self.as_("finance"), self.place, self.account, ready)
         with begin_write() as now:
             return statement_actions.import_statement(*given, now)

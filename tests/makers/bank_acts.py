@@ -6,11 +6,11 @@ from datetime import datetime
 from typing import Any
 
 from makers.bank import NUMBERS, OWN, Entry, csv_of
-from makers.money_acts import WHY, Try, payment, pick
+from makers.money_acts import WHY, Attempt, payment, pick
 from makers.projects import Works, credit
 from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import receipt_actions
@@ -26,27 +26,27 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
 
-def own(w: Works) -> PayingAccount:
+def get_paying_account(w: Works) -> PayingAccount:
     """What the community pays from."""
     return require_found(queries.paying_account(w.founded.place().id), refusals.NO_PAYING_ACCOUNT)
 
 
-def enter(w: Works, by: Actor, now: datetime, n: int) -> None:
+def enter_payee_account(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Where one's firm is paid."""
-    details = Details(NUMBERS[1], "建设银行深圳青禾支行")
-    account_actions.enter_account(by, parties.firm_of(by).name, details, now)
+    details = AccountDetails(NUMBERS[1], "建设银行深圳青禾支行")
+    account_actions.enter_account(by, parties.get_represented_contractor(by).name, details, now)
 
 
 def enter_refund(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Where a contribution goes back to."""
     pledge = pick([row.pledge for row in pledge_queries.of_project(w.project.id)], n)
-    details = Details(NUMBERS[1], "建设银行深圳青禾支行", holder=pledge.name)
+    details = AccountDetails(NUMBERS[1], "建设银行深圳青禾支行", holder=pledge.name)
     account_actions.enter_refund_account(by, w.project.subject, pledge, details, now)
 
 
-def check(w: Works, by: Actor, now: datetime, n: int) -> None:
+def confirm_payee_account(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Finance called the firm back."""
-    contractor = queries.served(credit(1), by)
+    contractor = queries.contractor_in_finance_area(credit(1), by)
     account = pick(list(queries.live_accounts(contractor=contractor.firm.id).values()), n)
     account_actions.confirm_account(by, contractor, account, NUMBERS[1], "0000-1", now)
 
@@ -54,7 +54,7 @@ def check(w: Works, by: Actor, now: datetime, n: int) -> None:
 def open_account(w: Works, by: Actor, now: datetime, n: int) -> None:
     """What the community pays from; with a large `n` it changes banks."""
     number = OWN if n < 3 else str(int(OWN) + n)
-    details = Details(number, "工商银行深圳莲花支行", "102584000002")
+    details = AccountDetails(number, "工商银行深圳莲花支行", "102584000002")
     account_actions.open_account(by, w.founded.place(), "莲花社区居委会", details, now)
 
 
@@ -64,7 +64,7 @@ def order(w: Works, by: Actor, now: datetime, n: int) -> None:
     order_actions.make_order(by, w.founded.place(), [code], now)
 
 
-def on_order(do: Any, *more: str) -> Try:
+def on_order(do: Any, *more: str) -> Attempt:
     """An act on an order."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -83,19 +83,19 @@ def not_paid(w: Works, by: Actor, now: datetime, n: int) -> None:
     )
 
 
-def bring(w: Works, by: Actor, now: datetime, n: int) -> None:
+def import_statement(w: Works, by: Actor, now: datetime, n: int) -> None:
     """A statement that says the newest payment left."""
     line = Entry(w.today(), -payment(w, n).amount, text=payment_code(w.code, payment(w, n).number))
-    data, account = csv_of([line], Money.yuan(90_000)), own(w)
-    ready = statement_file.ready(account, data, statement_file.read(data, w.today(), None, None).statements)
+    data, account = csv_of([line], Money.yuan(90_000)), get_paying_account(w)
+    ready = statement_file.prepare(account, data, statement_file.read(data, w.today(), None, None).statements)
     statement_actions.import_statement(by, w.founded.place(), account, ready, now)
 
 
-def on_line(do: Any, *more: str, whose: bool = True) -> Try:
+def on_line(do: Any, *more: str, whose: bool = True) -> Attempt:
     """An act on a line of the newest statement."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
-        place, account = w.founded.place(), own(w)
+        place, account = w.founded.place(), get_paying_account(w)
         statement = pick(statement_queries.statements(place.id), 0)
         line = pick(statement_queries.lines_of(statement.id), n).line
         do(by, place, *([account] if whose else []), line, *more, now)
@@ -111,16 +111,18 @@ def review(w: Works, by: Actor, now: datetime, n: int) -> None:
     )
 
 
-ACTS: dict[str, tuple[Try, ...]] = {
+ACTS: dict[str, tuple[Attempt, ...]] = {
     "bank.open_account": (open_account,),
-    "bank.enter_account": (enter,),
+    "bank.enter_account": (enter_payee_account,),
     "bank.enter_refund_account": (enter_refund,),
-    "bank.check_account": (check,),
+    "bank.check_account": (confirm_payee_account,),
     "bank.order": (order,),
     "bank.take_file": (on_order(order_actions.take_file, "csv"),),
     "bank.send_order": (on_order(order_actions.send_order),),
-    "bank.import_statement": (bring,),
-    "bank.match": (lambda w, by, now, n: match_actions.match_lines(by, w.founded.place(), own(w), now),),
+    "bank.import_statement": (import_statement,),
+    "bank.match": (
+        lambda w, by, now, n: match_actions.match_lines(by, w.founded.place(), get_paying_account(w), now),
+    ),
     "bank.settle": (on_line(match_actions.settle, "fee", WHY),),
     "bank.review": (review,),
     "bank.confirm_receipt": (

@@ -9,7 +9,7 @@ from datetime import date, datetime
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
-from micro_projects.deliberation.discussion.opinions.actions import Given
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.rules import Item
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -30,20 +30,20 @@ def risky(likelihood: int, severity: int, aspect: str = "noise") -> list[Aspect]
     return [Aspect(key, likelihood, severity, *details) if key == aspect else Aspect(key) for key in ASPECTS]
 
 
-def opine(by: Actor, proposal: Proposal, price: Money, now: datetime) -> None:
+def give_opinions(by: Actor, proposal: Proposal, price: Money, now: datetime) -> None:
     """Feasible, at a price of one item."""
-    opinion_actions.give_opinion(by, proposal, Given("feasibility"), now)
+    opinion_actions.give_opinion(by, proposal, OpinionInput("feasibility"), now)
     opinion_actions.give_opinion(by, proposal, priced(price), now)
 
 
-def priced(price: Money) -> Given:
+def priced(price: Money) -> OpinionInput:
     """A price of one item."""
-    return Given("price", items=[Item("全部工作", "项", 1000, price)])
+    return OpinionInput("price", items=[Item("全部工作", "项", 1000, price)])
 
 
-def lawful(by: Actor, proposal: Proposal, now: datetime) -> None:
+def give_legality_opinion(by: Actor, proposal: Proposal, now: datetime) -> None:
     """A legality opinion by the community's counsel."""
-    given = Given("legality", capacity="counsel", given_by="莲花社区法律顾问")
+    given = OpinionInput("legality", capacity="counsel", given_by="莲花社区法律顾问")
     opinion_actions.give_opinion(by, proposal, given, now)
 
 
@@ -107,7 +107,7 @@ def meet(by: Actor, proposal: Proposal, now: datetime, kinds: Iterable[str] = tu
         if kind == "risk":
             risk_actions.assess_risk(by, proposal, "街道平安办", SAFE, now)
         elif kind == "legality":
-            lawful(by, proposal, now)
+            give_legality_opinion(by, proposal, now)
         else:
             given = (consent if kind == "consent" else maintainer)(by, proposal, now)
             condition_actions.record_promise(by, proposal, given, now)

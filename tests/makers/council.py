@@ -27,7 +27,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import AgendaDue, build_message
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 @dataclass
-class Waiting:
+class FakeAgendaSource:
     """A package that has one thing waiting for a motion of a purpose, and remembers what was decided about it."""
 
     subject: Subject
@@ -58,7 +58,7 @@ class Waiting:
         """Remember the choice."""
         self.decided.append(choice)
 
-    def answer(self, purpose: str, monkeypatch: Any, *, alone: bool = True) -> Waiting:
+    def answer(self, purpose: str, monkeypatch: Any, *, alone: bool = True) -> FakeAgendaSource:
         """Answer for a purpose; `alone`: and nothing else waits but what the council has of its own."""
         due, decided = cycle_hooks.list_due_motions, cycle_hooks.apply_motion_decision
         for hook in (due, cycle_hooks.list_due_motions_for_subject, decided) if alone else ():
@@ -121,7 +121,7 @@ class Council:
         """A council member."""
         return self.as_(f"council{n:02d}")
 
-    @kept
+    @cached_state
     def convene(self, *topics: str, days: int = 4, **more: Any) -> CouncilSession:
         """Call a session."""
         by = self.as_("officer") if more.get("third") else self.moderator
@@ -132,14 +132,14 @@ class Council:
         self.code = session.code
         return session
 
-    @kept
+    @cached_state
     def begin(self) -> None:
         """It is time: check-in begins."""
         self.clock.move_to(self.session.starts_at)
         with begin_write() as now:
             actions.begin(self.moderator, self.session, now)
 
-    @kept
+    @cached_state
     def come(self, *members: int, channel: str = "in_person") -> None:
         """Members check in."""
         for n in members:
@@ -152,7 +152,7 @@ class Council:
             with begin_write() as now:
                 actions.leave(self.member(n), self.session, self.member(n).id, now)
 
-    @kept
+    @cached_state
     def open(self, present: int = 16) -> None:
         """Called, checked in, opened."""
         self.begin()
@@ -168,7 +168,7 @@ class Council:
         """A motion."""
         return queries.motion(self.session.id, number)
 
-    @kept
+    @cached_state
     def open_item(self, number: int = 1) -> None:
         """The chair begins an item."""
         with begin_write() as now:
@@ -255,7 +255,7 @@ class Council:
     def draw(self, number: str = "352164") -> None:
         """The signers are drawn: dice thrown, entered by two."""
         with begin_write() as now:
-            minutes_actions.name_lot(self.moderator, self.session, "", None, now)
+            minutes_actions.announce_signer_draw(self.moderator, self.session, "", None, now)
         self.clock.forward(timedelta(minutes=6))
         for login in ("moderator", "worker1"):
             with begin_write() as now:

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from micro_projects.cycles import actions
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.web.transactions import begin_write
 
@@ -21,13 +21,13 @@ def dates(start: datetime) -> dict[str, tuple[datetime, datetime | None]]:
     }
 
 
-def opened(founded: Founded, now: datetime, pack: Pack | None = None, year: int = 2026) -> Cycle:
+def opened(founded: Founded, now: datetime, pack: Ruleset | None = None, year: int = 2026) -> Cycle:
     """A cycle planned, moved and opened `now`; its rule pack is on notice. Needs an app context."""
     moderator = founded.actor("moderator", now)
     with begin_write() as at:
-        cycle = actions.plan(moderator, founded.place(), year, pack or Pack(), dates(at), at)
+        cycle = actions.plan(moderator, founded.place(), year, pack or Ruleset(), dates(at), at)
     with begin_write() as at:
-        actions.decided(cycle.id, True, moderator, at)
+        actions.apply_council_decision(cycle.id, True, moderator, at)
     with begin_write() as at:
         actions.open_cycle(founded.actor("officer", now), cycle, at)
     return cycle

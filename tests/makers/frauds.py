@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support import boards
-from support.kept import kept
+from support.kept import cached_state
 
 
 @dataclass(frozen=True)
@@ -72,24 +72,24 @@ RING = tuple(
 )  # fmt: skip
 DEAR = Job("九号楼前坡道加装扶手", {3: 113_000, 1: 118_000, 4: 124_500})
 WANTED = ("会所门前停车位", "棋牌室空调", "钓鱼台护栏", "会所吸烟亭")
-UNHUNG = Job("配电房围挡", {4: 28_000})
+NOT_POSTED = Job("配电房围挡", {4: 28_000})
 UNREAD = Job("岗亭道闸", {2: 21_500})
 CREEPING = Job("污水井盖更换", {1: 19_500})
 
 
 @dataclass
-class Town(Bank):
+class FraudScenario(Bank):
     """A community with firms, works and whatever is done in them."""
 
     codes: dict[str, str] = field(default_factory=dict)
     """By title."""
 
-    def at(self, title: str) -> Town:
+    def at(self, title: str) -> FraudScenario:
         """Go on with one of the works."""
         self.code = self.codes[title]
         return self
 
-    @kept
+    @cached_state
     def tendered(self, jobs: Sequence[Job]) -> None:
         """Approved, invited, quoted, opened, awarded to the lowest; all on the same days."""
         for n, job in enumerate(jobs):
@@ -97,7 +97,9 @@ class Town(Bank):
             self.born(cost, job.kind, f"resident{n % 40 + 1:02d}", job.title)
             self.codes[job.title] = self.code
             with begin_write() as now:
-                opens = max(procurement_actions.earliest(self.project, now), now + timedelta(days=1))
+                opens = max(
+                    procurement_actions.get_earliest_opening(self.project, now), now + timedelta(days=1)
+                )
                 text = f"{job.title}：按立项文本报价。"
                 procurement_actions.procure(self.as_("officer"), self.project, text, opens, now)
                 for contractor, yuan in job.quotes.items():
@@ -114,7 +116,7 @@ class Town(Bank):
                 opening_actions.open_quotations(self.as_("worker1"), self.project, now)
                 award_actions.award(self.as_("officer"), self.project, contractor.id, "报价最低", now)
 
-    @kept
+    @cached_state
     def signed(self, jobs: Sequence[Job]) -> None:
         """Under contract for what was quoted, at work."""
         for job in jobs:
@@ -129,7 +131,7 @@ class Town(Bank):
             with begin_write() as now:
                 project_actions.start(self.as_("worker1"), self.at(job.title).project, now)
 
-    @kept
+    @cached_state
     def advances(self, jobs: Sequence[Job], pause: timedelta) -> None:
         """Their advances, asked for, checked and released with a pause between the three."""
         for job in jobs:
@@ -148,7 +150,7 @@ class Town(Bank):
                     project = self.at(job.title).project
                     action(self.as_(login), project, projects.payment(project.id, 1), now)
 
-    @kept
+    @cached_state
     def varied(self, title: str, yuan: int) -> None:
         """The work's only part becomes dearer, which an officer alone may agree to."""
         self.at(title)
@@ -161,7 +163,7 @@ class Town(Bank):
 
     # -- what no rule refuses --------------------------------------------------------------------
 
-    @kept
+    @cached_state
     def two_for_one(self) -> None:
         """A work over the cap comes in as two proposals."""
         for n, part in enumerate(("东段", "西段"), 5):
@@ -170,7 +172,7 @@ class Town(Bank):
                 f"resident{n:02d}",
             )
 
-    @kept
+    @cached_state
     def seconded_at_the_end(self) -> None:
         """Whoever organised it sends everybody in the window's last hour."""
         ends = cycles.phases(self.cycle_id)["proposing"].ends_at
@@ -179,7 +181,7 @@ class Town(Bank):
         for n, title in enumerate(WANTED, 20):
             self.seconded(replace(TEXT, title=title), f"resident{n}", by=30)
 
-    @kept
+    @cached_state
     def accounts_taken(self) -> None:
         """With slips that were never handed out somebody opens ten residents' accounts from one computer."""
         for n in range(10):
@@ -189,7 +191,7 @@ class Town(Bank):
                 people_actions.enrol(self.place.id, None, person, f"9-90{n}", now)
             with begin_write() as now:
                 macs = {person: bytes([n]) * 32}
-                (slip,) = activating.let_serve(CLOCK_ACTOR, self.place.id, macs, now)
+                (slip,) = activating.store_codes(CLOCK_ACTOR, self.place.id, macs, now)
                 activating.activate(
                     activating.HOLDER, slip.id, f"he{n}", "a hash", now, origin="one computer"
                 )
@@ -199,7 +201,7 @@ class Town(Bank):
             paid = projects.payment(self.at(job.title).project.id, 1).amount
             yield Entry(self.today(), Money(-paid.fen), text=f"转账 {self.code}-P1")
 
-    @kept
+    @cached_state
     def statement(self, jobs: Sequence[Job]) -> None:
         """The bank's lines: the advances; one nobody knows; one that names a payment, and "concerns no project"."""
         known = list(self._entries(jobs))
@@ -213,20 +215,20 @@ class Town(Bank):
             match_actions.settle(finance, self.place, self.account, line, "other_money", "和项目无关。", now)
         self.confirm_explanations()
 
-    @kept
-    def year(self) -> Town:
+    @cached_state
+    def year(self) -> FraudScenario:
         """All of it, among honest works."""
         paid, unread = (*HONEST[:3], HONEST[5]), [UNREAD]
-        with boards.at_once():
+        with boards.auto_posting():
             self.begin()
             self.registered(1, 2, 3, 4).with_account()
             self.two_for_one()
             self.accounts_taken()
             self.seconded_at_the_end()
             self.tendered((*HONEST, *SPLIT, *RATIO, *RING, DEAR, UNREAD, CREEPING))
-        self.tendered([UNHUNG])
+        self.tendered([NOT_POSTED])
         self.pass_days(14)
-        with boards.at_once():
+        with boards.auto_posting():
             self.signed((*HONEST, *SPLIT, DEAR, UNREAD, CREEPING))
             self.advances(paid, timedelta(hours=5))
             self.advances(unread, timedelta(minutes=2))

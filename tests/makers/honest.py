@@ -35,19 +35,19 @@ WORKS = {
 COMPARED_FROM = 50_000
 
 
-def town(draw: Random, firms: int, dearest: int = 135) -> tuple[list[Project], list[Bid]]:
+def generate_projects(draw: Random, firms: int, dearest: int = 135) -> tuple[list[Project], list[Bid]]:
     """Three years of ten works each, all signed in one month; firms ask up to `dearest` percent of what it costs."""
     projects: list[Project] = []
     bids: list[Bid] = []
     for year in (2024, 2025, 2026):
         for title in draw.sample(list(WORKS), 10):
-            project, quoted = _work(draw, len(projects), year, title, firms, dearest)
+            project, quoted = _generate_project(draw, len(projects), year, title, firms, dearest)
             projects.append(project)
             bids += quoted
     return projects, bids
 
 
-def _work(
+def _generate_project(
     draw: Random, n: int, year: int, title: str, contractor_count: int, dearest: int
 ) -> tuple[Project, list[Bid]]:
     kind, usual = WORKS[title]

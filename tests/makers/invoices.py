@@ -49,7 +49,7 @@ def xbrl(seller: str = "", total: str = "4000.00") -> bytes:
     )
 
 
-def packed(parts: dict[str, bytes]) -> bytes:
+def zip_files(parts: dict[str, bytes]) -> bytes:
     """A ZIP of these."""
     buffer = io.BytesIO()
     with ZipFile(buffer, "w", ZIP_DEFLATED) as zipped:
@@ -78,7 +78,7 @@ def ofd(seller: str = "", total: str = "4000.00", on: date = ISSUED) -> bytes:
         refs = "".join(f'<ofd:ObjectRef PageRef="1">{n}</ofd:ObjectRef>' for n in those)
         tags += f"<ofd:{name}>{refs}</ofd:{name}>"
     space = 'xmlns:ofd="http://www.ofdspec.org/2016"'
-    return packed(
+    return zip_files(
         {
             "OFD.xml": f"<ofd:OFD {space}/>".encode(),
             "Doc_0/Pages/Page_0/Content.xml": f"<ofd:Page {space}>{page}</ofd:Page>".encode(),

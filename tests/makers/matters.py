@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from makers.projects import Works
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import actions, handling_actions, queries, reply_actions
-from micro_projects.neighbourhood.service_requests.actions import Stranger
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.transactions import begin_write
 
 
 @dataclass
-class Reported(Works):
+class ServiceRequestScenario(Works):
     """A community's year with a project that something is reported about."""
 
     def report(
@@ -21,34 +21,34 @@ class Reported(Works):
         topic: str = "work",
         text: str = "座椅松了，坐上去会晃",
         who: str = "resident05",
-        **more: Stranger,
-    ) -> Matter:
+        **more: GuestReporter,
+    ) -> ServiceRequest:
         """Somebody reports something; nobody signed in for an empty name."""
         with begin_write() as now:
             by = self.as_(who) if who else actions.VISITOR
             return actions.report(by, self.project, topic, text, now, **more)
 
-    def answer(self, matter: Matter, who: str, text: str = "已经修好，复查过") -> Matter:
+    def answer(self, matter: ServiceRequest, who: str, text: str = "已经修好，复查过") -> ServiceRequest:
         """The office that holds it answers."""
         with begin_write() as now:
             handling_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
-    def solved(self, matter: Matter, who: str = "resident05") -> Matter:
+    def solved(self, matter: ServiceRequest, who: str = "resident05") -> ServiceRequest:
         """The reporter says yes."""
         with begin_write() as now:
             reply_actions.confirm(self.as_(who), matter, now)
         return self.read(matter)
 
-    def not_solved(self, matter: Matter, who: str = "resident05") -> Matter:
+    def not_solved(self, matter: ServiceRequest, who: str = "resident05") -> ServiceRequest:
         """The reporter says no."""
         with begin_write() as now:
             reply_actions.deny(self.as_(who), matter, "还是晃", now)
         return self.read(matter)
 
-    def read(self, matter: Matter) -> Matter:
+    def read(self, matter: ServiceRequest) -> ServiceRequest:
         """A matter as it stands now."""
         code = matter.code
         db.session.rollback()
         db.session.expire_all()  # the clock writes in a session of its own
-        return queries.matter(code)
+        return queries.by_code(code)

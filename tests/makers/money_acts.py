@@ -35,7 +35,7 @@ from micro_projects.execution.funds.strikes import actions as strike_actions
 from micro_projects.execution.funds.strikes import queries as strike_queries
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.invoices import actions as invoice_actions
-from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import actions as payment_actions
@@ -55,18 +55,18 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 
-Try = Callable[[Works, Actor, datetime, int], Any]
+Attempt = Callable[[Works, Actor, datetime, int], Any]
 T = TypeVar("T")
 WHY = "现场情况有变。"
 YUAN = (3_000, 7_000, 1_000, 4_000)
 
 
-def name_speaker(works: Works, by: Actor, now: datetime, n: int) -> None:
+def propose_representative(works: Works, by: Actor, now: datetime, n: int) -> None:
     """The other one of those who act together is to speak for the firm."""
     speaker_actions.propose(by, queries.contractor(credit(1)), "council01", WHY, now)
 
 
-def on_speaker(do: Callable[..., Any]) -> Try:
+def on_representative_change(do: Callable[..., Any]) -> Attempt:
     """What is decided about whoever was named."""
 
     def attempt(works: Works, by: Actor, now: datetime, n: int) -> None:
@@ -97,13 +97,17 @@ def payment(w: Works, n: int) -> PaymentRequest:
     return pick(queries.payments(w.project.id)[::-1], n)
 
 
-def ask(kind: str, *, invoiced: bool = True) -> Try:
+def request_payment(kind: str, *, invoiced: bool = True) -> Attempt:
     """Request a payment, with an invoice never used; or with none, for what was invoiced before."""
 
     def request(w: Works, by: Actor, now: datetime, n: int) -> None:
-        contractor, project = parties.firm_of(by, w.project), w.project
+        contractor, project = parties.get_represented_contractor(by, w.project), w.project
         part = milestone(w, n) if kind == "milestone" else None
-        mending = pick(retention_queries.of_firm(project.id, contractor.id), n) if kind == "mending" else None
+        mending = (
+            pick(retention_queries.repairs_of_contractor(project.id, contractor.id), n)
+            if kind == "mending"
+            else None
+        )
         if part is not None:
             amount = part.amount
         elif kind == "retention":
@@ -122,12 +126,12 @@ def register(w: Works, by: Actor, now: datetime, n: int) -> None:
     firm_actions.register_contractor(by, w.firm(5 + by.id % 5), now)
 
 
-def invite(again: bool) -> Try:
+def invite(again: bool) -> Attempt:
     """Invite quotations as early as the rules let them be opened."""
     action = procurement_actions.reinvite if again else procurement_actions.procure
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
-        earliest = procurement_actions.earliest(w.project, now)
+        earliest = procurement_actions.get_earliest_opening(w.project, now)
         action(by, w.project, "只有一家能做。", max(earliest, now + timedelta(days=1)), now)
 
     return attempt
@@ -145,7 +149,7 @@ def sign(w: Works, by: Actor, now: datetime, n: int) -> None:
     contract_actions.contract(by, w.project, w.terms(), w.parts(), now)
 
 
-def vary(yuan: int) -> Try:
+def vary(yuan: int) -> Attempt:
     """Another price for a milestone."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -155,14 +159,14 @@ def vary(yuan: int) -> Try:
     return attempt
 
 
-def listed(w: Works, *states: str) -> list[int]:
+def acceptance_items(w: Works, *states: str) -> list[int]:
     """Items of the acceptance's list, if there is one."""
     return w.items(*states) if queries.acceptance(w.project.id) else []
 
 
-def tick(w: Works, by: Actor, now: datetime, n: int) -> None:
+def pass_acceptance_items(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Everything on the acceptance's list is good."""
-    acceptance_check_actions.tick(by, w.project, dict.fromkeys(listed(w, "waiting"), "passed"), now)
+    acceptance_check_actions.tick(by, w.project, dict.fromkeys(acceptance_items(w, "waiting"), "passed"), now)
 
 
 def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -171,25 +175,27 @@ def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
     action(by, w.project, w.hand_over(), now)
 
 
-def mend(w: Works, by: Actor, now: datetime, n: int) -> None:
+def rectify_item(w: Works, by: Actor, now: datetime, n: int) -> None:
     """What was at fault is mended."""
-    acceptance_check_actions.mend(by, w.project, pick(listed(w, "failed"), n), WHY, 0, now)
+    acceptance_check_actions.report_rectified(
+        by, w.project, pick(acceptance_items(w, "failed"), n), WHY, 0, now
+    )
 
 
-def order_mending(w: Works, by: Actor, now: datetime, n: int) -> None:
+def order_repair(w: Works, by: Actor, now: datetime, n: int) -> None:
     """By any firm but the contractor."""
     defect = pick(retention_queries.defects(w.project, 0), n).defect.id
-    contractor = pick(retention_queries.other_firms(w.project.id), n)
-    retention_actions.order_mending(by, w.project, defect, contractor, Money.yuan(50), WHY, now)
+    contractor = pick(retention_queries.eligible_repairers(w.project.id), n)
+    retention_actions.order_repair(by, w.project, defect, contractor, Money.yuan(50), WHY, now)
 
 
-def pledged(w: Works, by: Actor, now: datetime, n: int) -> None:
+def agree_contribution(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Somebody pays towards the project."""
     terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(2_000), "", "协议 1 号")
     pledge_actions.agree(by, w.project.subject, terms, now)
 
 
-def arrived(w: Works, by: Actor, now: datetime, n: int) -> None:
+def record_contribution(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Some of it."""
     pledge = pick(pledge_queries.of_project(w.project.id), n).pledge
     pledge_actions.contribute(by, w.project.subject, pledge.number, Money.yuan(500 + n), "到账", now)
@@ -201,7 +207,7 @@ def freeze(w: Works, by: Actor, now: datetime, n: int) -> None:
     freeze_actions.ask(by, w.cycle, w.project.subject, "court", f"裁定 {number} 号", now)
 
 
-def on_freeze(do: Callable[..., None], *more: str) -> Try:
+def on_freeze(do: Callable[..., None], *more: str) -> Attempt:
     """Decide on a freeze."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -211,18 +217,18 @@ def on_freeze(do: Callable[..., None], *more: str) -> Try:
     return attempt
 
 
-def more_money(w: Works, by: Actor, now: datetime, n: int) -> None:
+def record_top_up(w: Works, by: Actor, now: datetime, n: int) -> None:
     """A further grant."""
     count = db.session.query(TopUp).count()
     top_up_actions.record(by, w.cycle, Money.yuan(1_000), f"拨款 {count} 号", WHY, now)
 
 
-def on_top_up(do: Callable[..., None]) -> Try:
+def on_top_up(do: Callable[..., None]) -> Attempt:
     """Decide on a further grant."""
     return lambda w, by, now, n: do(by, w.cycle, pick(db.session.query(TopUp).all(), n), now)
 
 
-def on_typed(do: Callable[..., None], *more: str) -> Try:
+def on_recorded_income(do: Callable[..., None], *more: str) -> Attempt:
     """An act on something that was recorded as having come in, the newest first."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -231,17 +237,17 @@ def on_typed(do: Callable[..., None], *more: str) -> Try:
     return attempt
 
 
-def on(do: Callable[..., Any], *more: Any) -> Try:
+def on_project(do: Callable[..., Any], *more: Any) -> Attempt:
     """An act that needs only the project."""
     return lambda w, by, now, n: do(by, w.project, *more, now)
 
 
-def on_milestone(do: Callable[..., Any], *more: Any) -> Try:
+def on_milestone(do: Callable[..., Any], *more: Any) -> Attempt:
     """An act on one milestone."""
     return lambda w, by, now, n: do(by, w.project, milestone(w, n), *more, now)
 
 
-def on_payment(do: Callable[..., Any], *more: Any) -> Try:
+def on_payment(do: Callable[..., Any], *more: Any) -> Attempt:
     """An act on one payment."""
     return lambda w, by, now, n: do(by, w.project, payment(w, n), *more, now)
 
@@ -252,52 +258,54 @@ def suspend(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 
 POINTS = {"work": WHY}
-ACTS: dict[str, tuple[Try, ...]] = {
+ACTS: dict[str, tuple[Attempt, ...]] = {
     "project.register_contractor": (register,),
     "project.procure": (invite(again=False),),
     "project.reinvite": (invite(again=True),),
     "project.quote": (
-        on(procurement_actions.quote, Money.yuan(16_000), 30, "含安装"),
-        on(procurement_actions.withdraw_quotation),
+        on_project(procurement_actions.quote, Money.yuan(16_000), 30, "含安装"),
+        on_project(procurement_actions.withdraw_quotation),
     ),
-    "project.open_quotations": (on(procurement_opening_actions.open_quotations),),
+    "project.open_quotations": (on_project(procurement_opening_actions.open_quotations),),
     "project.award": (award,),
-    "project.rescope": (on(procurement_rescope_actions.rescope, Money.yuan(500), False, WHY),),
+    "project.rescope": (on_project(procurement_rescope_actions.rescope, Money.yuan(500), False, WHY),),
     "project.contract": (sign,),
-    "project.start": (on(actions.start),),
-    "project.resume": (on(pause_actions.resume, WHY),),
+    "project.start": (on_project(actions.start),),
+    "project.resume": (on_project(pause_actions.resume, WHY),),
     "project.deliver": (on_milestone(milestone_actions.deliver, "已完成"),),
     "project.inspect": (on_milestone(milestone_actions.inspect, True, ""),),
     "project.verify": (on_milestone(milestone_actions.verify, True, ""),),
     "project.request_payment": (
-        *(ask(kind) for kind in ("advance", "milestone", "retention", "mending")),
-        ask("retention", invoiced=False),
+        *(request_payment(kind) for kind in ("advance", "milestone", "retention", "mending")),
+        request_payment("retention", invoiced=False),
     ),
     "project.verify_payment": (on_payment(payment_actions.verify_payment),),
-    "project.complete_invoice": (on_payment(invoice_actions.complete, Details(date(2026, 3, 1), Money(1))),),
+    "project.complete_invoice": (
+        on_payment(invoice_actions.complete, InvoiceDetails(date(2026, 3, 1), Money(1))),
+    ),
     "project.classify": (
         on_payment(budget_actions.classify_payment, Codes("民生微实事", "2120399", "50502")),
     ),
     "project.release_payment": (on_payment(payment_actions.release_payment),),
     "project.propose_variation": (vary(900), vary(-900)),
     "project.decide_variation": (
-        on(variation_actions.confirm_variation),
-        on(variation_actions.refuse_variation, WHY),
+        on_project(variation_actions.confirm_variation),
+        on_project(variation_actions.refuse_variation, WHY),
     ),
-    "project.request_acceptance": (on(acceptance_actions.request_acceptance, "全部完成"),),
-    "project.cosign": (tick,),
-    "project.mend_item": (mend,),
+    "project.request_acceptance": (on_project(acceptance_actions.request_acceptance, "全部完成"),),
+    "project.cosign": (pass_acceptance_items,),
+    "project.mend_item": (rectify_item,),
     "project.accept": (accept,),
     "project.reply_account": (
-        on(settlement_reply_actions.agree),
-        on(settlement_reply_actions.dispute, POINTS),
-        on(settlement_reply_actions.insist, WHY),
+        on_project(settlement_reply_actions.agree),
+        on_project(settlement_reply_actions.dispute, POINTS),
+        on_project(settlement_reply_actions.insist, WHY),
     ),
-    "project.answer_account": (on(settlement_reply_actions.answer, POINTS, None),),
-    "project.decide_account": (on(settlement_reply_actions.decide, "decision", None, WHY, None),),
-    "project.waive_penalty": (on(settlement_reply_actions.waive_penalty, Money(0), WHY),),
-    "project.settle": (on(settlement_actions.settle, "账目核对一致"),),
-    "project.order_mending": (order_mending,),
+    "project.answer_account": (on_project(settlement_reply_actions.answer, POINTS, None),),
+    "project.decide_account": (on_project(settlement_reply_actions.decide, "decision", None, WHY, None),),
+    "project.waive_penalty": (on_project(settlement_reply_actions.waive_penalty, Money(0), WHY),),
+    "project.settle": (on_project(settlement_actions.settle, "账目核对一致"),),
+    "project.order_mending": (order_repair,),
     "project.propose_reversal": (
         on_payment(payment_reversal_actions.propose_reversal, "bank", WHY),
         on_payment(payment_reversal_actions.propose_reversal, "mistake", WHY),
@@ -307,29 +315,38 @@ ACTS: dict[str, tuple[Try, ...]] = {
         on_payment(payment_reversal_actions.decline_reversal, WHY),
     ),
     "project.return_payment": (on_payment(payment_actions.return_payment, WHY),),
-    "project.propose_speaker": (name_speaker,),
-    "project.confirm_speaker": (on_speaker(speaker_actions.confirm),),
-    "project.decline_speaker": (on_speaker(speaker_actions.decline),),
+    "project.propose_speaker": (propose_representative,),
+    "project.confirm_speaker": (on_representative_change(speaker_actions.confirm),),
+    "project.decline_speaker": (on_representative_change(speaker_actions.decline),),
     "project.suspend": (suspend,),
-    "project.propose_termination": (on(termination_actions.propose_termination, WHY, "nobody"),),
-    "project.say_its_side": (on(termination_actions.say_its_side, WHY),),
-    "project.propose_replacement": (on(replacement_actions.propose_replacement, WHY, "nobody"),),
-    "project.replace": (on(replacement_actions.replace), on(replacement_actions.keep_firm, WHY)),
-    "project.terminate": (on(termination_actions.terminate),),
-    "project.record_reclaim": (on(termination_actions.record_reclaim), on(advance_actions.record_advance)),
-    "funds.agree": (pledged,),
-    "funds.contribute": (arrived,),
+    "project.propose_termination": (on_project(termination_actions.propose_termination, WHY, "nobody"),),
+    "project.say_its_side": (on_project(termination_actions.record_contractor_response, WHY),),
+    "project.propose_replacement": (on_project(replacement_actions.propose_replacement, WHY, "nobody"),),
+    "project.replace": (
+        on_project(replacement_actions.replace),
+        on_project(replacement_actions.keep_contractor, WHY),
+    ),
+    "project.terminate": (on_project(termination_actions.terminate),),
+    "project.record_reclaim": (
+        on_project(termination_actions.record_reclaim),
+        on_project(advance_actions.record_advance),
+    ),
+    "funds.agree": (agree_contribution,),
+    "funds.contribute": (record_contribution,),
     "funds.ask_freeze": (freeze, on_freeze(freeze_actions.ask_thaw, "解冻 1 号")),
     "funds.confirm_freeze": (
         on_freeze(freeze_actions.confirm),
         on_freeze(freeze_actions.decline),
         on_freeze(freeze_actions.thaw),
-        on_freeze(freeze_actions.keep),
+        on_freeze(freeze_actions.reject_thaw),
     ),
-    "funds.record_top_up": (more_money,),
+    "funds.record_top_up": (record_top_up,),
     "funds.confirm_top_up": (on_top_up(top_up_actions.confirm), on_top_up(top_up_actions.decline)),
-    "funds.propose_strike": (on_typed(strike_actions.propose, WHY),),
-    "funds.confirm_strike": (on_typed(strike_actions.confirm), on_typed(strike_actions.decline, WHY)),
+    "funds.propose_strike": (on_recorded_income(strike_actions.propose, WHY),),
+    "funds.confirm_strike": (
+        on_recorded_income(strike_actions.confirm),
+        on_recorded_income(strike_actions.decline, WHY),
+    ),
 }
 """By the act's name, in the order in which a project lives; what only spoils a payment comes last."""
 SPOIL = tuple(ACTS)[tuple(ACTS).index("project.propose_reversal") :]

@@ -23,7 +23,7 @@ SECRETS = ("楼上半夜拖椅子", "孩子小爱跑", "房东不退押金")
 """What was said in confidence."""
 
 
-def exchanged() -> None:
+def create_partner_and_need() -> None:
     """A partner in force, and a need that it takes care of."""
     district = again()
     at = now()
@@ -53,7 +53,7 @@ def exchanged() -> None:
         needs.take(contractor, need, when)
 
 
-def confided() -> None:
+def create_confidential_cases() -> None:
     """A mediation that goes on, and a question to the legal counsel."""
     district = again()
     with begin_write() as when:
@@ -65,7 +65,7 @@ def confided() -> None:
     party, other = district.actor(PARTY, now()), district.actor(OTHER, now())
     with begin_write() as when:
         case = mediation.request(party, district.place(), "neighbours", SECRETS[0], when)
-        code = cases.course(cases.case(party, case.token))[0].code
+        code = cases.load_history(cases.case(party, case.token))[0].code
     with begin_write() as when:
         mediation.answer_invitation(other, base32.grouped(code, 4), True, when)
     for participant in (party, other):

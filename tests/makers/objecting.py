@@ -62,7 +62,7 @@ class Objecting(Visits):
         self.sends(self.handler(at), f"{at}/decide", outcome=outcome, answer="经查属实。")
 
 
-def newest(subject: Any, kind: str) -> Notice:
+def latest_notice(subject: Any, kind: str) -> Notice:
     """The notice of a kind that is in force for a subject."""
     found = notices.newest(subject.id, kind)
     assert found is not None

@@ -14,16 +14,16 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.transactions import begin_write
 
 
-def down(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
+def simulate_outage(clock: ManualClock, until: datetime, *, served: bool = True) -> None:
     """From now until then; `served`: whether the pages are back with the clock."""
     with begin_write() as now:
         db.session.execute(update(Heartbeat).values(seen_at=now))
-    look(served=True)
+    record_heartbeat(served=True)
     clock.move_to(until)
-    look(served=served)
+    record_heartbeat(served=served)
 
 
-def look(*, served: bool) -> None:
+def record_heartbeat(*, served: bool) -> None:
     """The clockwork asks for a page."""
     with begin_write() as now:
         uptime_actions.beat(CLOCK_ACTOR, served, now)

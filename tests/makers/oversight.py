@@ -8,7 +8,7 @@ from datetime import timedelta
 from makers.projects import Works
 from micro_projects.community.people.models import Account
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
@@ -17,17 +17,17 @@ from micro_projects.supervision.oversight.findings import actions as finding_act
 from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions, supervision_actions
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 VOLUNTEERS = ("resident11", "resident13", "resident15", "resident17", "resident19")
 """Each of another household."""
 
 
 @dataclass
-class Watched(Works):
+class SupervisionScenario(Works):
     """A community's year with a project whose supervisors are really drawn."""
 
-    @kept
+    @cached_state
     def pass_days(self, days: float) -> None:
         """Let time go by in one step: the clock catches up on all that came due."""
         db.session.rollback()
@@ -37,8 +37,8 @@ class Watched(Works):
         db.session.rollback()
         db.session.expire_all()
 
-    @kept
-    def called(self, who: tuple[str, ...] = VOLUNTEERS) -> Watched:
+    @cached_state
+    def called(self, who: tuple[str, ...] = VOLUNTEERS) -> SupervisionScenario:
         """Born and funded; `who` put themselves forward; the call is over."""
         self.born()
         for login in who:
@@ -47,22 +47,22 @@ class Watched(Works):
         self.pass_days(5)
         return self
 
-    @kept
-    def prepared(self) -> Lot:
+    @cached_state
+    def prepared(self) -> RandomDraw:
         """The lot, waiting for its number."""
         with begin_write() as now:
             return seat_actions.prepare_lot(
                 self.as_("moderator"), self.project, "福彩3D第2026123期", now + timedelta(hours=1), now
             )
 
-    @kept
-    def drawn(self, who: tuple[str, ...] = VOLUNTEERS) -> Watched:
+    @cached_state
+    def drawn(self, who: tuple[str, ...] = VOLUNTEERS) -> SupervisionScenario:
         """Two people entered the number."""
         self.called(who)
         return self.numbered(self.prepared())
 
-    @kept
-    def numbered(self, lot: Lot) -> Watched:
+    @cached_state
+    def numbered(self, lot: RandomDraw) -> SupervisionScenario:
         """A lot's number entered twice."""
         self.pass_days(0.1)
         for login in ("worker1", "affairs"):
@@ -95,7 +95,7 @@ class Watched(Works):
         """Everybody who may be drawn."""
         return [f"resident{n:02d}" for n in range(1, 31)] + [f"council{n:02d}" for n in range(1, 22)]
 
-    @kept
+    @cached_state
     def found(self, severity: str = "defect", text: str = "座椅螺丝没有拧紧") -> Finding:
         """A finding of the first supervisor."""
         with begin_write() as now:
@@ -103,7 +103,7 @@ class Watched(Works):
                 self.as_(self.seated()[0]), self.project.subject, severity, text, now
             )
 
-    @kept
+    @cached_state
     def answered(self, finding: Finding, text: str = "已经拧紧并复检") -> Finding:
         """Answered by a worker."""
         with begin_write() as now:

@@ -15,7 +15,7 @@ from micro_projects.extensions import db
 from support.people import People
 
 
-class Pressing(People):
+class PageNavigator(People):
     """One browser; every answer is the page that it ends on."""
 
     def open(self, path: str, status: int = 200) -> Page:
@@ -44,7 +44,7 @@ class Pressing(People):
         return page
 
 
-class Person(Pressing):
+class Person(PageNavigator):
     """Somebody signed in, with a browser of their own, who presses the button they read."""
 
     def __init__(self, app: Any, login: str) -> None:
@@ -66,12 +66,12 @@ class Person(Pressing):
         return self._read(self.client.post(form.action, data=data), status)
 
 
-def unfolded(page: Page, summary: str) -> bool:
+def is_expanded(page: Page, summary: str) -> bool:
     """Whether the part with this heading stands open."""
     return f"<details open><summary>{summary}</summary>" in page.html
 
 
-def published(kind: str) -> list[str]:
+def published_facts(kind: str) -> list[str]:
     """What the sentences of a kind of disclosure were filled with, oldest first."""
     query = select(LogEntry.sentence_facts).where(LogEntry.kind == kind).order_by(LogEntry.index)
     return list(db.session.scalars(query))

@@ -43,7 +43,7 @@ class ProjectPages:
 
     def waits(self) -> list[str]:
         """What the project waits for."""
-        return [wait.what for wait in queries.waits(self.works.project.id)]
+        return [wait.what for wait in queries.list_open_tasks(self.works.project.id)]
 
     def vary(self, yuan: int, number: int = 2, status: int = 200) -> str:
         """A worker proposes another price for a milestone."""

@@ -17,14 +17,14 @@ from micro_projects.community.files.preparing import prepare_photo
 from micro_projects.community.people import queries as residents
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.acceptance import actions as acceptance_actions
 from micro_projects.execution.acceptance import check_actions as acceptance_check_actions
 from micro_projects.execution.acceptance.actions import HandOver
 from micro_projects.execution.acceptance.check_actions import Fault
 from micro_projects.execution.contracts import actions as contract_actions
-from micro_projects.execution.contracts.template import Part, Terms
+from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.ending import replacement_actions, termination_actions
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import rules as firm_rules
@@ -44,13 +44,13 @@ from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.server.scheduler import tick
 from micro_projects.supervision.evaluations import answer_actions
 from micro_projects.supervision.evaluations import queries as evaluations
-from micro_projects.supervision.evaluations.answer_actions import Said
+from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.supervision.oversight import queries as oversight
 from micro_projects.supervision.oversight.models import Candidate
 from micro_projects.supervision.oversight.supervisors import seat_actions, seat_queries
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -88,7 +88,7 @@ class Works(Story):
         """The local day."""
         return self.now.astimezone(ZONE).date()
 
-    @kept
+    @cached_state
     def pass_days(self, days: float) -> None:
         """Let time go by, then the clock do all that became due; what was read before is read again."""
         db.session.rollback()
@@ -126,10 +126,10 @@ class Works(Story):
                 lots.enter_number(self.as_(login), draw, "385", now)
             for seat in oversight.seats(project.id):
                 if seat.state == "reserve":
-                    seat_actions._seat(by, project, seat, now)
+                    seat_actions._seat_supervisor(by, project, seat, now)
             call.lot_due_at = None
 
-    @kept
+    @cached_state
     def born(
         self,
         cost: Money = Money.yuan(18_000),
@@ -149,7 +149,7 @@ class Works(Story):
             self.seat(SUPERVISOR)
         return self
 
-    @kept
+    @cached_state
     def registered(self, *numbers: int) -> Works:
         """Firms of contractor1, contractor2 …"""
         for n in numbers or (1, 2, 3):
@@ -157,18 +157,18 @@ class Works(Story):
                 firm_actions.register_contractor(self.as_(f"contractor{n}"), self.firm(n), now)
         return self
 
-    def firm(self, n: int, **other: Any) -> firm_rules.Said:
+    def firm(self, n: int, **other: Any) -> firm_rules.Registration:
         """What the firm of contractor<n> says of itself; nothing of it is like another's."""
-        details = firm_rules.Said(
+        details = firm_rules.Registration(
             f"青禾{n}号工程有限公司", credit(n), f"青禾路 {n} 号", f"0000-{n}", f"周法人{n}"
         )
         return replace(details, **other)
 
-    @kept
+    @cached_state
     def procuring(self) -> Works:
         """Quotations invited until tomorrow, or as soon as the rule pack lets several be opened."""
         with begin_write() as now:
-            first = procurement_actions.earliest(self.project, now)
+            first = procurement_actions.get_earliest_opening(self.project, now)
             procurement_actions.procure(
                 self.as_("officer"),
                 self.project,
@@ -178,7 +178,7 @@ class Works(Story):
             )
         return self
 
-    @kept
+    @cached_state
     def quoted(self, **yuan: int) -> Works:
         """Sealed quotations by login, opened together."""
         for login, amount in (yuan or {"contractor1": 16_000}).items():
@@ -188,7 +188,7 @@ class Works(Story):
                 )
         return self.opened()
 
-    @kept
+    @cached_state
     def opened(self) -> Works:
         """Time goes by until the quotations are opened together."""
         invitation = queries.procurement(self.project.id)
@@ -198,7 +198,7 @@ class Works(Story):
             procurement_opening_actions.open_quotations(self.as_("worker1"), self.project, now)
         return self
 
-    @kept
+    @cached_state
     def awarded(self, login: str = "contractor1") -> Works:
         """Awarded, E1 over."""
         contractor = queries.contractor_of(self.as_(login).id)
@@ -220,14 +220,16 @@ class Works(Story):
             today + timedelta(days=60),
         )
 
-    def parts(self, plan: tuple[tuple[int, int], ...] = PARTS) -> list[Part]:
+    def parts(self, plan: tuple[tuple[int, int], ...] = PARTS) -> list[PlannedMilestone]:
         """Milestones: (weight, yuan)."""
         return [
-            Part(f"第{n}步", "现场照片", weight, Money.yuan(yuan), self.today() + timedelta(days=10 * n))
+            PlannedMilestone(
+                f"第{n}步", "现场照片", weight, Money.yuan(yuan), self.today() + timedelta(days=10 * n)
+            )
             for n, (weight, yuan) in enumerate(plan, 1)
         ]
 
-    @kept
+    @cached_state
     def contracted(self, **terms: int) -> Works:
         """Signed."""
         with begin_write() as now:
@@ -236,19 +238,19 @@ class Works(Story):
             )
         return self
 
-    @kept
+    @cached_state
     def executing(self) -> Works:
         """Begun."""
         with begin_write() as now:
             actions.start(self.as_("worker1"), self.project, now)
         return self
 
-    @kept
+    @cached_state
     def to_execution(self, **terms: int) -> Works:
         """From birth to the first day of work."""
         return self.born().registered().procuring().quoted().awarded().contracted(**terms).executing()
 
-    @kept
+    @cached_state
     def delivered(self, number: int) -> Works:
         """One milestone shown."""
         with begin_write() as now:
@@ -256,7 +258,7 @@ class Works(Story):
             milestone_actions.deliver(self.as_("contractor1"), self.project, milestone, "已完成", now)
         return self
 
-    @kept
+    @cached_state
     def inspected(self, number: int) -> Works:
         """One milestone looked at."""
         with begin_write() as now:
@@ -264,7 +266,7 @@ class Works(Story):
             milestone_actions.inspect(self.as_(SUPERVISOR), self.project, milestone, True, "", now)
         return self
 
-    @kept
+    @cached_state
     def verified(self, *numbers: int) -> Works:
         """Milestones shown, looked at, confirmed."""
         for number in numbers:
@@ -274,7 +276,7 @@ class Works(Story):
                 milestone_actions.verify(self.as_("worker1"), self.project, milestone, True, "", now)
         return self
 
-    @kept
+    @cached_state
     def requested(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> int:
         """A payment request; its number."""
         with begin_write() as now:
@@ -290,7 +292,7 @@ class Works(Story):
             )
             return request.number
 
-    @kept
+    @cached_state
     def paid(self, kind: str, yuan: int, number: int | None = None, invoice: str = "") -> Works:
         """Requested, verified, released by three people."""
         which = self.requested(kind, yuan, number, invoice)
@@ -304,7 +306,7 @@ class Works(Story):
             )
         return self
 
-    @kept
+    @cached_state
     def asked_to_accept(self) -> Works:
         """The contractor says that all is done."""
         with begin_write() as now:
@@ -317,7 +319,7 @@ class Works(Story):
         assert acceptance is not None
         return [item.number for item in queries.check_items(acceptance.id) if item.state in states]
 
-    @kept
+    @cached_state
     def looked_at(self, *but: int) -> Works:
         """Everything not looked at yet is good, but some."""
         with begin_write() as now:
@@ -325,7 +327,7 @@ class Works(Story):
             acceptance_check_actions.tick(self.as_(SUPERVISOR), self.project, ticks, now)
         return self
 
-    @kept
+    @cached_state
     def photo(self, login: str) -> int:
         """A photo somebody put to the project."""
         with begin_write() as now:
@@ -336,7 +338,7 @@ class Works(Story):
             )
             return file.id
 
-    @kept
+    @cached_state
     def failed(self, number: int, text: str = "松动", days: int | None = None) -> Works:
         """A supervisor finds one item at fault."""
         fault = Fault(text, self.photo(SUPERVISOR), days)
@@ -344,15 +346,17 @@ class Works(Story):
             acceptance_check_actions.fail(self.as_(SUPERVISOR), self.project, number, fault, now)
         return self
 
-    @kept
+    @cached_state
     def mended(self, number: int) -> Works:
         """The contractor shows it mended."""
         photo = self.photo("contractor1")
         with begin_write() as now:
-            acceptance_check_actions.mend(self.as_("contractor1"), self.project, number, "已加固", photo, now)
+            acceptance_check_actions.report_rectified(
+                self.as_("contractor1"), self.project, number, "已加固", photo, now
+            )
         return self
 
-    @kept
+    @cached_state
     def rectified(self) -> Works:
         """Everything at fault is mended and looked at again."""
         for number in self.items("failed"):
@@ -362,7 +366,7 @@ class Works(Story):
                 acceptance_check_actions.pass_again(self.as_(SUPERVISOR), self.project, number, "", None, now)
         return self
 
-    @kept
+    @cached_state
     def accepted(self) -> Works:
         """Requested, co-signed, confirmed, handed over; from wherever the project stands."""
         if self.project.state == "executing":
@@ -378,7 +382,7 @@ class Works(Story):
         """To the property manager, today."""
         return HandOver("莲花物业", "陈主任", self.today(), self.today())
 
-    @kept
+    @cached_state
     def settled(self) -> Works:
         """E3 over, the contractor agrees, the final account closed."""
         self.pass_days(14)
@@ -394,9 +398,11 @@ class Works(Story):
             termination_actions.propose_termination(self.as_("worker1"), self.project, reason, fault, now)
         if queries.contract(self.project.id) is not None:
             with begin_write() as now:
-                termination_actions.say_its_side(self.as_("contractor1"), self.project, "我们有困难", now)
+                termination_actions.record_contractor_response(
+                    self.as_("contractor1"), self.project, "我们有困难", now
+                )
 
-    @kept
+    @cached_state
     def terminating(self, reason: str = "单位失联", fault: str = "nobody") -> Works:
         """The same, carried by the council."""
         self.put_to_terminate(reason, fault)
@@ -406,7 +412,7 @@ class Works(Story):
             )
         return self
 
-    @kept
+    @cached_state
     def replaced(self, fault: str = "nobody") -> Works:
         """Another firm is to take over: proposed, the firm heard, finance agrees."""
         with begin_write() as now:
@@ -414,24 +420,26 @@ class Works(Story):
                 self.as_("officer"), self.project, "停工四十天", fault, now
             )
         with begin_write() as now:
-            termination_actions.say_its_side(self.as_("contractor1"), self.project, "我们有困难", now)
+            termination_actions.record_contractor_response(
+                self.as_("contractor1"), self.project, "我们有困难", now
+            )
         with begin_write() as now:
             replacement_actions.replace(self.as_("finance"), self.project, now)
         return self
 
-    @kept
+    @cached_state
     def to_the_end(self) -> Works:
         """From birth to the final account."""
         self.procuring().quoted().awarded().contracted().executing().paid("advance", 4_000)
         self.verified(1, 2).paid("milestone", 3_000, 1)
         return self.accepted().paid("milestone", 7_000, 2).settled()
 
-    def lots(self) -> Sequence[Lot]:
+    def lots(self) -> Sequence[RandomDraw]:
         """The evaluations' lots that wait for their number."""
-        query = select(Lot).where(Lot.purpose == "evaluation", Lot.drawn_at.is_(None))
-        return db.session.scalars(query.order_by(Lot.id)).all()
+        query = select(RandomDraw).where(RandomDraw.purpose == "evaluation", RandomDraw.drawn_at.is_(None))
+        return db.session.scalars(query.order_by(RandomDraw.id)).all()
 
-    @kept
+    @cached_state
     def draw_lots(self, number: str = "582") -> None:
         """The month's lottery number is known, and two people enter it."""
         while self.lots():
@@ -445,7 +453,7 @@ class Works(Story):
             if draw.drawn_at is None:  # the clock draws from many
                 self.pass_days(0.01)
 
-    @kept
+    @cached_state
     def evaluating(self) -> Works:
         """Who is asked was drawn, and the day of asking has come."""
         self.draw_lots()
@@ -460,19 +468,21 @@ class Works(Story):
         """Who is asked, in the lot's order."""
         evaluation = evaluations.newest(self.project.id)
         assert evaluation is not None
-        actors = [residents.actor(line.person_id, self.now) for line in evaluations.lines(evaluation.id)]
+        actors = [
+            residents.actor(line.person_id, self.now) for line in evaluations.list_invitees(evaluation.id)
+        ]
         return [actor for actor in actors if actor is not None]
 
-    @kept
+    @cached_state
     def answered(self, yes: int, no: int = 0, mark: int = 4) -> Works:
         """So many of those asked answer."""
         for n, who in enumerate(self.drawn()[: yes + no]):
             with begin_write() as now:
-                answer_actions.answer(who, self.project, Said(n < yes, mark), now)
+                answer_actions.answer(who, self.project, Answers(n < yes, mark), now)
         return self
 
 
-def tied(works: Works, login: str) -> None:
+def link_to_bidder(works: Works, login: str) -> None:
     """Somebody is tied to the firm of contractor1, as an opening finds it."""
     invitation, contractor = (
         queries.procurement(works.project.id),

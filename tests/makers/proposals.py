@@ -27,13 +27,13 @@ from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 if TYPE_CHECKING:
     from flask import Flask
 
     from micro_projects.cycles.models import Cycle
-    from micro_projects.cycles.pack import Pack
+    from micro_projects.cycles.pack import Ruleset
     from micro_projects.kernel.clock import ManualClock
 
 TEXT = Text(
@@ -79,15 +79,15 @@ class Story:
         """Somebody, with the roles of now."""
         return self.founded.actor(login, self.now)
 
-    @kept
-    def begin(self, pack: Pack | None = None) -> Story:
+    @cached_state
+    def begin(self, pack: Ruleset | None = None) -> Story:
         """The cycle is open and its pack's notice is over."""
         self.cycle_id = cycle_makers.opened(self.founded, self.now, pack).id
         self.clock.forward(timedelta(days=13))  # nothing happens meanwhile but reminders
         self.pass_days(1)
         return self
 
-    @kept
+    @cached_state
     def pass_days(self, days: float) -> None:
         """Let time go by, the clock doing its work each day."""
         for _ in range(int(days)):
@@ -97,13 +97,13 @@ class Story:
         db.session.rollback()
         db.session.expire_all()  # what was read before is read again
 
-    @kept
+    @cached_state
     def draft(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """A draft."""
         with begin_write() as now:
             return actions.draft(self.as_(who), self.cycle, words, now)
 
-    @kept
+    @cached_state
     def submitted(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """A submitted proposal."""
         proposal = self.draft(words, who)
@@ -113,7 +113,7 @@ class Story:
             actions.submit(self.as_(who), proposal, now)
         return proposal
 
-    @kept
+    @cached_state
     def seconded(self, words: Text = TEXT, who: str = "resident01", by: int = 10) -> Proposal:
         """One with its seconds."""
         proposal = self.submitted(words, who)
@@ -122,7 +122,7 @@ class Story:
                 actions.second(self.as_(f"resident{n:02d}"), proposal, now)
         return proposal
 
-    @kept
+    @cached_state
     def screened(self, passed: bool = True, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """One the officer screened."""
         proposal = self.seconded(words, who)
@@ -131,14 +131,14 @@ class Story:
             screening_actions.screen(self.as_("officer"), proposal, passed, ground, "形式要件齐备。", now)
         return proposal
 
-    @kept
+    @cached_state
     def deliberating(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """One whose deliberation has begun."""
         proposal = self.screened(True, words, who)
         self.pass_until(proposal, "deliberating")
         return queries.by_id(proposal.id)
 
-    @kept
+    @cached_state
     def pass_until(self, proposal: Proposal, state: str) -> None:
         """Let time go by until a proposal is in a state."""
         for _ in range(60):
@@ -147,17 +147,17 @@ class Story:
             self.pass_days(1)
         raise AssertionError(queries.by_id(proposal.id).state)
 
-    @kept
+    @cached_state
     def advanced(self, words: Text = TEXT, who: str = "resident01", days: int = 0) -> Proposal:
         """One the council advanced, on notice (D2); `days` later."""
         proposal = self.deliberating(words, who)
         with begin_write() as now:
-            conditions.opine(self.as_("officer"), proposal, proposal.estimate, now)
+            conditions.give_opinions(self.as_("officer"), proposal, proposal.estimate, now)
         self.advance(proposal)
         self.pass_days(days)
         return queries.by_id(proposal.id)
 
-    @kept
+    @cached_state
     def advance(self, proposal: Proposal) -> None:
         """The council's motion, and minutes that stand."""
         moderator = self.as_("moderator")
@@ -175,7 +175,7 @@ class Story:
         with begin_write() as now:
             council_actions.post_d2(SimpleNamespace(code="FT-LH-2026-S01"), [motion], moderator, now)
 
-    @kept
+    @cached_state
     def selected(self, words: Text = TEXT, who: str = "resident01", over: bool = True) -> Proposal:
         """One the residents chose, on notice (D3); the counting of its vote is another package's story."""
         proposal = self.advanced(words, who, days=20)

@@ -6,36 +6,36 @@ import csv
 import io
 from pathlib import Path
 
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers import conditions
 from makers.council import Council
 from makers.proposals import Story
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.open_data import producing
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.transactions import begin_write
 
 
-def priced(council: Council, resolve_by: str = "council") -> tuple[Story, Proposal]:
+def priced_proposal(council: Council, resolve_by: str = "council") -> tuple[Story, Proposal]:
     """A proposal that waits for the council."""
-    story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by=resolve_by))
+    story = Story(council.app, council.clock, council.founded).begin(Ruleset(resolve_by=resolve_by))
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
         conditions.meet(story.as_("officer"), proposal, now)
     return story, proposal
 
 
-def minuted(council: Council) -> None:
+def close_and_sign_minutes(council: Council) -> None:
     """The session is closed, and its minutes stand."""
     council.close()
     council.draw()
     council.sign()
 
 
-def carries(council: Council) -> str:
+def carry_first_item(council: Council) -> str:
     """A session that carries its first item; its code."""
     council.convene()
     council.open()
@@ -43,17 +43,17 @@ def carries(council: Council) -> str:
     council.call()
     council.vote(yes=range(1, 17))
     council.declare()
-    minuted(council)
+    close_and_sign_minutes(council)
     return council.code
 
 
-def faults(council: Council, code: str, folder: Path) -> list[object]:
+def verify_bundle(council: Council, code: str, folder: Path) -> list[object]:
     """What `verify` finds in a bundle made now."""
     council.tick()
     (folder / "b.zip").write_bytes(b"".join(bundle.make(code)))
-    return asked(folder / "b.zip")[1]["findings"]
+    return run_verifier(folder / "b.zip")[1]["findings"]
 
 
-def table(name: str, year: int = 2026) -> list[dict[str, str]]:
+def read_open_data_table(name: str, year: int = 2026) -> list[dict[str, str]]:
     """The rows of a year's open data."""
     return list(csv.DictReader(io.StringIO(producing.files("FT-LH", year)[name].decode("utf-8-sig"))))

@@ -6,7 +6,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.roll.rules import RollLine
 
 
-def lines_of(place_id: int) -> list[RollLine]:
+def roll_lines(place_id: int) -> list[RollLine]:
     """The demo's roll as its own file would say it."""
     entries = queries.roll(place_id)
     names = queries.secrets([entry.person_id for entry in entries], "name")

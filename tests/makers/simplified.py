@@ -5,16 +5,16 @@ from datetime import timedelta
 
 from makers import conditions
 from makers.council import Council
-from makers.objecting import newest
+from makers.objecting import latest_notice
 from makers.proposals import TEXT, Story
-from makers.resolving import minuted
+from makers.resolving import close_and_sign_minutes
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.discussion.opinions.review_actions import Review, review_proposal
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 TEA = replace(TEXT, title="长者茶话会", kind="service", estimate=Money.yuan(6_000), location="活动室")
 
@@ -28,29 +28,29 @@ class Batch(Story):
         self.clock.move_to(max(at, self.now))
         self.council.tick()
 
-    @kept
+    @cached_state
     def review(self, words=TEA, who="resident01", **findings):
         proposal = self.seconded(words, who)
         with begin_write() as now:
             review_proposal(self.as_("officer"), proposal, Review(True, "已询价。", **findings), now)
         return proposal
 
-    @kept
+    @cached_state
     def close_window(self):
         self.go_to(cycles.phases(self.cycle_id)["proposing"].ends_at)
 
-    @kept
+    @cached_state
     def clear_notice(self, proposal, kind):
-        self.go_to(newest(proposal, kind).gate_unconfirmed_at + timedelta(minutes=1))
+        self.go_to(latest_notice(proposal, kind).gate_unconfirmed_at + timedelta(minutes=1))
         assert notices.newest(proposal.id, kind)[1].released_at
 
-    @kept
+    @cached_state
     def meet_conditions(self, *proposals):
         with begin_write() as now:
             for proposal in proposals:
                 conditions.meet(self.as_("officer"), proposal, now)
 
-    @kept
+    @cached_state
     def carry_all(self):
         """Hold a session that carries every item."""
         council = self.council
@@ -61,7 +61,7 @@ class Batch(Story):
             council.call(number)
             council.vote(number, yes=range(1, 15))
             council.declare(number)
-        minuted(council)
+        close_and_sign_minutes(council)
         council.tick()
 
     def approve(self, proposal):

@@ -9,11 +9,11 @@ from datetime import UTC, date, datetime, timedelta
 from random import Random
 
 from makers.honest import WORKS
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_rules, rules
 from micro_projects.supervision.audits.flags.identity import list_codes
-from micro_projects.supervision.audits.flags.money_rules import Bid, Paid
+from micro_projects.supervision.audits.flags.money_rules import Bid, PaymentTiming
 from micro_projects.supervision.audits.flags.peers.checks import find_leads
 from micro_projects.supervision.audits.flags.peers.rows import (
     Party,
@@ -71,7 +71,7 @@ class District:
             approved=cost,
             people={self.make_party(*person) for person in people.items()},
             location=f"{building}号楼{draw.choice(('北门', '架空层', '东侧空地'))}",
-            point=At(
+            point=Location(
                 114_000_000 + community * 9_000 + draw.randrange(8_000), 22_500_000 + draw.randrange(8_000)
             ),
             unsolved=sum(draw.random() < 0.15 for _ in range(20)) / 20,
@@ -168,7 +168,7 @@ class District:
             for w in records.works
         ]  # fmt: skip
         paid = [
-            Paid(s.code, 1, Money(1), s.at, s.at, s.at + timedelta(minutes=s.minutes))
+            PaymentTiming(s.code, 1, Money(1), s.at, s.at, s.at + timedelta(minutes=s.minutes))
             for s in records.steps
             if s.person.role == "payer"
         ]
@@ -274,7 +274,7 @@ def plant_split(district):
     for work in works:
         work.day, work.point = (
             day + timedelta(days=draw.randrange(100)),
-            At(point.lon + draw.randrange(600), point.lat),
+            Location(point.lon + draw.randrange(600), point.lat),
         )
         work.approved = int(LIMIT * draw.uniform(0.5, 1))
         district.award(work, [(int(work.approved * 0.93), "splitter")])

@@ -11,7 +11,7 @@ from micro_projects.extensions import db
 from micro_projects.founding import opening
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
-from support.walker import Walker
+from support.walker import FormClient
 
 PLACE = "SQ-LY"
 PASSWORD = "一句好记的话，只有我知道"
@@ -31,7 +31,7 @@ PEOPLE = {"members": "陈一 13800000002 3栋201\n林二，3栋202\n黄 三\n周
 
 
 def open_browser(app):
-    return Walker(app, app.extensions["settings"].base_url)
+    return FormClient(app, app.extensions["settings"].base_url)
 
 
 def run_wizard(app, **community):
@@ -49,7 +49,7 @@ def activate(app, name):
     """Return the browser of a role holder who has used their slip."""
     with app.app_context(), begin_write() as at:
         person = db.session.scalars(select(Person.id).where(Person.public_name == name)).one()
-        drawn = activation.draw([person])
+        drawn = activation.generate_codes([person])
         activation.put_in_force(CLOCK_ACTOR, places.place(PLACE).id, drawn, at)
     browser = open_browser(app)
     browser.submit(browser.submit("/activate", code=drawn[person]), password=PASSWORD)

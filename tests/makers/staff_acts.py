@@ -8,18 +8,18 @@ from makers.money_acts import WHY, pick
 from makers.pictures import picture
 from makers.projects import credit
 from micro_projects.community.files.actions import attach_file
-from micro_projects.community.files.exif import Told
+from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.preparing import prepare_photo
 from micro_projects.community.places import queries as places
 from micro_projects.execution.bank.accounts.actions import enter_project_account
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.funds.statement.closing_actions import close_year_early
 from micro_projects.execution.imported.actions import import_projects
-from micro_projects.execution.imported.opening_actions import Terms, confirm_balances
+from micro_projects.execution.imported.opening_actions import OpeningTerms, confirm_balances
 from micro_projects.execution.imported.planning import plan_import
 from micro_projects.execution.imported.queries import list_waiting
 from micro_projects.execution.imported.reading import read_ledger
-from micro_projects.execution.kinds.rules import Line
+from micro_projects.execution.kinds.rules import DeliveredItem
 from micro_projects.execution.project import parties, queries
 from micro_projects.execution.providers import actions as providers
 from micro_projects.execution.purchases import actions as purchases
@@ -44,7 +44,7 @@ def make_receipts(works, by, now):
 
 
 def record_purchase(works, by, now, n):
-    lines, photos = [Line(works.today(), "折叠凳", 40)], [(make_photo(), Told())]
+    lines, photos = [DeliveredItem(works.today(), "折叠凳", 40)], [(make_photo(), ExifData())]
     purchase = purchases.Purchase("shop", WHY, lines, photos, make_receipts(works, by, now))
     purchases.record_purchase(by, works.project, purchase, now)
 
@@ -62,13 +62,13 @@ def set_on_paper(works, by, now, n):
 
 
 def enter_paper(works, by, now, n):
-    contractor = parties.firm_of(by, works.project)
+    contractor = parties.get_represented_contractor(by, works.project)
     providers.enter_paper(by, works.project, contractor, "request_payment", attach_scan(works, by, now), now)
 
 
 def enter_account(works, by, now, n):
-    holder = parties.firm_of(by, works.project).name
-    enter_project_account(by, works.project, holder, Details(NUMBERS[1], "建设银行深圳青禾支行"), now)
+    holder = parties.get_represented_contractor(by, works.project).name
+    enter_project_account(by, works.project, holder, AccountDetails(NUMBERS[1], "建设银行深圳青禾支行"), now)
 
 
 def import_ledger(works, by, now, n):
@@ -76,7 +76,7 @@ def import_ledger(works, by, now, n):
 
 
 def confirm_opening(works, by, now, n):
-    terms = Terms(queries.contractor(credit(1)), "", works.today(), works.today())
+    terms = OpeningTerms(queries.contractor(credit(1)), "", works.today(), works.today())
     confirm_balances(by, pick(list_waiting([works.project.path], 1), n), terms, now, from_budget=True)
 
 

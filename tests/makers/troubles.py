@@ -14,14 +14,14 @@ from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.lists.table import Entry
 from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
 from micro_projects.neighbourhood.service_requests.actions import VISITOR
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.troubles import actions, proposing_actions
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.rules import Text
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 DUTIES = (
     Entry("路灯不亮", "灯坏了 没有灯 黑漆漆", "街道城建办", "officer", "", 3, "城市照明管理规定"),
@@ -49,7 +49,7 @@ class Neighbourhood(Works):
 
     matter_code: str = ""
 
-    @kept
+    @cached_state
     def listed(self) -> Neighbourhood:
         """The district's duties, the community's services; worker3 is the first grid's own."""
         with begin_write() as now:
@@ -65,20 +65,20 @@ class Neighbourhood(Works):
 
     def trouble(
         self, text: str = "路灯不亮", who: str = "resident05", grid: str = GRID, **more: Any
-    ) -> Matter:
+    ) -> ServiceRequest:
         """Somebody reports something in a grid; nobody signed in for an empty name."""
         with begin_write() as now:
             by = self.as_(who) if who else VISITOR
             spot = Spot(grid=grid)
             return actions.report(by, places.place("FT-LH"), text, now, spot=spot, **more)
 
-    def answer(self, matter: Matter, who: str, text: str = "已经修好") -> Matter:
+    def answer(self, matter: ServiceRequest, who: str, text: str = "已经修好") -> ServiceRequest:
         """The office that holds it answers."""
         with begin_write() as now:
             handling_actions.answer(self.as_(who), matter, text, now)
         return self.read(matter)
 
-    def says(self, matter: Matter, solved: bool, who: str = "resident05") -> Matter:
+    def says(self, matter: ServiceRequest, solved: bool, who: str = "resident05") -> ServiceRequest:
         """A reporter's word."""
         with begin_write() as now:
             if solved:
@@ -87,19 +87,19 @@ class Neighbourhood(Works):
                 reply_actions.deny(self.as_(who), matter, "还是老样子", now)
         return self.read(matter)
 
-    def read(self, matter: Matter) -> Matter:
+    def read(self, matter: ServiceRequest) -> ServiceRequest:
         """A matter as it stands now."""
         code = matter.code
         db.session.rollback()
         db.session.expire_all()
-        return queries.matter(code)
+        return queries.by_code(code)
 
     def draft(self, words: Text = TEXT, who: str = "resident01") -> Proposal:
         """A draft made of a matter that is too dear, when `matter_code` names one; then `words` complete it."""
         if not self.matter_code:
             return super().draft(words, who)
         with begin_write() as now:
-            proposal = proposing_actions.propose(self.as_(who), queries.matter(self.matter_code), now)
+            proposal = proposing_actions.propose(self.as_(who), queries.by_code(self.matter_code), now)
         with begin_write() as now:
             proposal_actions.edit(self.as_(who), proposal, words, now)
         return proposal
@@ -112,14 +112,14 @@ SELECT (SELECT MAX(id) FROM subject) + i, s.kind, CAST(:prefix AS TEXT) || ((SEL
 """
 
 
-def many(like: Matter, most: int) -> None:
+def insert_request_copies(like: ServiceRequest, most: int) -> None:
     """As many more of the same, dispatched: rows, without the acts that would have made them."""
     params = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
     with begin_write():
         first = db.session.scalars(db.text("SELECT MAX(id) + 1 FROM subject")).one()
         db.session.execute(db.text(_SUBJECTS), params)
         for table, key, own in (("matter", "id", "s.id"), ("matter_turn", "matter_id", "s.id")):
-            columns = [c.name for c in Matter.metadata.tables[table].columns if c.name != "id"]
+            columns = [c.name for c in ServiceRequest.metadata.tables[table].columns if c.name != "id"]
             start = {"state": "'reported'", key: own}
             taken = [start.get(name, f"m.{name}") for name in columns]
             into = ["id", *columns] if table == "matter" else columns

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.each_database
 ERASED, MOVED, DEAD = PEOPLE = 1, 2, 3
 
 
-def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
+def test_migration_clears_household_and_login_of_erased_people_only(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0039")
     with old_rows(engine) as rows:

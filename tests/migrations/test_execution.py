@@ -25,14 +25,14 @@ def database_url(databases: Any, database_kind: str) -> str:
     engine = create_engine(url, poolclass=sa.NullPool)
     migrations.upgrade(engine, "0004")
     with old_rows(engine) as rows:
-        _place(rows)
-        _done(rows)
-        _under_way(rows)
+        _insert_base_rows(rows)
+        _insert_closed_project(rows)
+        _insert_active_projects(rows)
     engine.dispose()
     return url
 
 
-def _place(rows: OldRows) -> None:
+def _insert_base_rows(rows: OldRows) -> None:
     rows.put("place", id=1, level="community", path="QH/")
     for person in range(1, 5):
         rows.put("person", id=person, token=f"p{person}")
@@ -50,7 +50,7 @@ def _place(rows: OldRows) -> None:
     rows.put("contractor", id=1, person_id=FIRM, credit_code="C1", name="甲")
 
 
-def _done(rows: OldRows) -> None:
+def _insert_closed_project(rows: OldRows) -> None:
     opened = {"opened_at": AT, "method": "several", "project_id": CLOSED}
     rows.put("procurement", id=1, **opened)
     rows.put("quotation", id=1, amount=500)
@@ -93,7 +93,7 @@ def _done(rows: OldRows) -> None:
     )
 
 
-def _under_way(rows: OldRows) -> None:
+def _insert_active_projects(rows: OldRows) -> None:
     failed = {"failed_at": AT, "failed_text": "扶手松动", "requested_by": FIRM}
     rows.put("acceptance", id=1, project_id=RECTIFYING, **failed)
     rows.put("check_item", id=1, number=1, text="扶手", passed=False)
@@ -111,27 +111,27 @@ def _under_way(rows: OldRows) -> None:
     rows.put("evaluation_answer", evaluation_id=2, entry_id=3, solved=False, satisfaction=1)
 
 
-def test_old_projects_are_read_by_todays_rooms(inside: Any) -> None:
+def test_projects_from_schema_0004_are_readable_after_upgrade(inside: Any) -> None:
     migrations.upgrade(db.engine)
-    work_and_money()
-    quotations()
-    acceptances()
-    evaluations()
+    check_work_and_payments()
+    check_quotations()
+    check_acceptances()
+    check_evaluations()
     db.session.remove()  # PostgreSQL waits for whoever still reads
     migrations.downgrade(db.engine, "0004")
     migrations.upgrade(db.engine)
-    work_and_money()
-    evaluations()
+    check_work_and_payments()
+    check_evaluations()
 
 
-def work_and_money() -> None:
+def check_work_and_payments() -> None:
     from micro_projects.execution.funds.statement import closing_queries
     from micro_projects.execution.milestones import queries as evidence_queries
     from micro_projects.execution.milestones.models import Milestone
     from micro_projects.execution.payments.models import PaymentRequest
     from micro_projects.execution.project import queries
 
-    [evidence] = evidence_queries.shown(1)
+    [evidence] = evidence_queries.history(1)
     assert [attachment.file.id for attachment in evidence.files] == [1]
     contract, milestone = queries.contract(CLOSED), db.session.get_one(Milestone, 1)
     assert contract is not None
@@ -143,7 +143,7 @@ def work_and_money() -> None:
     assert month.closing.ends_at.isoformat() == "2025-12-31T16:00:00+00:00"
 
 
-def quotations() -> None:
+def check_quotations() -> None:
     """Opened ones stay; one that waits is sealed, and only the invitation's key reads it."""
     from micro_projects.execution.procurement import keys as procurement_keys
     from micro_projects.execution.procurement import queries as procurement_queries
@@ -161,23 +161,23 @@ def quotations() -> None:
     assert (quoted.fen, quoted.text, quoted.contractor) == (700, "包安装", "C1")
 
 
-def acceptances() -> None:
+def check_acceptances() -> None:
     """What failed is to be mended item by item; what stands still says why."""
     from micro_projects.execution.acceptance import queries as acceptance_queries
     from micro_projects.execution.project import queries
-    from micro_projects.execution.project.models import Wait
+    from micro_projects.execution.project.models import ProjectTask
 
     items = queries.check_items(1)
     assert [item.state for item in items] == ["failed", "passed"]
     assert acceptance_queries.newest_faults([1]) == {1: "扶手松动"}
-    waits = db.session.scalars(sa.select(Wait).where(Wait.met_at.is_(None))).all()
+    waits = db.session.scalars(sa.select(ProjectTask).where(ProjectTask.met_at.is_(None))).all()
     assert [(wait.what, wait.ref_id, wait.title) for wait in waits] == [("rectify", 1, "扶手")]
     pause = queries.pause(SUSPENDED)
     assert pause is not None
     assert pause.reason == "台风"
 
 
-def evaluations() -> None:
+def check_evaluations() -> None:
     """Nobody's name stands beside an answer any more; who has answered, and everybody else, is still known."""
     from micro_projects.supervision.evaluations import checks, queries
 
@@ -188,7 +188,7 @@ def evaluations() -> None:
         "solved",
         "satisfaction",
     }
-    [course] = queries.courses(CLOSED)
+    [course] = queries.list_rounds(CLOSED)
     evaluation = course.evaluation
     assert evaluation is not None
     assert (
@@ -199,5 +199,5 @@ def evaluations() -> None:
         evaluation.solved,
     ) == (4, 2, 2, 9, True)
     assert queries.has_answered(2, 3)
-    assert {line.person_id for line in queries.silent(2)} == {1, 2, 4}
+    assert {line.person_id for line in queries.list_pending_invitees(2)} == {1, 2, 4}
     assert list(checks.answers()) == []

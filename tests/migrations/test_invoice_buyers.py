@@ -10,7 +10,7 @@ pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 STORED = "SELECT i.seller, i.total, c.tax FROM invoice i JOIN invoice_correction c USING (payment_id)"
 
 
-def test_an_invoice_keeps_its_correction_and_its_guards(databases, database_kind):
+def test_migration_0051_keeps_invoices_corrections_and_triggers(databases, database_kind):
     engine = sa.create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0050")
     with old_rows(engine) as rows:

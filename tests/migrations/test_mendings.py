@@ -15,7 +15,7 @@ PAID_FOR = (
 )
 
 
-def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) -> None:
+def test_migration_0036_keeps_repairs_payments_and_triggers(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0035")
     with old_rows(engine) as rows:

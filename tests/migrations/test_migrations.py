@@ -36,7 +36,7 @@ def engine(databases, database_kind):
     migrated_engine.dispose()
 
 
-def test_a_migrated_database_is_what_the_models_say_and_a_missing_guard_is_seen(engine):
+def test_migrated_schema_matches_models_and_missing_trigger_is_detected(engine):
     assert is_newest(engine)
     with engine.connect() as connection:
         assert migrations.differences(connection) == []
@@ -53,13 +53,13 @@ def test_a_migrated_database_is_what_the_models_say_and_a_missing_guard_is_seen(
         assert ("trigger", "journal_no_delete") in migrations.differences(connection)
 
 
-def test_checks_are_those_of_the_models(engine, databases, database_kind):
+def test_migrated_constraints_indexes_and_statistics_targets_match_models(engine, databases, database_kind):
     model_engine = create_engine(databases.bare(database_kind), poolclass=NullPool)
     with model_engine.begin() as connection:
         Base.metadata.create_all(connection)
-    assert checks(engine) == checks(model_engine)
+    assert read_check_constraints(engine) == read_check_constraints(model_engine)
     assert read_indexes(engine) == read_indexes(model_engine)
-    assert listed_values(engine) == listed_values(model_engine)
+    assert read_statistics_targets(engine) == read_statistics_targets(model_engine)
     model_engine.dispose()
 
 
@@ -74,7 +74,7 @@ def read_indexes(engine):
         return {sql for (sql,) in connection.exec_driver_sql(query) if " WHERE " in sql}
 
 
-def listed_values(engine):
+def read_statistics_targets(engine):
     """Of which columns PostgreSQL is told how many values to list."""
     if engine.dialect.name == "sqlite":
         return None
@@ -83,7 +83,7 @@ def listed_values(engine):
         return set(connection.exec_driver_sql(query))
 
 
-def checks(engine):
+def read_check_constraints(engine):
     """Every table's checks, by name."""
     found = inspect(engine).get_multi_check_constraints()
     return {
@@ -93,7 +93,7 @@ def checks(engine):
     }
 
 
-def test_down_takes_everything_away_and_up_brings_it_back(engine):
+def test_full_downgrade_drops_all_tables_and_upgrade_restores_them(engine):
     tables = set(inspect(engine).get_table_names())
     migrations.downgrade(engine)
     assert set(inspect(engine).get_table_names()) <= {"alembic_version"}
@@ -101,7 +101,7 @@ def test_down_takes_everything_away_and_up_brings_it_back(engine):
     assert set(inspect(engine).get_table_names()) == tables
 
 
-def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_path, monkeypatch):
+def test_generated_drop_column_migration_is_reversible_and_keeps_triggers(engine, tmp_path, monkeypatch):
     """A table that many guards speak of has a column that the models know nothing of."""
     shutil.copytree(migrations.FOLDER, tmp_path / "migrations", ignore=shutil.ignore_patterns("__pycache__"))
     monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
@@ -110,8 +110,8 @@ def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_pa
         triggers = migrations.triggers_in(connection)
     with engine.connect() as connection:
         migrations.write(connection, "drop_remark")
-    assert up_to("head", engine, migrations.upgrade) == (False, triggers)
-    assert up_to("-1", engine, migrations.downgrade) == (True, triggers)
+    assert migrate_and_inspect("head", engine, migrations.upgrade) == (False, triggers)
+    assert migrate_and_inspect("-1", engine, migrations.downgrade) == (True, triggers)
 
 
 @pytest.mark.parametrize("new_trigger", [False, True])
@@ -140,7 +140,7 @@ def test_a_new_nullable_column_is_added_without_recreating_triggers(
         assert migrations.triggers_in(connection) == triggers
 
 
-def up_to(revision, engine, run_migration):
+def migrate_and_inspect(revision, engine, run_migration):
     """Whether the column is there afterwards, and every guard."""
     run_migration(engine, revision)
     with engine.connect() as connection:
@@ -148,7 +148,7 @@ def up_to(revision, engine, run_migration):
         return "remark" in columns, migrations.triggers_in(connection)
 
 
-def test_a_release_may_start_on_the_database_of_a_later_one(engine):
+def test_schema_of_later_release_counts_as_up_to_date(engine):
     """Machines are renewed one by one: whichever is not yet may be started anew meanwhile."""
     with engine.begin() as connection:
         connection.exec_driver_sql("UPDATE alembic_version SET version_num = '9999'")

@@ -13,13 +13,13 @@ pytestmark = pytest.mark.each_database
 STRANGER, MARKED, RESIDENT, SIGNED_IN = 1, 2, 3, 4
 
 
-def marked(engine: sa.Engine) -> list[int]:
+def marked_objector_ids(engine: sa.Engine) -> list[int]:
     with engine.connect() as connection:
         query = "SELECT person_id FROM person_secret WHERE kind = 'objector' ORDER BY person_id"
         return list(connection.scalars(sa.text(query)))
 
 
-def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, database_kind) -> None:
+def test_migration_marks_staff_entered_objectors_not_on_roll_once(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0037")
     with old_rows(engine) as rows:
@@ -33,6 +33,6 @@ def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, databas
             own = {"id": number, "number": number, "code": str(number), "person_id": person}
             rows.put("objection", **own, **fields, state="withdrawn", office="officer", level=0)
     migrations.upgrade(engine)
-    assert marked(engine) == [STRANGER, MARKED]
+    assert marked_objector_ids(engine) == [STRANGER, MARKED]
     migrations.downgrade(engine, "0037")
-    assert marked(engine) == [MARKED]
+    assert marked_objector_ids(engine) == [MARKED]

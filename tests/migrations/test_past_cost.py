@@ -18,7 +18,7 @@ def costs(engine: sa.Engine) -> list[int]:
         return list(connection.scalars(sa.text("SELECT cost FROM past_project ORDER BY project_id")))
 
 
-def test_the_cost_includes_what_was_left_owed(databases, database_kind) -> None:
+def test_migration_adds_amount_owed_to_past_project_cost(databases, database_kind) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0035")
     with old_rows(engine) as rows:

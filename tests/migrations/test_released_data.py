@@ -18,10 +18,10 @@ from click.testing import CliRunner
 from flask import Flask
 from pypdf import PdfReader
 from sqlalchemy import select
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 from werkzeug.exceptions import HTTPException
 
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.demo import snapshot
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
@@ -35,7 +35,7 @@ from support.founded import PASSWORD
 OPENED = Path(__file__).with_name("first_release_opened.txt")
 """What that release itself opened of it: for whom (``-``: anybody), the address, its type, and the keys of JSON."""
 HERE = "http://127.0.0.1"
-A_KIND = 1
+PAGES_PER_ENDPOINT = 1
 """How many pages of each kind are opened."""
 
 
@@ -64,7 +64,7 @@ def migrated(environment: dict[str, str], left: datetime, monkeypatch: pytest.Mo
     """What the manual says to do first."""
     for name, value in {**environment, "MICRO_PROJECTS_CLOCK": left.isoformat()}.items():
         monkeypatch.setenv(name, value)
-    run = CliRunner().invoke(attach(), ["init"])
+    run = CliRunner().invoke(register_commands(), ["init"])
     assert run.exit_code == 0, run.output
 
 
@@ -90,7 +90,7 @@ def before(home: Path, left: datetime) -> dict[str, Counter[Any]]:
         ("fourth_release", {True, False}),
     ],
 )
-def test_it_is_whole_after_init_and_its_pages_open(
+def test_released_data_survives_upgrade_and_pages_open(
     before: dict[str, Counter[Any]], migrated: None, home: Path, app: Flask, client: Client, gated: set[bool]
 ) -> None:
     with closing(sqlite3.connect(home / snapshot.DATABASE)) as new:
@@ -101,13 +101,13 @@ def test_it_is_whole_after_init_and_its_pages_open(
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
         assert set(map(tuple, db.session.execute(gates))) == {(is_gated, is_gated) for is_gated in gated}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
-    opened = Counter(endpoint for endpoint, _ in walk(app, client))
+    opened = Counter(endpoint for endpoint, _ in crawl_pages(app, client))
     assert len(opened) > 60, opened
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", ["first_release"])
-def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app: Flask) -> None:
+def test_first_release_urls_still_open_with_all_json_keys(migrated: None, app: Flask) -> None:
     clients = {"-": app.test_client()}
     for who, path, kind, *old_keys in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):
         if who not in clients:
@@ -115,7 +115,7 @@ def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app:
             clients[who].post("/sign-in", data={"login": who, "password": PASSWORD, "next": ""})
         answer = clients[who].get(path)
         assert (answer.status_code, answer.mimetype) == (200, kind), (who, path)
-        assert set(old_keys) - set(keys(answer.json)) == set(), path
+        assert set(old_keys) - set(json_key_paths(answer.json)) == set(), path
 
 
 @pytest.mark.slow
@@ -134,30 +134,30 @@ def test_unit_prices_signed_by_an_earlier_release_are_shown_in_yuan(
         texts["bundle"] = archive.read("index.html").decode()
 
     assert [name for name, text in texts.items() if "¥1,015.00" not in text] == []
-    assert asked(tmp_path / "bundle.zip")[0] == 0
+    assert run_verifier(tmp_path / "bundle.zip")[0] == 0
 
 
 def test_a_released_bundle_with_unit_prices_in_fen_still_verifies() -> None:
     path = Path(__file__).with_name("fourth_release_bundle.zip")
     with ZipFile(path) as archive:
         assert "<td>101500</td>" in archive.read("index.html").decode()
-    status, report = asked(path)
+    status, report = run_verifier(path)
     assert (status, report["findings"]) == (0, [])
     assert "index.html" not in {line["where"] for line in report["cannot"]}
 
 
-def keys(value: Any, above: str = "") -> Iterator[str]:
+def json_key_paths(value: Any, above: str = "") -> Iterator[str]:
     """The way to each key, such as ``.rows[].code``."""
     if isinstance(value, dict):
         for key, inner in value.items():
             yield f"{above}.{key}"
-            yield from keys(inner, f"{above}.{key}")
+            yield from json_key_paths(inner, f"{above}.{key}")
     elif isinstance(value, list):
         for inner in value:
-            yield from keys(inner, f"{above}[]")
+            yield from json_key_paths(inner, f"{above}[]")
 
 
-def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
+def crawl_pages(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
     """Follow links from the home page: some pages of each kind, each of which must open."""
     seen: Counter[str] = Counter()
     with app.app_context():
@@ -170,7 +170,7 @@ def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
             endpoint = str(routes.match(urlsplit(path).path)[0])
         except HTTPException:
             endpoint = f"no page at {path}"  # then `get` says so
-        if path in visited or seen[endpoint] >= A_KIND or endpoint == "static":
+        if path in visited or seen[endpoint] >= PAGES_PER_ENDPOINT or endpoint == "static":
             continue
         visited.add(path)
         seen[endpoint] += 1

@@ -17,31 +17,33 @@ FIRST = {
 }
 
 
-def all_of(engine: sa.Engine) -> tuple[object, ...]:
+def read_rows_and_triggers(engine: sa.Engine) -> tuple[object, ...]:
     with engine.connect() as connection:
         rows = [connection.exec_driver_sql(f"SELECT * FROM {table} ORDER BY id").all() for table in KEPT]
         return rows, migrations.triggers_in(connection)
 
 
-def test_rows_stay_and_a_second_one_bars_the_way_back(databases, database_kind) -> None:
+def test_migration_0048_keeps_rows_and_refuses_downgrade_with_repeated_records(
+    databases, database_kind
+) -> None:
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0047")
     with old_rows(engine) as rows:
         for table, fields in FIRST.items():
             rows.put(table, id=7, **fields)
         rows.put("by_election", vacancy_id=7, how="elected", state="announced")
-    before = all_of(engine)
+    before = read_rows_and_triggers(engine)
     for move, to in (
         (migrations.upgrade, "0048"),
         (migrations.downgrade, "0047"),
         (migrations.upgrade, "0048"),
     ):
         move(engine, to)
-        assert all_of(engine) == before
+        assert read_rows_and_triggers(engine) == before
     for table, why in (("seat_vacancy", "vacant twice"), ("suspension", "on notice again")):
         with old_rows(engine) as rows:
             rows.put(table, **FIRST[table])
-        before = all_of(engine)
+        before = read_rows_and_triggers(engine)
         with pytest.raises(ValueError, match=why):
             migrations.downgrade(engine, "0047")
-        assert all_of(engine) == before
+        assert read_rows_and_triggers(engine) == before

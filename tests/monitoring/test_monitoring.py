@@ -32,7 +32,7 @@ def scrape(client):
     return {" ".join((s.name.removeprefix("micro_projects_"), *s.labels.values())): s.value for s in samples}
 
 
-def test_every_response_has_an_id_of_our_own(client):
+def test_every_response_has_unique_server_generated_request_id(client):
     paths = ("/", "/desk", "/healthz", "/static/css/site.css", "/nowhere")
     responses = [client.get(path, headers={"X-Request-ID": "13800000000"}, buffered=True) for path in paths]
     assert len({response.headers["X-Request-ID"] for response in responses}) == len(paths)
@@ -40,7 +40,7 @@ def test_every_response_has_an_id_of_our_own(client):
 
 
 @pytest.mark.logs_errors
-def test_an_error_has_one_id_on_page_and_log_and_json_quotes_no_input(inside, client):
+def test_error_page_and_json_log_share_request_id_and_log_omits_input(inside, client):
     sql("ALTER TABLE project_wait RENAME TO gone")
     handler = logging.StreamHandler(StringIO())
     handler.setFormatter(JsonFormatter())
@@ -60,7 +60,7 @@ def test_an_error_has_one_id_on_page_and_log_and_json_quotes_no_input(inside, cl
     assert "no such table" not in text
 
 
-def test_any_text_line_in_a_request_names_it(app):
+def test_text_log_line_includes_request_id(app):
     record = logging.makeLogRecord({"msg": "failed"})
     assert TextFormatter().format(record) == "failed"
     with app.test_request_context():
@@ -72,7 +72,7 @@ def test_metrics_need_the_token(client):
         assert client.get("/metrics", headers={"Authorization": header}).status_code == 401
 
 
-def test_metrics_follow_requests_writes_and_the_signer(inside, client, founded, clock):
+def test_metrics_track_requests_lock_waits_and_signer_lag(inside, client, founded, clock):
     sign_due(inside)
     before = scrape(client)
     client.get("/projects/13800000000")
@@ -86,7 +86,7 @@ def test_metrics_follow_requests_writes_and_the_signer(inside, client, founded, 
     assert not any("13800000000" in name for name in after)
 
 
-def test_a_backup_resets_its_age(client, environment, tmp_path):
+def test_backup_resets_backup_age_metric(client, environment, tmp_path):
     assert scrape(client)["backup_age_seconds"] == math.inf
     assert CliRunner().invoke(cli, ["backup", str(tmp_path / "backup")], env=environment).exit_code == 0
     assert math.isfinite(scrape(client)["backup_age_seconds"])

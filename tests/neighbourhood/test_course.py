@@ -6,9 +6,9 @@ from contextlib import contextmanager
 
 import pytest
 
-from makers.matters import Reported
+from makers.matters import ServiceRequestScenario
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import queries as people
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.ending import retention_actions
@@ -20,8 +20,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.neighbourhood.checks import solved_by_reporter
 from micro_projects.neighbourhood.service_requests import handling_actions, queries, reply_actions
-from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, Stranger
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE, GuestReporter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.web.transactions import begin_write
 
@@ -36,25 +36,25 @@ def refused(code: str):
     db.session.rollback()
 
 
-def acts(service_request: Matter) -> list[str]:
-    return [turn.act for turn in queries.turns(service_request.id)]
+def history_actions(service_request: ServiceRequest) -> list[str]:
+    return [turn.act for turn in queries.list_history_entries(service_request.id)]
 
 
-def told(works: Reported, login: str, text: str) -> bool:
-    query = db.select(Letter.msgid).where(Letter.person_id == works.as_(login).id)
+def was_notified(works: ServiceRequestScenario, login: str, text: str) -> bool:
+    query = db.select(Notification.msgid).where(Notification.person_id == works.as_(login).id)
     return any(text in msgid for msgid in db.session.scalars(query))
 
 
 @pytest.mark.fast
-def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Reported) -> None:
+def test_defect_is_assigned_to_contractor_and_closed_only_by_reporter(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report()
     assert (service_request.kind, service_request.office, service_request.state) == (
         "defect",
         "contractor",
         "dispatched",
     )
-    assert told(in_use, "contractor1", "由您办理")
-    assert told(in_use, "worker1", "请您一起留意")
+    assert was_notified(in_use, "contractor1", "由您办理")
+    assert was_notified(in_use, "worker1", "请您一起留意")
     for login in ("worker1", "contractor2", "officer"):
         with refused("matter_not_yours"), begin_write() as now:
             handling_actions.answer(in_use.as_(login), service_request, "好了", now)
@@ -67,25 +67,27 @@ def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Repo
     with refused("wrong_state"):  # it was said; the next question comes in four weeks
         in_use.solved(service_request)
     in_use.pass_days(28)
-    assert told(in_use, "resident05", "答复四周了")
+    assert was_notified(in_use, "resident05", "答复四周了")
     service_request = in_use.solved(in_use.read(service_request))
     assert (service_request.state, service_request.due_at) == ("closed", None)
-    assert acts(service_request) == ["report", "answer", "confirm", "ask_again", "confirm"]
+    assert history_actions(service_request) == ["report", "answer", "confirm", "ask_again", "confirm"]
     assert project_hooks.count_contractor_defects(service_request.firm_id) == (1, 1, 0)
 
 
 @pytest.mark.fast
-def test_no_reply_counts_as_neither(in_use: Reported) -> None:
+def test_request_without_reporter_reply_ends_neither_solved_nor_failed(
+    in_use: ServiceRequestScenario,
+) -> None:
     service_request = in_use.answer(in_use.report(), "contractor1")
     in_use.pass_days(90)  # down for three months: asked once, and given its time to reply
     service_request = in_use.read(service_request)
     assert (service_request.state, service_request.asked) == ("answered", 2)
     in_use.pass_days(90)
     assert in_use.read(service_request).state == "silent"
-    assert acts(service_request) == ["report", "answer", "ask_again"]
+    assert history_actions(service_request) == ["report", "answer", "ask_again"]
 
 
-def test_no_opens_it_twice_and_then_it_is_published_as_not_solved(in_use: Reported) -> None:
+def test_request_reopens_twice_then_ends_as_unsolved(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.not_solved(in_use.answer(in_use.report(), "contractor1"))
     assert (service_request.state, service_request.office, service_request.reopened) == (
         "dispatched",
@@ -105,14 +107,14 @@ def test_no_opens_it_twice_and_then_it_is_published_as_not_solved(in_use: Report
     assert (service_request.state, service_request.due_at) == ("failed", None)
 
 
-def test_what_is_late_goes_one_level_up_once_however_long_the_pause(in_use: Reported) -> None:
+def test_overdue_request_escalates_one_level_per_scheduler_run(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report()
     in_use.pass_days(40)
     service_request = in_use.read(service_request)
     assert service_request.office == "worker"
     assert service_request.due_at is not None
     assert service_request.due_at > in_use.now
-    assert acts(service_request) == ["report", "overdue"]
+    assert history_actions(service_request) == ["report", "overdue"]
     assert project_hooks.count_contractor_defects(service_request.firm_id) == (1, 0, 1)
     assert db.session.scalars(db.select(Suspension.ground)).all() == ["defect"]  # on notice first
     for office in ("officer", "district", "district"):
@@ -122,7 +124,7 @@ def test_what_is_late_goes_one_level_up_once_however_long_the_pause(in_use: Repo
 
 
 @pytest.mark.fast
-def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> None:
+def test_integrity_complaint_is_never_assigned_to_person_named(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
     assert (service_request.kind, service_request.office) == ("concern", "affairs")
     member = in_use.as_("affairs")
@@ -132,7 +134,7 @@ def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> Non
         handling_actions.answer(member, named, "没有这回事", now)
 
 
-def test_danger_goes_to_the_worker_who_passes_it_on_once_it_is_safe(in_use: Reported) -> None:
+def test_hazard_goes_to_worker_then_contractor_who_may_return_it_once(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report("danger", "扶手断了，老人会摔")
     assert (service_request.kind, service_request.office) == ("defect", "worker")
     assert service_request.due_at is not None
@@ -151,12 +153,12 @@ def test_danger_goes_to_the_worker_who_passes_it_on_once_it_is_safe(in_use: Repo
         handling_actions.send_back(in_use.as_("contractor1"), in_use.read(service_request), "还是不修", now)
 
 
-def test_two_about_the_same_thing_go_on_as_one(in_use: Reported) -> None:
+def test_duplicate_requests_can_be_merged(in_use: ServiceRequestScenario) -> None:
     first, second = in_use.report(), in_use.report(text="椅子坏了", who="resident06")
     with begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), second, first, now)
     assert in_use.read(second).state == "joined"
-    assert told(in_use, "resident06", "别人也反映过")
+    assert was_notified(in_use, "resident06", "别人也反映过")
     with refused("matter_not_same"), begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), first, in_use.read(second), now)
     concern = in_use.report(topic="other", who="resident07")
@@ -167,7 +169,9 @@ def test_two_about_the_same_thing_go_on_as_one(in_use: Reported) -> None:
 
 
 @pytest.mark.parametrize("other_is", ["newer", "a_danger", "answered"])
-def test_a_firm_does_not_join_its_way_out_of_its_limit(in_use: Reported, other_is: str) -> None:
+def test_contractor_cannot_evade_deadline_by_merging_requests(
+    in_use: ServiceRequestScenario, other_is: str
+) -> None:
     old = in_use.report()
     in_use.pass_days(2)
     other = in_use.report("danger" if other_is == "a_danger" else "work", "扶手断了", who="resident06")
@@ -176,10 +180,10 @@ def test_a_firm_does_not_join_its_way_out_of_its_limit(in_use: Reported, other_i
     with refused("matter_joined_later"), begin_write() as now:
         handling_actions.join(in_use.as_("contractor1"), in_use.read(old), in_use.read(other), now)
     in_use.pass_days(40)
-    assert acts(old) == ["report", "overdue"]
+    assert history_actions(old) == ["report", "overdue"]
 
 
-def test_an_office_joins_the_newer_to_the_older(in_use: Reported) -> None:
+def test_staff_can_merge_only_newer_request_into_older(in_use: ServiceRequestScenario) -> None:
     old = in_use.report("other")
     in_use.pass_days(2)
     new = in_use.report("other", who="resident06")
@@ -190,7 +194,9 @@ def test_an_office_joins_the_newer_to_the_older(in_use: Reported) -> None:
 
 
 @pytest.mark.parametrize("answered", [False, True])
-def test_a_complaint_is_not_joined_to_what_lies_with_whom_it_names(in_use: Reported, answered: bool) -> None:
+def test_complaint_cannot_be_merged_into_request_handled_by_person_named(
+    in_use: ServiceRequestScenario, answered: bool
+) -> None:
     held = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
     if answered:
         in_use.answer(held, "affairs")
@@ -200,7 +206,9 @@ def test_a_complaint_is_not_joined_to_what_lies_with_whom_it_names(in_use: Repor
         handling_actions.join(in_use.as_("officer"), in_use.read(named), in_use.read(held), now)
 
 
-def test_who_is_named_in_a_joined_complaint_does_not_answer_it_later(in_use: Reported) -> None:
+def test_person_named_in_merged_complaint_cannot_answer_after_escalation(
+    in_use: ServiceRequestScenario,
+) -> None:
     first = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
     named = in_use.report("honesty", f"{in_use.as_('officer').name}收了礼", who="resident06")
     with begin_write() as now:
@@ -211,7 +219,7 @@ def test_who_is_named_in_a_joined_complaint_does_not_answer_it_later(in_use: Rep
     assert in_use.answer(in_use.read(first), "officer2").state == "answered"
 
 
-def test_complaints_are_not_joined_that_together_name_all_who_could_answer(in_use: Reported) -> None:
+def test_merging_complaints_is_refused_if_no_eligible_handler_remains(in_use: ServiceRequestScenario) -> None:
     member, officer, other = (in_use.as_(login).name for login in ("affairs", "officer", "officer2"))
     first = in_use.report("honesty", f"{member}和{officer}收了礼")
     second = in_use.report("honesty", f"{member}和{other}收了礼", who="resident06")
@@ -219,7 +227,7 @@ def test_complaints_are_not_joined_that_together_name_all_who_could_answer(in_us
         handling_actions.join(in_use.as_("officer"), second, first, now)
 
 
-def test_a_defect_keeps_the_retention(in_use: Reported) -> None:
+def test_open_defect_blocks_retention_payment(in_use: ServiceRequestScenario) -> None:
     in_use.settled()
     service_request = in_use.report()
     project = in_use.project
@@ -233,7 +241,7 @@ def test_a_defect_keeps_the_retention(in_use: Reported) -> None:
     in_use.paid("retention", 300)
 
 
-def test_what_the_firm_says_it_mended_is_not_given_to_another(in_use: Reported) -> None:
+def test_defect_reported_as_fixed_cannot_be_given_to_other_contractor(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.answer(in_use.report(), "contractor1")
     in_use.pass_days(20)
     other = projects.contractor_of(in_use.as_("contractor2").id)
@@ -242,7 +250,7 @@ def test_what_the_firm_says_it_mended_is_not_given_to_another(in_use: Reported) 
     def order_repair() -> None:
         with begin_write() as now:
             args = (service_request.id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
+            retention_actions.order_repair(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("said_to_be_mended"):
         order_repair()
@@ -252,7 +260,7 @@ def test_what_the_firm_says_it_mended_is_not_given_to_another(in_use: Reported) 
 
 
 @pytest.mark.each_database
-def test_the_firm_s_time_to_mend_a_danger_begins_when_it_is_passed_to_it(in_use: Reported) -> None:
+def test_hazard_repair_period_starts_when_passed_to_contractor(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report("danger", "扶手断了，老人会摔")
     in_use.pass_days(20)
     other = projects.contractor_of(in_use.as_("contractor2").id)
@@ -261,7 +269,7 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_is_passed_to_it(in_use:
     def order_repair() -> None:
         with begin_write() as now:
             args = (service_request.id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
+            retention_actions.order_repair(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("no_such_defect"):  # the firm never heard of it
         order_repair()
@@ -276,8 +284,8 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_is_passed_to_it(in_use:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("joined", [False, True])
-def test_the_firm_s_time_to_mend_a_danger_begins_when_it_reports_it_itself(
-    in_use: Reported, joined: bool
+def test_hazard_repair_period_starts_when_contractor_reports_it(
+    in_use: ServiceRequestScenario, joined: bool
 ) -> None:
     first = in_use.report("danger", "扶手断了，老人会摔") if joined else None
     in_use.pass_days(20)
@@ -291,7 +299,7 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_reports_it_itself(
     def order_repair() -> None:
         with begin_write() as now:
             args = ((first or own).id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
+            retention_actions.order_repair(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("contractor_has_time"):
         order_repair()
@@ -299,7 +307,7 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_reports_it_itself(
     order_repair()
 
 
-def test_after_the_warranty_it_is_the_community_s(in_use: Reported) -> None:
+def test_report_after_warranty_is_assigned_to_community_worker(in_use: ServiceRequestScenario) -> None:
     in_use.pass_days(400)
     service_request = in_use.report()
     assert (service_request.kind, service_request.office, service_request.firm_id) == (
@@ -309,22 +317,24 @@ def test_after_the_warranty_it_is_the_community_s(in_use: Reported) -> None:
     )
 
 
-def test_without_an_account_a_code_is_the_reporter(in_use: Reported) -> None:
-    service_request = in_use.report(who="", stranger=Stranger("王小明", "13800138000"))
+def test_report_without_account_gets_tracking_code_and_awaits_moderation(
+    in_use: ServiceRequestScenario,
+) -> None:
+    service_request = in_use.report(who="", stranger=GuestReporter("王小明", "13800138000"))
     person = service_request.reporter_id
     assert people.secret(person, "contact") == "13800138000"
     assert len(people.secret(person, FOLLOW_CODE) or "") == 12
     assert people.person_with("phone", "13800138000") is None  # nobody is found by what a stranger typed
-    assert queries.turns(service_request.id)[0].shown_at is None
+    assert queries.list_history_entries(service_request.id)[0].shown_at is None
     with refused("not_allowed"), begin_write() as now:
         handling_actions.show(in_use.as_("resident01"), service_request, now)
     with begin_write() as now:
         handling_actions.show(in_use.as_("worker1"), service_request, now)
-    assert queries.turns(service_request.id)[0].shown_at is not None
+    assert queries.list_history_entries(service_request.id)[0].shown_at is not None
 
 
-def test_who_answered_does_not_confirm_for_the_reporter(in_use: Reported) -> None:
-    service_request = in_use.report("other", "灯不亮", who="worker1", stranger=Stranger("王小明"))
+def test_worker_who_answered_cannot_confirm_for_reporter(in_use: ServiceRequestScenario) -> None:
+    service_request = in_use.report("other", "灯不亮", who="worker1", stranger=GuestReporter("王小明"))
     assert service_request.helper_id == in_use.as_("worker1").id
     service_request = in_use.answer(service_request, "worker1")
     by = people.actor(service_request.reporter_id, in_use.now)
@@ -336,7 +346,7 @@ def test_who_answered_does_not_confirm_for_the_reporter(in_use: Reported) -> Non
     assert in_use.read(service_request).state == "solved"
 
 
-def test_another_community_s_worker_has_no_say(in_use: Reported) -> None:
+def test_worker_of_other_community_cannot_answer_or_publish_request(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report("other", "灯不亮")
     with refused("not_allowed"), begin_write() as now:
         handling_actions.answer(in_use.as_("worker9"), service_request, "好了", now)
@@ -344,34 +354,34 @@ def test_another_community_s_worker_has_no_say(in_use: Reported) -> None:
         handling_actions.show(in_use.as_("worker9"), service_request, now)
 
 
-def test_a_project_judged_not_solved_opens_one_matter(in_use: Reported) -> None:
+def test_project_evaluated_as_unsolved_opens_one_service_request(in_use: ServiceRequestScenario) -> None:
     for _again in range(2):
         with begin_write() as now:
             evaluation_hooks.project_judged_unsolved.emit(in_use.project, CLOCK_ACTOR, now)
-    service_requests = db.session.scalars(db.select(Matter)).all()
+    service_requests = db.session.scalars(db.select(ServiceRequest)).all()
     assert [(m.kind, m.office, m.reporter_id) for m in service_requests] == [
         ("unsolved", "worker", in_use.as_("resident01").id)
     ]
-    assert told(in_use, "officer", "请您一起留意")
+    assert was_notified(in_use, "officer", "请您一起留意")
     service_request = in_use.solved(in_use.answer(service_requests[0], "worker1"), "resident01")
     assert service_request.state == "solved"
     assert queries.open_defects(in_use.project.id) == []
 
 
-def test_people_cannot_flood_it_with_an_account_either(in_use: Reported) -> None:
+def test_signed_in_reports_are_rate_limited(in_use: ServiceRequestScenario) -> None:
     for n in range(10):
         in_use.report("other", f"第{n}件")
     with refused("too_many_said"):
         in_use.report("other", "第11件")
 
 
-def test_an_answer_to_somebody_else_casts_no_doubt_on_what_was_confirmed(in_use: Reported) -> None:
+def test_doctor_accepts_confirmed_request_after_another_is_answered(in_use: ServiceRequestScenario) -> None:
     in_use.solved(in_use.answer(in_use.report(), "contractor1"))
     in_use.answer(in_use.report("other", "另一件"), "worker1")
     assert list(solved_by_reporter()) == []
 
 
-def test_the_doctor_finds_what_nobody_confirmed(in_use: Reported) -> None:
+def test_doctor_reports_solved_request_not_confirmed_by_reporter(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.solved(in_use.answer(in_use.report(), "contractor1"))
     assert list(solved_by_reporter()) == []
     db.session.execute(db.text("DROP TRIGGER matter_turn_fixed"))
@@ -379,7 +389,7 @@ def test_the_doctor_finds_what_nobody_confirmed(in_use: Reported) -> None:
     assert [service_request.code in finding.what for finding in solved_by_reporter()] == [True]
 
 
-def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:
+def test_oldest_of_many_open_requests_is_available_for_merging(in_use: ServiceRequestScenario) -> None:
     old, *_, new = [
         in_use.report("other", f"第{n}处松了", who=f"resident{5 + n % 20:02d}") for n in range(52)
     ]
@@ -388,8 +398,8 @@ def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:
         handling_actions.join(in_use.as_("worker1"), in_use.read(new), in_use.read(old), now)
 
 
-def test_a_page_says_when_it_offers_the_newest_alike_only(
-    in_use: Reported, monkeypatch: pytest.MonkeyPatch
+def test_request_page_says_when_merge_candidates_are_truncated(
+    in_use: ServiceRequestScenario, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     *_, new = [in_use.report("other", f"第{n}处松了", who=f"resident{5 + n:02d}") for n in range(3)]
     visits = Visits(in_use.app, in_use.clock)

@@ -6,7 +6,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DBAPIError
 
-from makers.matters import Reported
+from makers.matters import ServiceRequestScenario
 from micro_projects.extensions import db
 
 pytestmark = [pytest.mark.each_database, pytest.mark.database_specific]
@@ -21,7 +21,7 @@ def sql(statement: str, **values: object) -> None:
         db.session.rollback()
 
 
-def refused(constraint: str, statement: str, **values: object) -> None:
+def assert_rejected(constraint: str, statement: str, **values: object) -> None:
     with pytest.raises(DBAPIError, match=constraint):
         sql(statement, **values)
 
@@ -32,44 +32,48 @@ TURN = (
 )
 
 
-def test_nobody_but_the_reporter_ends_it(in_use: Reported) -> None:
+def test_database_lets_only_reporter_confirm_service_request(in_use: ServiceRequestScenario) -> None:
     service_request = in_use.report()
     reporter, contractor = service_request.reporter_id, in_use.as_("contractor1").id
-    refused("matter_answered", "UPDATE matter SET state = 'answered'")
-    refused("matter_turn_reporter", TURN, matter=service_request.id, act="answer", by=reporter, helper=None)
+    assert_rejected("matter_answered", "UPDATE matter SET state = 'answered'")
+    assert_rejected(
+        "matter_turn_reporter", TURN, matter=service_request.id, act="answer", by=reporter, helper=None
+    )
     in_use.answer(service_request, "contractor1")
-    refused("matter_answered", "UPDATE matter SET state = 'solved'")
+    assert_rejected("matter_answered", "UPDATE matter SET state = 'solved'")
     for by in (contractor, None):
-        refused("matter_turn_reporter", TURN, matter=service_request.id, act="confirm", by=by, helper=None)
-    refused(
+        assert_rejected(
+            "matter_turn_reporter", TURN, matter=service_request.id, act="confirm", by=by, helper=None
+        )
+    assert_rejected(
         "matter_turn_reporter", TURN, matter=service_request.id, act="confirm", by=reporter, helper=contractor
     )
     sql(TURN, matter=service_request.id, act="confirm", by=reporter, helper=None)
     sql("UPDATE matter SET state = 'solved'")
-    refused("matter_steps", "UPDATE matter SET state = 'silent'")
+    assert_rejected("matter_steps", "UPDATE matter SET state = 'silent'")
 
 
-def test_what_was_said_and_done_stays(in_use: Reported) -> None:
+def test_database_rejects_deleting_or_rewriting_service_request(in_use: ServiceRequestScenario) -> None:
     in_use.report()
-    refused("matter_turn_fixed", "UPDATE matter_turn SET text = 'x'")
-    refused("matter_turn_no_delete", "DELETE FROM matter_turn")
-    refused("matter_no_delete", "DELETE FROM matter")
-    refused("matter_fixed", "UPDATE matter SET kind = 'concern'")
-    refused("due", "UPDATE matter SET due_at = NULL")
-    refused("firm", "UPDATE matter SET firm_id = NULL")
-    refused("reopened", "UPDATE matter SET reopened = 3")
-    refused("helper", "UPDATE matter SET helper_id = reporter_id")
+    assert_rejected("matter_turn_fixed", "UPDATE matter_turn SET text = 'x'")
+    assert_rejected("matter_turn_no_delete", "DELETE FROM matter_turn")
+    assert_rejected("matter_no_delete", "DELETE FROM matter")
+    assert_rejected("matter_fixed", "UPDATE matter SET kind = 'concern'")
+    assert_rejected("due", "UPDATE matter SET due_at = NULL")
+    assert_rejected("firm", "UPDATE matter SET firm_id = NULL")
+    assert_rejected("reopened", "UPDATE matter SET reopened = 3")
+    assert_rejected("helper", "UPDATE matter SET helper_id = reporter_id")
 
 
-def test_a_matter_is_joined_to_another_about_the_same(in_use: Reported) -> None:
+def test_database_rejects_merge_without_valid_target_request(in_use: ServiceRequestScenario) -> None:
     in_use.report()
-    refused("matter_same", "UPDATE matter SET joined_id = id")
-    refused("joined", "UPDATE matter SET state = 'joined'")
+    assert_rejected("matter_same", "UPDATE matter SET joined_id = id")
+    assert_rejected("joined", "UPDATE matter SET state = 'joined'")
 
 
-def test_an_open_defect_keeps_the_retention(in_use: Reported) -> None:
+def test_database_rejects_retention_payout_with_open_defect(in_use: ServiceRequestScenario) -> None:
     in_use.settled().report()
-    refused(
+    assert_rejected(
         "posting_defect",
         "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) "
         "SELECT d.cycle_id, 999, d.id, c.id, 1, 'release_retention', d.owner_id, 1, '2027-09-01 01:00:00' "

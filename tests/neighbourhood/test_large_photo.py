@@ -8,7 +8,7 @@ from io import BytesIO
 import pytest
 from PIL import Image
 
-from makers.matters import Reported
+from makers.matters import ServiceRequestScenario
 from micro_projects.community.files.rules import MOST_BYTES
 from micro_projects.demo.visitor import Visitor
 from support.proxy import Proxy, environment, proxied
@@ -17,7 +17,7 @@ __all__ = ["environment", "proxied"]
 pytestmark = pytest.mark.integration  # needs nginx
 
 
-def test_a_photo_of_12_mb_passes(in_use: Reported, proxied: Proxy) -> None:
+def test_12_mb_photo_uploads_through_reverse_proxy(in_use: ServiceRequestScenario, proxied: Proxy) -> None:
     photo, size = BytesIO(), (2040, 2040)
     Image.frombytes("RGB", size, os.urandom(3 * size[0] * size[1])).save(photo, "PNG", compress_level=0)
     assert 0.99 * MOST_BYTES < len(photo.getvalue()) <= MOST_BYTES

@@ -15,7 +15,7 @@ LESSONS = CANTEEN._replace(name="四点半课堂")
 
 @pytest.mark.founded
 @pytest.mark.each_database
-def test_a_service_taken_off_the_list_says_so_until_it_is_back(inside, clock, founded):
+def test_delisted_service_is_marked_and_cannot_be_rated_until_relisted(inside, clock, founded):
     visits, at = Visits(inside, clock), "/lists/FT-LH-S1"
     for entries, gone in (([CANTEEN, LESSONS], False), ([LESSONS], True), ([LESSONS, CANTEEN], False)):
         with begin_write() as now:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from makers.matters import Reported
+from makers.matters import ServiceRequestScenario
 from makers.visits import Visits
 from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.service_requests import reply_actions
-from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.web.transactions import begin_write
 
 
-def test_solved_is_said_of_the_answer_that_was_read(in_use: Reported) -> None:
+def test_confirming_solved_from_stale_page_is_refused(in_use: ServiceRequestScenario) -> None:
     service_request, visits = in_use.answer(in_use.report(), "contractor1"), Visits(in_use.app, in_use.clock)
     stale_page = visits.opens("resident05", f"/matters/{service_request.code}")
     service_request = in_use.answer(
@@ -26,7 +26,7 @@ def test_solved_is_said_of_the_answer_that_was_read(in_use: Reported) -> None:
     assert in_use.read(service_request).state == "solved"
 
 
-def test_a_second_yes_with_thanks_does_not_open_it_again(in_use: Reported) -> None:
+def test_repeated_solved_reply_with_comment_does_not_reopen_request(in_use: ServiceRequestScenario) -> None:
     service_request, visits = in_use.answer(in_use.report(), "contractor1"), Visits(in_use.app, in_use.clock)
     stale_page = visits.opens("resident05", f"/matters/{service_request.code}")
     visits.presses("resident05", stale_page, "/reply", solved="yes", text="谢谢")
@@ -35,7 +35,7 @@ def test_a_second_yes_with_thanks_does_not_open_it_again(in_use: Reported) -> No
 
 
 @pytest.mark.parametrize("at", ["/matters", "/supervise/matters"])
-def test_an_answer_is_to_what_its_page_showed(in_use: Reported, at: str) -> None:
+def test_answering_request_from_stale_page_is_refused(in_use: ServiceRequestScenario, at: str) -> None:
     service_request, visits = in_use.report(), Visits(in_use.app, in_use.clock)
     stale_page = visits.opens("contractor1", f"{at}/{service_request.code}")
     service_request = in_use.not_solved(in_use.answer(service_request, "contractor1"))
@@ -46,8 +46,11 @@ def test_an_answer_is_to_what_its_page_showed(in_use: Reported, at: str) -> None
     assert in_use.read(service_request).state == "answered"
 
 
-def test_words_that_came_since_are_not_shown_unread(in_use: Reported) -> None:
-    service_request, visits = in_use.report(who="", stranger=Stranger()), Visits(in_use.app, in_use.clock)
+def test_publishing_from_stale_page_does_not_reveal_unread_text(in_use: ServiceRequestScenario) -> None:
+    service_request, visits = (
+        in_use.report(who="", stranger=GuestReporter()),
+        Visits(in_use.app, in_use.clock),
+    )
     stale_page = visits.opens("worker1", f"/matters/{service_request.code}")
     service_request = in_use.answer(service_request, "contractor1")
     with begin_write() as now:

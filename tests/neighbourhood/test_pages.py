@@ -8,8 +8,8 @@ from io import BytesIO
 
 import pytest
 
-from makers.counter import add
-from makers.matters import Reported
+from makers.counter import add_resident
+from makers.matters import ServiceRequestScenario
 from makers.pictures import picture
 from makers.visits import Visits
 from micro_projects.community.people.queries import entry_of
@@ -19,10 +19,10 @@ from micro_projects.demo.stage import Stage
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import rules
-from micro_projects.neighbourhood.service_requests.actions import Stranger
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
 
@@ -37,22 +37,22 @@ def text(answer) -> str:
     return answer.get_data(as_text=True)
 
 
-def send(client, works: Reported, **more):
+def submit_report(client, works: ServiceRequestScenario, **more):
     data = {"topic": "work", "text": "座椅松了，坐上去会晃", **more}
     return client.post(f"/matters/new?about={works.code}", data=data)
 
 
-def newest() -> Matter:
-    return db.session.scalars(db.select(Matter).order_by(Matter.id.desc()).limit(1)).one()
+def latest_request() -> ServiceRequest:
+    return db.session.scalars(db.select(ServiceRequest).order_by(ServiceRequest.id.desc()).limit(1)).one()
 
 
-def test_anybody_reports_with_a_photo_and_follows_it_by_a_code(in_use: Reported, client) -> None:
+def test_visitor_can_report_with_photo_and_track_by_code(in_use: ServiceRequestScenario, client) -> None:
     page = text(client.get(f"/projects/{in_use.code}"))
     assert f"/matters/new?about={in_use.code}" in page
     form = text(client.get(f"/matters/new?about={in_use.code}"))
     assert len(re.findall(r'class="(?:label|field choice-field)', form.split("<details", 2)[-2])) <= 3
     photo = (BytesIO(picture()), "here.jpg")
-    sent = send(client, in_use, photo=photo, name="王小明", contact="13800138000")
+    sent = submit_report(client, in_use, photo=photo, name="王小明", contact="13800138000")
     assert sent.status_code == 303
     address = sent.headers["Location"].partition("?")[0]
     page = text(client.get(sent.headers["Location"]))
@@ -74,30 +74,32 @@ def test_anybody_reports_with_a_photo_and_follows_it_by_a_code(in_use: Reported,
     assert typed.headers["Location"].endswith(address)
     assert "解决了吗" in text(other.get(address))
     assert other.post(f"{address}/reply", data={"solved": "yes"}).status_code == 303
-    assert newest().state == "solved"
+    assert latest_request().state == "solved"
     other.post("/matters/leave")
     assert "查询码：" not in text(other.get(address))
 
 
-def test_flooding_from_one_address_stops(in_use: Reported, client) -> None:
+def test_anonymous_reports_are_rate_limited_per_ip_address(in_use: ServiceRequestScenario, client) -> None:
     for n in range(rules.PER_ADDRESS):
-        assert send(client, in_use, text=f"第{n}件").status_code == 303
-    answer = send(client, in_use, text="写好的话不丢")
+        assert submit_report(client, in_use, text=f"第{n}件").status_code == 303
+    answer = submit_report(client, in_use, text="写好的话不丢")
     assert answer.status_code == 429
     assert "写好的话不丢" in text(answer)
-    assert send(signed_in(client, "resident05"), in_use).status_code == 303
+    assert submit_report(signed_in(client, "resident05"), in_use).status_code == 303
     in_use.clock.forward(timedelta(minutes=16))
     client.post("/sign-out")
-    assert send(client, in_use).status_code == 303
+    assert submit_report(client, in_use).status_code == 303
 
 
-def test_wrong_input_says_what_is_wrong(in_use: Reported, client) -> None:
+def test_invalid_report_shows_error_and_unknown_codes_return_404(
+    in_use: ServiceRequestScenario, client
+) -> None:
     for wrong, says in (
         ({"text": ""}, "请写一两句话"),
         ({"topic": ""}, "请选择一项"),
         ({"text": "打我电话 13800138000"}, "电话号码"),
     ):
-        answer = send(client, in_use, **wrong)
+        answer = submit_report(client, in_use, **wrong)
         assert answer.status_code == 422
         assert says in text(answer)
     assert client.get("/matters/new").status_code == 404
@@ -105,22 +107,24 @@ def test_wrong_input_says_what_is_wrong(in_use: Reported, client) -> None:
     assert client.get("/matters/FT-LH-2026-777-M1").status_code == 404
 
 
-def test_a_named_residents_report_does_not_become_the_workers_own(in_use: Reported, client) -> None:
+def test_worker_naming_resident_must_tick_on_behalf_checkbox(in_use: ServiceRequestScenario, client) -> None:
     signed_in(client, "worker1")
-    sent = send(client, in_use, name="李阿婆", contact="3栋门口小卖部")
+    sent = submit_report(client, in_use, name="李阿婆", contact="3栋门口小卖部")
     assert sent.status_code == 422
     assert all(
         expected in text(sent) for expected in ("请勾上这一项", "小卖部", '<details class="more" open>')
     )
-    assert send(client, in_use).status_code == 303
+    assert submit_report(client, in_use).status_code == 303
 
 
-def test_a_worker_enters_it_at_the_counter(in_use: Reported, client) -> None:
+def test_worker_can_enter_report_for_walk_in_but_not_confirm_own_answer(
+    in_use: ServiceRequestScenario, client
+) -> None:
     signed_in(client, "worker1")
-    sent = send(client, in_use, topic="other", helping="y", name="李阿婆", contact="3栋门口小卖部")
+    sent = submit_report(client, in_use, topic="other", helping="y", name="李阿婆", contact="3栋门口小卖部")
     page = text(client.get(sent.headers["Location"]))
     assert "请把查询码写给反映人" in page
-    service_request = newest()
+    service_request = latest_request()
     assert service_request.helper_id == in_use.as_("worker1").id
     address = f"/matters/{service_request.code}"
     assert "小卖部" in text(client.post(f"{address}/contact"))
@@ -131,7 +135,9 @@ def test_a_worker_enters_it_at_the_counter(in_use: Reported, client) -> None:
 
 
 @pytest.mark.each_database
-def test_each_finds_their_own(in_use: Reported, client) -> None:
+def test_service_request_appears_in_relevant_task_lists_and_listings(
+    in_use: ServiceRequestScenario, client
+) -> None:
     service_request = in_use.report()
     for login, task_text in (("contractor1", "处理质保期内的问题"), ("resident05", "")):
         page = text(signed_in(client, login).get("/desk"))
@@ -148,7 +154,7 @@ def test_each_finds_their_own(in_use: Reported, client) -> None:
             assert ("座椅松了" in page) == (show != "?show=solved")
 
 
-def test_what_was_reported_may_be_hidden_by_the_rules_of_conduct(in_use: Reported, client) -> None:
+def test_moderator_can_hide_service_request_text(in_use: ServiceRequestScenario, client) -> None:
     service_request = in_use.report(text="承接单位的人都是混蛋")
     page = text(signed_in(client, "resident06").get(f"/matters/{service_request.code}"))
     report = re.search(r'href="(/words/[^"]+/report)"', page)
@@ -164,16 +170,18 @@ def test_what_was_reported_may_be_hidden_by_the_rules_of_conduct(in_use: Reporte
 
 
 @pytest.mark.each_database
-def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Reported, client) -> None:
-    send(signed_in(client, "resident05"), in_use, photo=(BytesIO(picture()), "a.jpg"))
-    here, visitor = f"/matters/{newest().code}", in_use.app.test_client()
-    in_use.answer(newest(), "contractor1")
+def test_photo_is_hidden_with_moderated_text_and_restored_on_appeal(
+    in_use: ServiceRequestScenario, client
+) -> None:
+    submit_report(signed_in(client, "resident05"), in_use, photo=(BytesIO(picture()), "a.jpg"))
+    here, visitor = f"/matters/{latest_request().code}", in_use.app.test_client()
+    in_use.answer(latest_request(), "contractor1")
     page = text(signed_in(client, "resident06").get(here))
     photo, report = (
         re.findall(pattern, page)[0] for pattern in (r"/files/[\w-]+/480", r"/words/[\w-]+/report")
     )
     client.post(report, data={"ground": "personal", "text": "拍到了门牌"})
-    with counted() as statements:
+    with record_statements() as statements:
         assert visitor.get(photo).status_code == 200
     assert len(statements) == 1
     review = "/words/reviews/" + db.session.execute(db.text("SELECT token FROM words_review")).scalar_one()
@@ -193,14 +201,16 @@ def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Repor
     assert visitor.get(photo).status_code == 200
 
 
-def test_the_auditors_list_of_files_does_not_tell_what_nobody_has_seen_yet(in_use: Reported, client) -> None:
-    assert send(client, in_use, photo=(BytesIO(picture()), "a.jpg")).status_code in (200, 303)
+def test_audit_file_list_does_not_reveal_unmoderated_report_text(
+    in_use: ServiceRequestScenario, client
+) -> None:
+    assert submit_report(client, in_use, photo=(BytesIO(picture()), "a.jpg")).status_code in (200, 303)
     listed = text(signed_in(client, "auditor").get("/audit/files"))
     assert "座椅松了" not in listed
-    assert f"反映的问题{newest().code}的照片" in listed
+    assert f"反映的问题{latest_request().code}的照片" in listed
 
 
-def test_pages_ask_little(in_use: Reported, client) -> None:
+def test_service_request_pages_stay_within_query_budget(in_use: ServiceRequestScenario, client) -> None:
     service_request = in_use.report()
     for n in range(6):
         in_use.report("other", f"第{n}件", who=f"resident{10 + n}")
@@ -218,22 +228,24 @@ def test_pages_ask_little(in_use: Reported, client) -> None:
             signed_in(visitor, login)
         for address in addresses:
             visitor.get(address)
-            with counted() as statements:
+            with record_statements() as statements:
                 assert visitor.get(address).status_code == 200
             assert len(statements) <= most, (login, address, statements)
 
 
-def test_the_demo_s_neighbours_find_their_way(in_use: Reported) -> None:
+def test_demo_script_creates_solved_and_open_service_requests(in_use: ServiceRequestScenario) -> None:
     stage = Stage(in_use.app, in_use.clock, lambda: browser(in_use.app), PASSWORD, lambda line: None)
     neighbours.mend(stage, in_use.code, "contractor1")
     neighbours.wonder(stage)
     stage.close()
     db.session.rollback()
-    states = db.session.scalars(db.select(Matter.state).order_by(Matter.id)).all()
+    states = db.session.scalars(db.select(ServiceRequest.state).order_by(ServiceRequest.id)).all()
     assert states == ["solved", "dispatched"]
 
 
-def test_a_worker_reports_for_whoever_came_to_the_counter(in_use: Reported, client) -> None:
+def test_worker_can_report_for_resident_from_assisted_service_page(
+    in_use: ServiceRequestScenario, client
+) -> None:
     from micro_projects.community.people import queries as people
 
     entry = people.roll(in_use.founded.community)[45]
@@ -241,15 +253,15 @@ def test_a_worker_reports_for_whoever_came_to_the_counter(in_use: Reported, clie
     links = [link.replace("&amp;", "&") for link in re.findall(r'href="([^"]+)"', page)]
     link = next(link for link in links if link.startswith("/matters/new"))
     assert f'value="{entry.code}"' in text(client.get(link))
-    gone = send(client, in_use, resident="nobody-any-more")
+    gone = submit_report(client, in_use, resident="nobody-any-more")
     assert (gone.status_code, "座椅松了" in text(gone)) == (404, True)  # not reported as the worker's own
-    sent = send(client, in_use, resident=entry.code)
+    sent = submit_report(client, in_use, resident=entry.code)
     assert sent.status_code == 303, text(sent)
-    assert newest().reporter_id == entry.person_id
+    assert latest_request().reporter_id == entry.person_id
     assert "座椅松了" in text(client.get(sent.headers["Location"]))
 
 
-def test_a_danger_goes_to_the_firm_which_joins_it_to_another(in_use: Reported) -> None:
+def test_hazard_is_passed_to_contractor_and_merged_through_pages(in_use: ServiceRequestScenario) -> None:
     visits, first = Visits(in_use.app, in_use.clock), in_use.report()
     second = in_use.report("danger", "座椅要倒了", "resident06")
     at = f"/matters/{second.code}"
@@ -262,10 +274,10 @@ def test_a_danger_goes_to_the_firm_which_joins_it_to_another(in_use: Reported) -
     assert in_use.read(second).joined_id == first.id
 
 
-def test_what_can_be_joined_tells_no_words_that_the_pages_keep_back(in_use: Reported) -> None:
+def test_merge_candidates_do_not_reveal_unpublished_text(in_use: ServiceRequestScenario) -> None:
     visits, own = Visits(in_use.app, in_use.clock), in_use.report("other", "没有告示牌")
-    honesty = in_use.report("honesty", "有人收了回扣", "", stranger=Stranger())
-    unseen = in_use.report("other", "三楼那家乱扔", "", stranger=Stranger())
+    honesty = in_use.report("honesty", "有人收了回扣", "", stranger=GuestReporter())
+    unseen = in_use.report("other", "三楼那家乱扔", "", stranger=GuestReporter())
     page = visits.opens("worker1", f"/matters/{own.code}")
     assert page.form("/join").choices["other"] == ["", unseen.code]
     assert "回扣" not in page.html
@@ -275,7 +287,9 @@ def test_what_can_be_joined_tells_no_words_that_the_pages_keep_back(in_use: Repo
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("topic", "holder"), [("work", "contractor1"), ("other", "worker1")])
-def test_only_what_keeps_the_limit_is_offered_for_joining(in_use: Reported, topic: str, holder: str) -> None:
+def test_merge_form_offers_only_requests_that_keep_deadline(
+    in_use: ServiceRequestScenario, topic: str, holder: str
+) -> None:
     visits, old = Visits(in_use.app, in_use.clock), in_use.report(topic)
     in_use.pass_days(2)
     new = in_use.report(topic, who="resident06")
@@ -285,7 +299,7 @@ def test_only_what_keeps_the_limit_is_offered_for_joining(in_use: Reported, topi
     assert "和哪一件是同一件事" in visits.sends(holder, f"{at}/join", 422, other=new.code)  # from an old tab
 
 
-def test_what_the_firm_itself_reported_is_not_passed_to_it(in_use: Reported) -> None:
+def test_request_reported_by_contractor_cannot_be_passed_to_it(in_use: ServiceRequestScenario) -> None:
     visits, service_request = Visits(in_use.app, in_use.clock), in_use.report(who="contractor1")
     at, due = f"/matters/{service_request.code}", service_request.due_at
     in_use.pass_days(2)
@@ -295,8 +309,8 @@ def test_what_the_firm_itself_reported_is_not_passed_to_it(in_use: Reported) -> 
     assert f"{at}/pass-on" not in visits.opens("worker1", at).html
 
 
-def test_the_counter_takes_her_reply_about_a_project_and_keeps_honesty_to_who_wrote_it_down(
-    in_use: Reported,
+def test_assisted_service_takes_replies_and_shows_complaint_only_to_its_recorder(
+    in_use: ServiceRequestScenario,
 ) -> None:
     from makers.visits import Visits
     from micro_projects.community.people import queries as people
@@ -319,7 +333,7 @@ def test_the_counter_takes_her_reply_about_a_project_and_keeps_honesty_to_who_wr
     assert in_use.read(service_request).state == "solved"
 
 
-def test_who_may_not_call_a_matter_too_dear_is_not_offered_to(in_use: Reported) -> None:
+def test_too_expensive_form_is_hidden_from_handler_without_permission(in_use: ServiceRequestScenario) -> None:
     visits = Visits(in_use.app, in_use.clock)
     page = visits.opens("affairs", f"/matters/{in_use.report('honesty', '账目不对').code}")
     assert page.form("/answer")
@@ -327,11 +341,11 @@ def test_who_may_not_call_a_matter_too_dear_is_not_offered_to(in_use: Reported) 
 
 
 @pytest.mark.parametrize(("topic", "told"), [("honesty", [True, False]), ("other", [True, True])])
-def test_hidden_words_on_money_lead_only_who_wrote_them_down_to_their_reporter(
-    in_use: Reported, topic: str, told: list[bool]
+def test_hiding_assisted_integrity_complaint_notifies_only_recording_worker(
+    in_use: ServiceRequestScenario, topic: str, told: list[bool]
 ) -> None:
     visits = Visits(in_use.app, in_use.clock)
-    entry = entry_of(add(visits, phone=""))
+    entry = entry_of(add_resident(visits, phone=""))
     service_request = in_use.report(topic, "管账的都是混蛋", who="worker1", resident=entry)
     page = visits.opens("resident06", f"/matters/{service_request.code}").html
     report = re.findall(r"/words/[\w-]+/report", page)[0]

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from micro_projects.neighbourhood.lists.rules import meant
+from micro_projects.neighbourhood.lists.rules import find_best_match
 from micro_projects.neighbourhood.service_requests import rules
 
 
@@ -23,11 +23,11 @@ from micro_projects.neighbourhood.service_requests import rules
         ("unsolved", "other", "worker"),
     ],
 )
-def test_whose_it_is(kind: str, topic: str, office: str) -> None:
-    assert rules.falls_to(kind, topic) == office
+def test_responsible_office_depends_on_kind_and_topic(kind: str, topic: str, office: str) -> None:
+    assert rules.get_initial_office(kind, topic) == office
 
 
-def test_nobody_handles_what_is_about_them() -> None:
+def test_assignment_skips_office_whose_holders_are_all_involved() -> None:
     holders = {"worker": {1, 2}, "affairs": {3}, "officer": {4}, "district": {5}}
     assert rules.first_free("worker", holders, {1}) == "worker"
     assert rules.first_free("worker", holders, {1, 2}) == "officer"
@@ -35,7 +35,7 @@ def test_nobody_handles_what_is_about_them() -> None:
     assert rules.first_free("affairs", {}, set()) == "district"
 
 
-def test_the_warranty_begins_with_use_and_ends_with_the_retention() -> None:
+def test_warranty_runs_from_first_use_until_retention_ends() -> None:
     used, until = date(2026, 5, 1), date(2027, 5, 1)
     assert rules.in_warranty(used, until, used)
     assert rules.in_warranty(used, until, date(2027, 4, 30))
@@ -45,7 +45,7 @@ def test_the_warranty_begins_with_use_and_ends_with_the_retention() -> None:
     assert rules.kind_of("danger", True) == "defect"
 
 
-def test_danger_is_answered_in_a_day() -> None:
+def test_worker_has_one_day_to_answer_hazard() -> None:
     assert rules.days("worker", "danger", 10, 8) == 1
     assert rules.days("contractor", "danger", 10, 8) == 8
     assert rules.days("affairs", "honesty", 10, 8) == 10
@@ -55,26 +55,26 @@ def test_danger_is_answered_in_a_day() -> None:
     "text",
     ["打我电话13800138000", "打 138-0013-8000", "身份证 440301199001011234", "写信到 a.b@mail.example.cn"],
 )
-def test_numbers_of_people_are_not_published(text: str) -> None:
+def test_personal_numbers_are_detected_in_report_text(text: str) -> None:
     assert rules.tells_contact(text)
 
 
 @pytest.mark.parametrize(
     "text", ["3号楼前的座椅坏了", "合同号 HT-2026-01，金额 16,000.00 元", "编号 91440300DEMO000015"]
 )
-def test_other_numbers_are_no_matter(text: str) -> None:
+def test_other_numbers_are_not_treated_as_contact_details(text: str) -> None:
     assert not rules.tells_contact(text)
 
 
-def test_no_twice_goes_one_level_up() -> None:
-    assert rules.after_no("contractor", 1) == "contractor"
-    assert rules.after_no("contractor", 2) == "worker"
-    assert rules.after_no("district", 2) == "district"
+def test_second_rejection_escalates_one_level() -> None:
+    assert rules.get_office_after_reopening("contractor", 1) == "contractor"
+    assert rules.get_office_after_reopening("contractor", 2) == "worker"
+    assert rules.get_office_after_reopening("district", 2) == "district"
 
 
 @pytest.mark.parametrize("said", ["路灯 灯坏了 晚上黑", "路灯、灯坏了、晚上黑", "路灯，灯坏了;晚上黑、"])
-def test_residents_words_find_their_line_however_an_office_parts_them(said):
+def test_report_matches_duty_keywords_with_any_separator(said):
     lamps = SimpleNamespace(name="公共照明设施维护", said=said)
     drains = SimpleNamespace(name="排水管道疏通", said="下水道、堵了")
-    assert meant("楼下灯坏了", [lamps, drains]) is lamps
-    assert meant("请大家注意", [lamps, drains]) is None
+    assert find_best_match("楼下灯坏了", [lamps, drains]) is lamps
+    assert find_best_match("请大家注意", [lamps, drains]) is None

@@ -18,7 +18,7 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
 from micro_projects.disclosure.log.models import LogEntry
@@ -56,7 +56,7 @@ def other_entry() -> RollEntry:
 # -- P1, P2 --------------------------------------------------------------------------------------------
 
 
-def test_who_may_draft(story: Story) -> None:
+def test_drafting_requires_roll_membership_and_is_limited_to_ten(story: Story) -> None:
     cycle = story.cycle
     refused("not_on_roll", lambda now: actions.draft(story.as_("officer"), cycle, TEXT, now))
     refused("not_on_roll", lambda now: actions.draft(story.as_("neighbour01"), cycle, TEXT, now))
@@ -69,7 +69,7 @@ def test_who_may_draft(story: Story) -> None:
     refused("too_many_drafts", lambda now: actions.draft(story.as_("resident01"), cycle, TEXT, now))
 
 
-def test_nobody_edits_anothers_draft(story: Story) -> None:
+def test_only_author_edits_draft_and_changes_reset_similarity_check(story: Story) -> None:
     draft = story.draft()
     refused("not_author", lambda now: actions.edit(story.as_("resident02"), draft, OTHER, now))
     with begin_write() as now:
@@ -91,7 +91,7 @@ def test_nobody_edits_anothers_draft(story: Story) -> None:
         ({"kind": "works", "estimate": Money(400_000_01)}, "over_cap"),
     ],
 )
-def test_what_may_not_be_submitted(story: Story, change: dict[str, object], code: str) -> None:
+def test_invalid_draft_cannot_be_submitted(story: Story, change: dict[str, object], code: str) -> None:
     draft = story.draft(replace(TEXT, **change))  # type: ignore[arg-type]
     with begin_write() as now:
         actions.show_similar(story.as_("resident01"), draft, now)
@@ -99,12 +99,12 @@ def test_what_may_not_be_submitted(story: Story, change: dict[str, object], code
     assert draft.code.startswith("draft-")
 
 
-def test_similar_ones_must_be_looked_at(story: Story) -> None:
+def test_submission_requires_viewing_similar_proposals(story: Story) -> None:
     draft = story.draft()
     refused("similar_not_shown", lambda now: actions.submit(story.as_("resident01"), draft, now))
 
 
-def test_an_organisations_service_needs_its_survey(story: Story) -> None:
+def test_organisation_service_proposal_requires_50_survey_answers(story: Story) -> None:
     with begin_write() as now:
         draft = actions.draft(
             story.as_("resident01"),
@@ -122,7 +122,7 @@ def test_an_organisations_service_needs_its_survey(story: Story) -> None:
         actions.submit(story.as_("resident01"), draft, now)
 
 
-def test_the_window_is_closed(story: Story) -> None:
+def test_submission_after_window_is_refused_and_draft_later_lapses(story: Story) -> None:
     draft = story.draft()
     ends = cycles.phases(story.cycle_id)["proposing"].ends_at
     assert ends is not None
@@ -137,7 +137,7 @@ def test_the_window_is_closed(story: Story) -> None:
     assert queries.by_id(draft.id).state == "lapsed"
 
 
-def test_the_packs_notice_must_be_over(story: Story) -> None:
+def test_submission_is_refused_while_ruleset_is_on_notice(story: Story) -> None:
     year = story.cycle.year + 1
     now = story.now
     dates: dict[str, tuple[datetime, datetime | None]] = {
@@ -147,15 +147,15 @@ def test_the_packs_notice_must_be_over(story: Story) -> None:
         "executing": (now + timedelta(days=60), None),
     }
     with begin_write() as at:
-        cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), year, Pack(), dates, at)
-        cycle_actions.decided(cycle.id, True, story.as_("moderator"), at)
+        cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), year, Ruleset(), dates, at)
+        cycle_actions.apply_council_decision(cycle.id, True, story.as_("moderator"), at)
         cycle_actions.open_cycle(story.as_("officer"), cycle, at)
         draft = actions.draft(story.as_("resident01"), cycle, TEXT, at)
         actions.show_similar(story.as_("resident01"), draft, at)
     refused("notice_running", lambda now: actions.submit(story.as_("resident01"), draft, now))
 
 
-def test_three_a_person_and_withdrawn_ones_do_not_count(story: Story) -> None:
+def test_limit_of_three_proposals_per_person_excludes_withdrawn(story: Story) -> None:
     first = story.submitted()
     story.submitted(OTHER)
     story.submitted(replace(TEXT, title="第三件"))
@@ -170,7 +170,7 @@ def test_three_a_person_and_withdrawn_ones_do_not_count(story: Story) -> None:
     assert fourth.code == "FT-LH-2026-004"
 
 
-def test_a_code_is_given_once(story: Story) -> None:
+def test_database_rejects_changing_proposal_code_or_version(story: Story) -> None:
     proposal = story.submitted()
     with pytest.raises(DatabaseError, match="subject_code_fixed"):
         db.session.execute(sa.text(f"UPDATE subject SET code = 'X' WHERE id = {proposal.id}"))
@@ -185,7 +185,7 @@ def test_a_code_is_given_once(story: Story) -> None:
 # -- P3 ------------------------------------------------------------------------------------------------
 
 
-def test_who_may_second(story: Story) -> None:
+def test_only_other_residents_on_roll_can_second_once_each(story: Story) -> None:
     proposal = story.submitted()
     refused("own_proposal", lambda now: actions.second(story.as_("resident01"), proposal, now))
     refused("not_on_roll", lambda now: actions.second(story.as_("neighbour01"), proposal, now))
@@ -205,7 +205,7 @@ def test_who_may_second(story: Story) -> None:
     assert proposal.seconds == 2
 
 
-def test_the_database_refuses_the_authors_own_second(story: Story) -> None:
+def test_database_rejects_author_seconding_own_proposal(story: Story) -> None:
     proposal = story.submitted()
     entry = queries.entry_of(proposal.author_id, proposal.place_id)
     assert entry is not None
@@ -215,7 +215,7 @@ def test_the_database_refuses_the_authors_own_second(story: Story) -> None:
     db.session.rollback()
 
 
-def test_seconding_has_an_end(story: Story) -> None:
+def test_seconding_closes_at_deadline_and_unsupported_proposal_fails(story: Story) -> None:
     proposal = story.submitted()
     refused("not_allowed", lambda now: actions.fail_seconding(story.as_("officer"), proposal, now))
     refused("not_yet_overdue", lambda now: actions.fail_seconding(CLOCK_ACTOR, proposal, now))
@@ -229,7 +229,7 @@ def test_seconding_has_an_end(story: Story) -> None:
 # -- P4 ------------------------------------------------------------------------------------------------
 
 
-def test_who_may_screen(story: Story) -> None:
+def test_screening_requires_officer_reason_and_valid_ground(story: Story) -> None:
     proposal = story.seconded()
     for who in ("worker1", "moderator", "resident02", "worker9", "admin"):
         by = story.as_(who)
@@ -254,28 +254,28 @@ def test_who_may_screen(story: Story) -> None:
     refused("wrong_state", lambda now: screening_actions.screen(officer, proposal, True, None, "x", now))
 
 
-def test_late_screening_is_disclosed_and_the_district_may(story: Story) -> None:
+def test_overdue_screening_is_disclosed_once_and_district_can_take_over(story: Story) -> None:
     proposal = story.seconded()
     refused(
         "not_allowed",
         lambda now: overdue_actions.note_overdue(story.as_("district"), proposal, "screening", now, now),
     )
     story.pass_days(15)
-    assert entries("proposal.overdue") == [proposal.code]
+    assert disclosed_subject_codes("proposal.overdue") == [proposal.code]
     with begin_write() as now:
         screening_actions.screen(story.as_("district"), proposal, True, None, "齐备", now)
     assert proposal.state == "screened_in"
     story.pass_days(10)
-    assert entries("proposal.overdue") == [proposal.code]
+    assert disclosed_subject_codes("proposal.overdue") == [proposal.code]
 
 
-def entries(kind: str) -> list[str | None]:
+def disclosed_subject_codes(kind: str) -> list[str | None]:
     """What was disclosed of a kind: of which subjects."""
     query = sa.select(LogEntry.subject_code).where(LogEntry.kind == kind, LogEntry.log_id == current_log().id)
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
 
-def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
+def test_successful_appeal_readmits_proposal_with_supplementary_notice(story: Story) -> None:
     proposal = story.screened(False)
     refused("not_author", lambda now: screening_actions.appeal(story.as_("resident02"), proposal, "请", now))
     refused(
@@ -304,7 +304,7 @@ def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
     story.pass_until(proposal, "deliberating")
 
 
-def test_an_appeal_has_an_end_and_so_has_the_cycle(story: Story) -> None:
+def test_appeal_period_ends_with_notice_and_cycle_then_ends(story: Story) -> None:
     proposal = story.screened(False)
     story.pass_days(8)
     d1 = queries.first_notice(story.cycle_id, "D1")
@@ -322,7 +322,7 @@ def test_an_appeal_has_an_end_and_so_has_the_cycle(story: Story) -> None:
     assert story.cycle.state == "ended"
 
 
-def test_an_appeal_that_is_lost(story: Story) -> None:
+def test_lost_appeal_leaves_proposal_screened_out(story: Story) -> None:
     proposal = story.screened(False)
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "请再议", now)
@@ -342,31 +342,31 @@ def test_an_appeal_that_is_lost(story: Story) -> None:
 # -- ends ----------------------------------------------------------------------------------------------
 
 
-def test_withdrawing_is_public_once_submitted(story: Story) -> None:
+def test_withdrawing_submitted_proposal_is_disclosed(story: Story) -> None:
     proposal = story.seconded()
     refused("not_author", lambda now: actions.withdraw(story.as_("resident02"), proposal, now))
     with begin_write() as now:
         actions.withdraw(story.as_("worker1"), proposal, now)
     assert proposal.state == "withdrawn"
-    assert entries("proposal.withdrawn") == [proposal.code]
+    assert disclosed_subject_codes("proposal.withdrawn") == [proposal.code]
     assert journal.history(proposal.ref)[-1].on_behalf_of == proposal.author_id
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
-    steps = page_queries.past(story.screened().id)
+def test_proposal_history_keeps_order_of_steps_with_same_timestamp(story: Story) -> None:
+    steps = page_queries.load_history(story.screened().id)
     assert len({step.at for step in steps}) == 1
     assert [step.act for step in steps] == ["proposal.submit", "proposal.second", "proposal.screen_in"]
 
 
-def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
+def test_deferred_proposal_is_carried_over_once_with_supporters(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "proposal.advance", proposal.id, "defer", story.as_("moderator"), now
         )
-    cycle = _open_next(story)
+    cycle = _open_next_cycle(story)
     refused("not_author", lambda now: actions.carry(story.as_("resident02"), proposal, cycle, now))
     with begin_write() as now:
         proposal.organisation, proposal.survey_answers = "长者协会", 40
@@ -378,12 +378,12 @@ def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     refused("already_carried", lambda now: actions.carry(story.as_("resident01"), proposal, cycle, now))
 
 
-def test_what_was_carried_on_is_no_longer_before_the_old_council(story: Story) -> None:
+def test_carried_over_proposal_leaves_old_cycle_agenda(story: Story) -> None:
     proposal, chair = story.deliberating(), story.as_("moderator")
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
         cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "defer", chair, now)
-    cycle = _open_next(story)
+    cycle = _open_next_cycle(story)
     with begin_write() as now:
         assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now)
         actions.carry(story.as_("resident01"), proposal, cycle, now)
@@ -394,13 +394,13 @@ def test_what_was_carried_on_is_no_longer_before_the_old_council(story: Story) -
     )
 
 
-def test_only_deferred_ones_are_carried(story: Story) -> None:
+def test_only_deferred_proposal_can_be_carried_over(story: Story) -> None:
     proposal = story.deliberating()
-    cycle = _open_next(story)
+    cycle = _open_next_cycle(story)
     refused("not_deferred", lambda now: actions.carry(story.as_("resident01"), proposal, cycle, now))
 
 
-def _open_next(story: Story):  # type: ignore[no-untyped-def]
+def _open_next_cycle(story: Story):  # type: ignore[no-untyped-def]
     now = story.now
     dates: dict[str, tuple[datetime, datetime | None]] = {
         "proposing": (now, now + timedelta(days=40)),
@@ -409,14 +409,14 @@ def _open_next(story: Story):  # type: ignore[no-untyped-def]
         "executing": (now + timedelta(days=90), None),
     }
     with begin_write() as at:
-        cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), 2027, Pack(), dates, at)
-        cycle_actions.decided(cycle.id, True, story.as_("moderator"), at)
+        cycle = cycle_actions.plan(story.as_("moderator"), story.founded.place(), 2027, Ruleset(), dates, at)
+        cycle_actions.apply_council_decision(cycle.id, True, story.as_("moderator"), at)
         cycle_actions.open_cycle(story.as_("officer"), cycle, at)
     story.pass_days(20)
     return cycles.by_id(cycle.id)
 
 
-def test_an_empty_year_ends_with_its_notice(story: Story) -> None:
+def test_cycle_without_proposals_ends_after_empty_notice(story: Story) -> None:
     story.pass_days(30)
     d1 = queries.first_notice(story.cycle_id, "D1")
     assert d1 is not None
@@ -424,9 +424,9 @@ def test_an_empty_year_ends_with_its_notice(story: Story) -> None:
     assert story.cycle.state == "ended"
 
 
-def test_doctor_takes_no_title_for_a_ballot(story: Story) -> None:
+def test_doctor_does_not_mistake_proposal_title_for_leaked_ballot(story: Story) -> None:
     story.seconded(replace(TEXT, title="choices"))
-    assert not list(voting_checks.said())
+    assert not list(voting_checks.check_ballot_secrecy())
     with begin_write() as now:
         journal_actions.write_audit_entry(CLOCK_ACTOR, "test.tells", None, now, choices=["FT-LH-2026-001"])
-    assert len(list(voting_checks.said())) == 1
+    assert len(list(voting_checks.check_ballot_secrecy())) == 1

@@ -21,7 +21,7 @@ from support.founded import PASSWORD
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def appealed(story: Story) -> Proposal:
+def create_appealed_proposal(story: Story) -> Proposal:
     late = story.screened(False, replace(TEXT, title="夜间照明"), "resident20")
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident20"), late, "物业合同里没有这一项。", now)
@@ -37,8 +37,8 @@ def readmit(story: Story, late: Proposal) -> Proposal:
 
 
 @pytest.mark.each_database
-def test_it_is_deferred_its_author_hears_why_and_carries_it_on(story: Story, client: Client) -> None:
-    late = appealed(story)
+def test_appeal_won_after_count_defers_proposal_and_notifies_author(story: Story, client: Client) -> None:
+    late = create_appealed_proposal(story)
     story.selected()
     late = readmit(story, late)
     assert late.state == "deferred"
@@ -55,7 +55,7 @@ def test_it_is_deferred_its_author_hears_why_and_carries_it_on(story: Story, cli
     assert (carried.state, carried.seconds) == ("seconded", late.seconds)
 
 
-def test_before_the_count_it_is_deliberated(story: Story) -> None:
-    late = appealed(story)
+def test_appeal_won_before_count_sends_proposal_to_deliberation(story: Story) -> None:
+    late = create_appealed_proposal(story)
     story.advanced()
     assert readmit(story, late).state == "deliberating"

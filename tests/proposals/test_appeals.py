@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure.log import queries as log
@@ -31,23 +31,23 @@ from support.client import Client
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def overdue() -> list[str | None]:
+def overdue_codes() -> list[str | None]:
     query = sa.select(LogEntry.subject_code).where(LogEntry.kind == "proposal.overdue")
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
 
-def test_the_councils_clock(story: Story, client: Client) -> None:
+def test_undecided_appeal_reminds_council_and_is_disclosed_as_overdue(story: Story, client: Client) -> None:
     proposal = story.screened(passed=False)
     author = story.as_("resident01")
-    assert [i.what for i in desk_queries.desk(author, story.now)] == [desk_queries.APPEAL]
+    assert [i.what for i in desk_queries.list_tasks(author, story.now)] == [desk_queries.APPEAL]
     with begin_write() as now:
         screening_actions.appeal(author, proposal, "物业合同里没有这一项。", now)
-    assert desk_queries.desk(author, story.now) == []  # there is one appeal only
+    assert desk_queries.list_tasks(author, story.now) == []  # there is one appeal only
     assert "提案人已经申诉" in client.get(f"/proposals/{proposal.code}").text
     until = queries.appeal_until(proposal)
     assert until == places.due_after(story.now, story.cycle.pack.appeal_council_days)
     moderator = story.as_("moderator")
-    waiting = [i for i in desk_queries.desk(moderator, story.now) if i.what == desk_queries.HEAR]
+    waiting = [i for i in desk_queries.list_tasks(moderator, story.now) if i.what == desk_queries.HEAR]
     assert [i.deadline for i in waiting] == [until]
     due = cycle_hooks.list_due_motions("proposal.readmit", proposal.place_id, story.now)
     assert [motion.subject for motion in due] == [proposal.ref]
@@ -59,11 +59,13 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
         appeal_actions.note_overdue(CLOCK_ACTOR, proposal, until, now)
     assert early.value.refusal.code == "not_yet_overdue"
     while story.now < until:
-        assert overdue() == []
+        assert overdue_codes() == []
         story.pass_days(1)
     story.pass_days(2)
-    assert overdue() == [proposal.code]  # once
-    messages = list(db.session.scalars(sa.select(Letter.msgid).where(Letter.person_id == moderator.id)))
+    assert overdue_codes() == [proposal.code]  # once
+    messages = list(
+        db.session.scalars(sa.select(Notification.msgid).where(Notification.person_id == moderator.id))
+    )
     assert messages.count(notifications.APPEAL_WAITS) == 1
     assert "议事会逾期没有决定" in client.get(f"/proposals/{proposal.code}").text
     # late is not lost: the council decides it all the same, and the cycle waits for it
@@ -76,7 +78,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     assert queries.appeal_until(proposal) is None
 
 
-def test_a_decided_appeal_has_no_clock(story: Story) -> None:
+def test_decided_appeal_never_becomes_overdue(story: Story) -> None:
     proposal = story.screened(passed=False)
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
@@ -85,11 +87,11 @@ def test_a_decided_appeal_has_no_clock(story: Story) -> None:
             "proposal.readmit", proposal.id, "lose", story.as_("moderator"), now
         )
     story.pass_days(40)
-    assert overdue() == []
-    assert desk_queries.desk(story.as_("moderator"), story.now) == []
+    assert overdue_codes() == []
+    assert desk_queries.list_tasks(story.as_("moderator"), story.now) == []
 
 
-def test_only_the_clock_notes_it(story: Story) -> None:
+def test_only_scheduler_can_remind_or_mark_appeal_overdue(story: Story) -> None:
     proposal = story.screened(passed=False)
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
@@ -102,7 +104,9 @@ def test_only_the_clock_notes_it(story: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("down", "named"), [(timedelta(days=3), True), (timedelta(minutes=10), False)])
-def test_who_is_called_late_after_an_outage_has_it_named(story: Story, down: timedelta, named: bool) -> None:
+def test_overdue_disclosure_mentions_long_outage_at_deadline(
+    story: Story, down: timedelta, named: bool
+) -> None:
     proposal = story.seconded()
     until = places.due_after(story.now, story.cycle.pack.screening_days)
     for at in (until - down / 2, until + down / 2):

@@ -15,7 +15,7 @@ from makers.cycles import opened
 from makers.pictures import picture
 from makers.proposals import TEXT, Story
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.roll.actions import remove_from_roll
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -35,7 +35,7 @@ from support.founded import PASSWORD
 pytestmark = pytest.mark.founded
 
 
-def correct(story: Story, proposal: Proposal, login: str = "resident01", **changes: object) -> str:
+def try_correction(story: Story, proposal: Proposal, login: str = "resident01", **changes: object) -> str:
     try:
         with begin_write() as now:
             actions.correct(story.as_(login), proposal, replace(TEXT, **changes), now)
@@ -44,44 +44,44 @@ def correct(story: Story, proposal: Proposal, login: str = "resident01", **chang
     return queries.by_id(proposal.id).title
 
 
-def test_anything_until_somebody_seconds_it(story: Story) -> None:
+def test_author_can_change_any_field_before_first_supporter(story: Story) -> None:
     proposal = story.submitted()
-    assert correct(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "完全另一件事"
-    assert correct(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "unchanged"
-    assert correct(story, proposal, "resident02", title="别人的") == "not_author"
-    assert correct(story, proposal, estimate=Money.yuan(90_000_000)) == "over_cap"
+    assert try_correction(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "完全另一件事"
+    assert try_correction(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "unchanged"
+    assert try_correction(story, proposal, "resident02", title="别人的") == "not_author"
+    assert try_correction(story, proposal, estimate=Money.yuan(90_000_000)) == "over_cap"
     assert [queries.version(proposal.id, n).title for n in (1, 2)] == [TEXT.title, "完全另一件事"]
 
 
-def test_then_only_what_was_mistyped_until_it_is_screened(story: Story) -> None:
+def test_seconded_proposal_allows_only_typo_fixes_until_screening(story: Story) -> None:
     proposal = story.seconded()
-    assert correct(story, proposal, title=f"{TEXT.title}啊") == f"{TEXT.title}啊"
-    assert correct(story, proposal, estimate=Money.yuan(1)) == "more_than_typing"
+    assert try_correction(story, proposal, title=f"{TEXT.title}啊") == f"{TEXT.title}啊"
+    assert try_correction(story, proposal, estimate=Money.yuan(1)) == "more_than_typing"
     assert (
-        correct(story, proposal, problem="完全不同的一段话，说的是另一个地方的另一件事情。")
+        try_correction(story, proposal, problem="完全不同的一段话，说的是另一个地方的另一件事情。")
         == "more_than_typing"
     )
     screened = story.screened(who="resident02", words=replace(TEXT, title="另一件"))
-    assert correct(story, screened, "resident02", title="晚了") == "correct_too_late"
+    assert try_correction(story, screened, "resident02", title="晚了") == "correct_too_late"
 
 
-def test_small_corrections_do_not_add_up_to_another_text(story: Story) -> None:
+def test_typo_fix_limit_applies_to_cumulative_changes(story: Story) -> None:
     proposal = story.submitted()
-    assert correct(story, proposal, problem="灯坏了") == TEXT.title
+    assert try_correction(story, proposal, problem="灯坏了") == TEXT.title
     story.pass_days(1)
     with begin_write() as now:
         proposal_actions.second(story.as_("resident10"), proposal, now)
     story.pass_days(1)
-    assert correct(story, proposal, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
-    assert correct(story, proposal, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
+    assert try_correction(story, proposal, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
+    assert try_correction(story, proposal, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
 
 
-def test_a_letter_put_in_the_right_place_is_one_change() -> None:
-    assert rules.only_typing(TEXT, replace(TEXT, wish=f"{TEXT.wish[:3]}，{TEXT.wish[3:]}"))
-    assert not rules.only_typing(TEXT, replace(TEXT, wish="再" * rules.MOST + "装" + TEXT.wish))
+def test_single_insertion_counts_as_typo_fix_but_long_one_does_not() -> None:
+    assert rules.is_typo_fix(TEXT, replace(TEXT, wish=f"{TEXT.wish[:3]}，{TEXT.wish[3:]}"))
+    assert not rules.is_typo_fix(TEXT, replace(TEXT, wish="再" * rules.MOST + "装" + TEXT.wish))
 
 
-def test_on_its_page(story: Story, client: Client) -> None:
+def test_author_can_correct_proposal_through_form(story: Story, client: Client) -> None:
     code = story.submitted().code
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     assert f"/proposals/{code}/correct" in client.get(f"/proposals/{code}").text
@@ -92,7 +92,7 @@ def test_on_its_page(story: Story, client: Client) -> None:
     assert "改好的标题" in client.get(f"/proposals/{code}").text
 
 
-def test_a_correction_that_comes_too_late_is_not_lost(story: Story, client: Client) -> None:
+def test_late_correction_is_refused_and_typed_text_is_shown(story: Story, client: Client) -> None:
     at = f"/proposals/{story.screened().code}/correct"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     fields = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
@@ -102,7 +102,7 @@ def test_a_correction_that_comes_too_late_is_not_lost(story: Story, client: Clie
     assert client.get(at).status_code == 409
 
 
-def test_after_the_cut_off_the_form_names_the_next_batch(story: Story, client: Client) -> None:
+def test_proposal_form_names_next_batch_after_cut_off(story: Story, client: Client) -> None:
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     new = "/c/FT-LH/2026/proposals/new"
     assert client.get(new).status_code == 200
@@ -112,7 +112,7 @@ def test_after_the_cut_off_the_form_names_the_next_batch(story: Story, client: C
     assert "预计由2026年第2批办理" in client.get(new).text
 
 
-def test_what_a_signature_is_needed_for_is_printed(story: Story, client: Client) -> None:
+def test_consent_and_maintenance_forms_are_available_as_pdf(story: Story, client: Client) -> None:
     code = story.deliberating().code
     assert f"/proposals/{code}/conditions/consent.pdf" in client.get(f"/proposals/{code}/conditions").text
     for kind, title in (("consent", "场地权利人同意书"), ("maintainer", "管养单位承诺书")):
@@ -123,7 +123,7 @@ def test_what_a_signature_is_needed_for_is_printed(story: Story, client: Client)
     assert client.get(f"/proposals/{code}/conditions/risk.pdf").status_code == 404
 
 
-def test_a_draft_sent_too_late_is_not_called_kept(story: Story, client: Client) -> None:
+def test_editing_expired_draft_says_not_saved_and_offers_reuse(story: Story, client: Client) -> None:
     saved = story.draft().code
     new = "/c/FT-LH/2026/proposals/new"
     over = cycles.phases(story.cycle_id)["proposing"].ends_at
@@ -144,7 +144,7 @@ def test_a_draft_sent_too_late_is_not_called_kept(story: Story, client: Client) 
     assert f"{new}?again={saved}" in page
 
 
-def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, client: Client) -> None:
+def test_author_of_expired_draft_is_notified_and_can_reuse_it_next_year(story: Story, client: Client) -> None:
     saved = story.draft()
     code = saved.code
     over = cycles.phases(story.cycle_id)["proposing"].ends_at
@@ -153,7 +153,7 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     tick(story.app)
     db.session.rollback()
     assert (
-        db.session.scalar(db.select(Letter.url).where(Letter.msgid == notifications.UNSENT))
+        db.session.scalar(db.select(Notification.url).where(Notification.msgid == notifications.UNSENT))
         == f"/proposals/{code}"
     )
     assert client.get(f"/proposals/{code}").status_code == 404, "only its author reads it"
@@ -169,7 +169,7 @@ def test_whose_draft_ended_hears_of_it_and_goes_on_next_year(story: Story, clien
     assert TEXT.problem not in client.get(link).text
 
 
-def test_an_empty_form_names_all_that_is_missing_at_once(story: Story, client: Client) -> None:
+def test_empty_proposal_form_lists_all_missing_fields(story: Story, client: Client) -> None:
     client.post("/sign-in", data={"login": "ｒｅｓｉｄｅｎｔ０１", "password": PASSWORD, "next": ""})
     page = client.post("/c/FT-LH/2026/proposals/new", data={"go_on": "1"})
     assert page.status_code == 422
@@ -179,7 +179,7 @@ def test_an_empty_form_names_all_that_is_missing_at_once(story: Story, client: C
     assert page.text.count("请写一个标题") == 2
 
 
-def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
+def test_carry_over_button_appears_only_when_next_cycle_accepts_proposals(
     story: Story, client: Client
 ) -> None:
     proposal = story.deliberating()
@@ -195,7 +195,7 @@ def test_the_button_that_carries_a_deferred_one_on_is_there_when_it_works(
     assert f"{address}/carry" in client.get(address).text
 
 
-def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> None:
+def test_proposal_of_author_removed_from_roll_cannot_be_carried_over(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
@@ -208,12 +208,12 @@ def test_nothing_is_carried_on_for_an_author_who_left_the_roll(story: Story) -> 
     visits, address = Visits(story.app, story.clock), f"/proposals/{proposal.code}"
     assert "不在本社区的名册上" in visits.sends("worker1", f"{address}/carry", 422)
     assert f"{address}/carry" not in visits.opens("worker1", address).html
-    assert not db.session.scalars(db.select(Letter).filter_by(msgid=notifications.TO_CARRY)).all()
+    assert not db.session.scalars(db.select(Notification).filter_by(msgid=notifications.TO_CARRY)).all()
 
 
-def test_an_author_who_left_the_roll_is_offered_nothing_that_takes_the_roll(story: Story) -> None:
+def test_author_removed_from_roll_sees_no_edit_links(story: Story) -> None:
     visits, draft, code = Visits(story.app, story.clock), story.draft().code, story.submitted().code
-    counter.remove(visits, counter.person_of("resident01"))
+    counter.remove_resident(visits, counter.person_of("resident01"))
     ends = ("correct", "photos", "point", "withdraw")
     assert [
         end for end in ends if f"{code}/{end}" in visits.opens("resident01", f"/proposals/{code}").html
@@ -224,7 +224,7 @@ def test_an_author_who_left_the_roll_is_offered_nothing_that_takes_the_roll(stor
         assert f"{draft}/edit" not in visits.opens("resident01", page).html
 
 
-def test_a_draft_is_taken_up_again_whole_and_a_submitted_text_is_none(story: Story) -> None:
+def test_reusing_draft_prefills_all_fields_but_submitted_proposal_returns_404(story: Story) -> None:
     visits, new = Visits(story.app, story.clock), "/c/FT-LH/2026/proposals/new"
     draft = visits.sends(
         "resident01", new, title="书法班", organisation="老年协会", survey_answers="61", save="1"
@@ -234,7 +234,7 @@ def test_a_draft_is_taken_up_again_whole_and_a_submitted_text_is_none(story: Sto
     visits.sees("resident01", f"{new}?again={story.submitted().code}", 404)
 
 
-def test_all_that_submitting_makes_public_is_shown_first(story: Story) -> None:
+def test_submission_preview_shows_organisation_and_photos(story: Story) -> None:
     visits, new = Visits(story.app, story.clock), "/c/FT-LH/2026/proposals/new"
     typed = {"title": "书法班", "save": "1"}
     assert "手机" in visits.sends("resident01", new, 422, organisation="老年协会 13800138000", **typed)
@@ -244,7 +244,7 @@ def test_all_that_submitting_makes_public_is_shown_first(story: Story) -> None:
     assert ("老年协会" in shown, 'alt="活动室的桌子"' in shown) == (True, True)
 
 
-def test_the_words_of_drafts_are_in_their_authors_own_data(story: Story) -> None:
+def test_personal_data_export_includes_only_own_drafts(story: Story) -> None:
     story.draft()
     visits = Visits(story.app, story.clock)
     assert TEXT.problem in visits.browser("resident01").get("/account/data.json").text

@@ -51,16 +51,16 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def disclosed(kind: str) -> int:
+def count_disclosures(kind: str) -> int:
     query = sa.select(sa.func.count()).select_from(LogEntry).where(LogEntry.kind == kind)
     return db.session.scalar(query) or 0
 
 
-def states(proposal: Proposal) -> dict[str, str]:
+def condition_states(proposal: Proposal) -> dict[str, str]:
     return {line.kind: line.state for line in condition_queries.load_conditions([proposal])[proposal.id]}
 
 
-def test_a_written_word_is_whole(story: Story) -> None:
+def test_recording_consent_or_maintainer_requires_complete_details_and_staff_role(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
     with begin_write() as now:
@@ -91,17 +91,17 @@ def test_a_written_word_is_whole(story: Story) -> None:
     with begin_write() as now:
         record(worker, proposal, replace(nobody, conditions="只上课，不动场地。"), now)
         record(worker, proposal, maintainer, now)
-    assert states(proposal) == {
+    assert condition_states(proposal) == {
         "risk": "missing",
         "legality": "missing",
         "consent": "met",
         "maintainer": "met",
     }
-    assert disclosed("proposal.condition") == 2
+    assert count_disclosures("proposal.condition") == 2
     assert condition_queries.maintainer(proposal.id) == "莲花物业服务中心"
 
 
-def test_signatures_are_not_public(story: Story) -> None:
+def test_consent_disclosure_omits_signer_and_keeps_document_private(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
     with begin_write() as now:
@@ -115,7 +115,7 @@ def test_signatures_are_not_public(story: Story) -> None:
     assert any(file.sha256.hex() in body for body in bodies)
 
 
-def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: Story) -> None:
+def test_consent_can_be_withdrawn_only_before_proposal_is_on_ballot(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
     with begin_write() as now:
@@ -128,7 +128,7 @@ def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: St
     refused("reason_needed", lambda now: withdraw(officer, proposal, row, " ", now))
     with begin_write() as now:
         withdraw(officer, proposal, row, "业主大会撤回同意。", now)
-    assert states(proposal)["consent"] == "withdrawn"
+    assert condition_states(proposal)["consent"] == "withdrawn"
     refused("withdrawn_already", lambda now: withdraw(officer, proposal, row, "再一次", now))
     with pytest.raises(DatabaseError, match="proposal_conditions_met"), begin_write() as now:
         transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
@@ -152,7 +152,7 @@ def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: St
 
 
 @pytest.mark.parametrize("lacking", list(CONDITIONS))
-def test_no_ballot_without_each_of_the_four(story: Story, lacking: str) -> None:
+def test_proposal_missing_any_condition_cannot_go_on_ballot(story: Story, lacking: str) -> None:
     proposal = story.advanced(days=20)
     kinds = [kind for kind in CONDITIONS if kind != lacking]
     with begin_write() as now:
@@ -163,31 +163,31 @@ def test_no_ballot_without_each_of_the_four(story: Story, lacking: str) -> None:
     db.session.rollback()
 
 
-def test_a_new_text_asks_for_all_anew(story: Story) -> None:
+def test_amending_proposal_makes_all_conditions_outdated(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
     with begin_write() as now:
         conditions.meet(officer, proposal, now)
-    assert set(states(proposal).values()) == {"met"}
+    assert set(condition_states(proposal).values()) == {"met"}
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
-    assert set(states(proposal).values()) == {"outdated"}
+    assert set(condition_states(proposal).values()) == {"outdated"}
     with begin_write() as now:
         risk_actions.confirm_risk(officer, proposal, now)
-    assert states(proposal)["risk"] == "met"
+    assert condition_states(proposal)["risk"] == "met"
 
 
-def test_an_unlawful_proposal_does_not_pass(story: Story) -> None:
-    from micro_projects.deliberation.discussion.opinions.actions import Given, give_opinion
+def test_negative_legality_opinion_fails_ballot_condition(story: Story) -> None:
+    from micro_projects.deliberation.discussion.opinions.actions import OpinionInput, give_opinion
 
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-        give_opinion(story.as_("officer"), proposal, Given("legality", False, "占用消防通道。"), now)
-    assert states(proposal)["legality"] == "against"
+        give_opinion(story.as_("officer"), proposal, OpinionInput("legality", False, "占用消防通道。"), now)
+    assert condition_states(proposal)["legality"] == "against"
 
 
-def test_the_database_keeps_what_was_written(story: Story) -> None:
+def test_database_rejects_altering_commitments_and_risk_assessments(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
@@ -214,7 +214,7 @@ def test_the_database_keeps_what_was_written(story: Story) -> None:
         db.session.rollback()
 
 
-def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
+def test_tasks_and_deliberation_notice_list_missing_conditions(story: Story) -> None:
     proposal = story.advanced()
     facts = proposal_hooks.get_deliberation_facts([proposal.id])[proposal.id]
     assert [line["condition_state"] for line in facts["conditions"]] == ["missing"] * 4
@@ -222,18 +222,20 @@ def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
     deadline = condition_queries.freeze_by(story.cycle)
     assert deadline is not None
     for who in ("officer", "worker1"):
-        items = [i for i in desk_queries.desk(story.as_(who), story.now) if i.what == desk_queries.CONDITIONS]
+        items = [
+            i for i in desk_queries.list_tasks(story.as_(who), story.now) if i.what == desk_queries.CONDITIONS
+        ]
         assert [i.deadline for i in items] == [deadline]
         assert items[0].blocked == tuple(CONDITIONS.values())
-    [own] = desk_queries.desk(story.as_("resident01"), story.now)
+    [own] = desk_queries.list_tasks(story.as_("resident01"), story.now)
     assert (own.what, own.deadline) == (desk_queries.CONSENT, deadline)
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-    assert desk_queries.desk(story.as_("officer"), story.now) == []
-    assert desk_queries.desk(story.as_("resident01"), story.now) == []
+    assert desk_queries.list_tasks(story.as_("officer"), story.now) == []
+    assert desk_queries.list_tasks(story.as_("resident01"), story.now) == []
 
 
-def test_pages(story: Story, client: Client) -> None:
+def test_condition_pages_record_withdraw_and_show_commitments(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     url = f"/proposals/{proposal.code}"
     sign_in(client, "worker1")
@@ -273,7 +275,7 @@ def test_pages(story: Story, client: Client) -> None:
     assert client.post(f"{url}/conditions/consent", data=filled).status_code == 403
 
 
-def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story, client: Client) -> None:
+def test_uploaded_document_is_kept_after_form_error(story: Story, client: Client) -> None:
     url = f"/proposals/{story.deliberating().code}/conditions/consent"
     sign_in(client, "worker1")
     filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
@@ -282,13 +284,11 @@ def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story,
     assert "已上传，不用再选" in refused.text
     again = Page(url, refused.status_code, refused.text).form("/consent").values
     assert client.post(url, data={**again, "signed_on": "2026-01-05"}).status_code == 303
-    file = files.named()[-1]
+    file = files.list_recorded_files()[-1]
     assert sha256(storage.read(file.token, file.part)).digest() == file.sha256
 
 
-def test_a_document_is_named_in_chinese_whatever_language_its_sender_reads(
-    story: Story, client: Client
-) -> None:
+def test_document_label_is_chinese_regardless_of_user_language(story: Story, client: Client) -> None:
     code = story.deliberating().code
     sign_in(client, "worker1")
     filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
@@ -298,9 +298,7 @@ def test_a_document_is_named_in_chinese_whatever_language_its_sender_reads(
     assert db.session.scalars(sa.select(File.alt).order_by(File.id)).all()[-1].startswith(f"提案{code}的")
 
 
-def test_a_consent_is_not_recorded_for_another_text_than_its_form_showed(
-    story: Story, client: Client
-) -> None:
+def test_consent_form_is_refused_if_proposal_changed_since_opening(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     url = f"/proposals/{proposal.code}/conditions/consent"
     sign_in(client, "worker1")

@@ -14,7 +14,7 @@ from sqlalchemy.exc import DatabaseError
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.actions import give_role
 from micro_projects.community.places import queries as places
 from micro_projects.compat.legacy import deliberation, proposals
@@ -29,7 +29,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import desk_queries
@@ -56,21 +56,21 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def newest(proposal: Proposal, kind: str) -> Notice:
+def latest_notice(proposal: Proposal, kind: str) -> Notice:
     found = notices.newest(proposal.id, kind)
     assert found is not None
     return found[0]
 
 
-def upheld(story: Story, proposal: Proposal, kind: str, outcome: str) -> None:
+def uphold_objection(story: Story, proposal: Proposal, kind: str, outcome: str) -> None:
     with begin_write() as now:
         by = story.as_("officer2")
         disclosure_hooks.apply_upheld_objection(
-            "proposal", proposal.id, newest(proposal, kind), outcome, by, now
+            "proposal", proposal.id, latest_notice(proposal, kind), outcome, by, now
         )
 
 
-def codes(kind: str) -> list[str | None]:
+def disclosed_subject_codes(kind: str) -> list[str | None]:
     query = sa.select(LogEntry.subject_code).where(LogEntry.kind == kind)
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
@@ -78,27 +78,29 @@ def codes(kind: str) -> list[str | None]:
 # -- objections ----------------------------------------------------------------------------------------
 
 
-def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story, client: Client) -> None:
+def test_upheld_substance_objection_to_d1_requires_amendment_and_new_notice(
+    story: Story, client: Client
+) -> None:
     proposal = story.screened()
     story.pass_days(8)
-    upheld(story, proposal, "D1", "substance")
+    uphold_objection(story, proposal, "D1", "substance")
     story.pass_days(8)
     proposal = queries.by_id(proposal.id)
     assert proposal.state == "screened_in"
     refused("not_author", lambda now: text_actions.amend(story.as_("resident02"), proposal, BETTER, now))
-    tasks = desk_queries.desk(story.as_("resident01"), story.now)
+    tasks = desk_queries.list_tasks(story.as_("resident01"), story.now)
     assert [item.what for item in tasks] == [desk_queries.AMEND]
     until = last_minute(tasks[0].deadline)
     first = f'<p class="lede">异议成立，等提案人最迟{until}修改文本；改好以后补充公示，在那之前不往下走。</p>'
     assert first in client.get(f"/proposals/{proposal.code}").text
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
-    assert newest(proposal, "D1").code == "FT-LH-2026-D1.2"
+    assert latest_notice(proposal, "D1").code == "FT-LH-2026-D1.2"
     assert queries.hash_in_notice(proposal.id, "D1") == BETTER.hash()
     story.pass_until(proposal, "deliberating")
 
 
-def test_without_an_objection_no_amending_before_deliberation(story: Story) -> None:
+def test_amending_before_deliberation_is_refused_without_objection(story: Story) -> None:
     proposal = story.screened()
     refused(
         "not_deliberating", lambda now: text_actions.amend(story.as_("resident01"), proposal, BETTER, now)
@@ -106,19 +108,19 @@ def test_without_an_objection_no_amending_before_deliberation(story: Story) -> N
 
 
 @pytest.mark.parametrize("outcome", ["fact", "procedure"])
-def test_d1_fact_and_procedure_are_posted_again(story: Story, outcome: str) -> None:
+def test_upheld_fact_or_procedure_objection_to_d1_reposts_notice(story: Story, outcome: str) -> None:
     proposal = story.screened()
     story.pass_days(8)
-    upheld(story, proposal, "D1", outcome)
-    assert newest(proposal, "D1").code == "FT-LH-2026-D1.2"
+    uphold_objection(story, proposal, "D1", outcome)
+    assert latest_notice(proposal, "D1").code == "FT-LH-2026-D1.2"
     story.pass_days(8)
     assert queries.by_id(proposal.id).state == "screened_in"
     story.pass_until(proposal, "deliberating")
 
 
-def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
+def test_upheld_substance_objection_to_d2_requires_new_text_opinion_and_vote(story: Story) -> None:
     proposal = story.advanced()
-    upheld(story, proposal, "D2", "substance")
+    uphold_objection(story, proposal, "D2", "substance")
     assert proposal.state == "deliberating"
     assert not deliberation.may_advance(proposal)
     for path in ("/letters", f"/proposals/{proposal.code}"):
@@ -140,31 +142,31 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
         ),
     )
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(9_000), now)
     story.advance(proposal)
-    assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
+    assert latest_notice(proposal, "D2").code == "FT-LH-2026-D2.2"
     assert queries.hash_in_notice(proposal.id, "D2") == BETTER.hash()
 
 
-def test_d2_procedure_needs_the_vote_anew_only(story: Story) -> None:
+def test_upheld_procedure_objection_to_d2_requires_only_new_vote(story: Story) -> None:
     proposal = story.advanced()
-    upheld(story, proposal, "D2", "procedure")
+    uphold_objection(story, proposal, "D2", "procedure")
     assert proposal.state == "deliberating"
     assert deliberation.may_advance(proposal)
     story.advance(proposal)
-    assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
+    assert latest_notice(proposal, "D2").code == "FT-LH-2026-D2.2"
 
 
-def test_d2_fact_is_corrected_at_once(story: Story) -> None:
+def test_upheld_fact_objection_to_d2_posts_correction_immediately(story: Story) -> None:
     proposal = story.advanced()
-    upheld(story, proposal, "D2", "fact")
+    uphold_objection(story, proposal, "D2", "fact")
     assert proposal.state == "advanced"
-    assert newest(proposal, "D2").code == "FT-LH-2026-D2.2"
+    assert latest_notice(proposal, "D2").code == "FT-LH-2026-D2.2"
 
 
-def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -> None:
+def test_upheld_substance_objection_to_result_defers_proposal(story: Story, client: Client) -> None:
     proposal = story.selected(over=False)
-    upheld(story, proposal, "D3", "substance")
+    uphold_objection(story, proposal, "D3", "substance")
     assert proposal.state == "deferred"
     assert "对决议公开的异议成立，所以顺延；钱留在年度资金" in client.get(f"/proposals/{proposal.code}").text
     query = select(LogEntry.sentence).where(LogEntry.kind == "proposal.moved").order_by(LogEntry.index.desc())
@@ -175,7 +177,7 @@ def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -
 # -- P14 -----------------------------------------------------------------------------------------------
 
 
-def test_a_decision_waits_for_the_gate(story: Story) -> None:
+def test_approval_is_refused_while_result_notice_is_running(story: Story) -> None:
     proposal = story.selected(over=False)
     officer = story.as_("officer")
     refused("notice_running", lambda now: decision_actions.decide(officer, proposal, YES, now))
@@ -184,7 +186,7 @@ def test_a_decision_waits_for_the_gate(story: Story) -> None:
     db.session.rollback()
 
 
-def test_who_approves_and_on_what(story: Story) -> None:
+def test_approval_decision_requires_officer_meeting_and_grounds_for_refusal(story: Story) -> None:
     proposal = story.selected()
     officer = story.as_("officer")
     for who in ("worker1", "moderator", "resident01", "finance", "admin"):
@@ -205,11 +207,11 @@ def test_who_approves_and_on_what(story: Story) -> None:
     with begin_write() as now:
         decision_actions.decide(officer, proposal, YES, now)
     assert proposal.state == "approved"
-    assert codes("proposal.approved") == [proposal.code]
+    assert disclosed_subject_codes("proposal.approved") == [proposal.code]
     refused("wrong_state", lambda now: decision_actions.decide(officer, proposal, YES, now))
 
 
-def test_another_text_is_never_approved(story: Story) -> None:
+def test_approval_is_refused_if_text_changed_after_vote(story: Story) -> None:
     proposal = story.selected()
     proposal.version += 1
     db.session.execute(
@@ -228,10 +230,10 @@ def test_another_text_is_never_approved(story: Story) -> None:
     db.session.rollback()
 
 
-def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> None:
+def test_overdue_approval_is_disclosed_and_district_can_take_over(story: Story) -> None:
     proposal = story.selected()
     story.pass_days(18)
-    assert codes("proposal.overdue") == [proposal.code]
+    assert disclosed_subject_codes("proposal.overdue") == [proposal.code]
     late = proposals.overdue_approvals("QH/", story.now)
     assert [p.id for p, _ in late] == [proposal.id]
     with begin_write() as now:
@@ -240,7 +242,7 @@ def test_a_late_approval_is_disclosed_and_goes_to_the_district(story: Story) -> 
     assert proposals.overdue_approvals("QH/", story.now) == []
 
 
-def test_a_late_approval_is_said_on_the_home_page(story: Story, client) -> None:
+def test_overdue_approval_is_shown_on_home_page(story: Story, client) -> None:
     proposal = story.selected()
     assert "逾期未审定" not in client.get("/").text
     story.pass_days(25)
@@ -250,11 +252,11 @@ def test_a_late_approval_is_said_on_the_home_page(story: Story, client) -> None:
     assert "已经超过 7 个工作日" in page
 
 
-def told(msgid: str) -> list[int]:
-    return list(db.session.scalars(select(Letter.person_id).where(Letter.msgid == msgid)))
+def notified_person_ids(msgid: str) -> list[int]:
+    return list(db.session.scalars(select(Notification.person_id).where(Notification.msgid == msgid)))
 
 
-def test_the_district_is_asked_once(story: Story) -> None:
+def test_council_can_refer_refusal_to_district_for_final_decision(story: Story) -> None:
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -270,7 +272,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
             "proposal.ask_district", proposal.id, "carry", story.as_("moderator"), now
         )
     assert proposal.state == "reconsidering"
-    assert told(notifications.DISTRICT_ASKED) == [proposal.author_id]
+    assert notified_person_ids(notifications.DISTRICT_ASKED) == [proposal.author_id]
     refused(
         "not_allowed",
         lambda now: decision_actions.decide_finally(story.as_("officer"), proposal, YES, now),
@@ -279,12 +281,16 @@ def test_the_district_is_asked_once(story: Story) -> None:
         final = replace(NO, meeting_number="区议〔2026〕9号")
         decision_actions.decide_finally(story.as_("district"), proposal, final, now)
     assert proposal.state == "refused_finally"
-    assert codes("proposal.refused") == codes("proposal.refused_finally") == [proposal.code]
+    assert (
+        disclosed_subject_codes("proposal.refused")
+        == disclosed_subject_codes("proposal.refused_finally")
+        == [proposal.code]
+    )
     sign_due(story.app)
     assert final.meeting_number in producing.files("FT-LH", 2026)["proposals.csv"].decode()
 
 
-def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story) -> None:
+def test_approval_by_district_is_not_attributed_to_subdistrict(story: Story) -> None:
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -296,7 +302,7 @@ def test_what_the_district_approves_is_not_told_as_the_subdistricts(story: Story
     assert ("已由区里审定立项" in read, "已由街道审定立项" in read) == (True, False)
 
 
-def test_nor_is_what_it_refuses_in_its_place(story: Story) -> None:
+def test_refusal_by_district_is_not_attributed_to_subdistrict(story: Story) -> None:
     proposal, visits = story.selected(), Visits(story.app, story.clock)
     story.pass_days(18)
     with begin_write() as now:
@@ -306,7 +312,7 @@ def test_nor_is_what_it_refuses_in_its_place(story: Story) -> None:
     assert "街道不予审定" not in visits.sees("resident01", f"/proposals/{proposal.code}")
 
 
-def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
+def test_refusal_becomes_final_when_council_declines_review(story: Story) -> None:
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -314,34 +320,34 @@ def test_a_refusal_stands_when_nobody_asks(story: Story) -> None:
         cycle_hooks.apply_motion_decision(
             "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
         )
-    assert told(notifications.DISTRICT_NOT_ASKED) == [proposal.author_id]
+    assert notified_person_ids(notifications.DISTRICT_NOT_ASKED) == [proposal.author_id]
     assert "议事会表决过，不提请区里复议" in story.app.test_client().get(f"/proposals/{proposal.code}").text
     story.pass_days(34)
     assert queries.by_id(proposal.id).state == "refused_finally"
-    assert codes("proposal.refused_finally") == [proposal.code]
+    assert disclosed_subject_codes("proposal.refused_finally") == [proposal.code]
 
 
 @pytest.mark.each_database
-def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story) -> None:
+def test_officer_gets_no_screening_or_opinion_task_for_own_proposal(story: Story) -> None:
     proposal = story.seconded()
     with begin_write() as now:
         district = places.place("FT")
         give_role(story.as_("admin"), district, proposal.author_id, "officer", now.date(), None, now)
 
-    def has_task(list_tasks: Callable[..., list[DeskItem]], title: str) -> list[bool]:
+    def has_task(list_tasks: Callable[..., list[TaskItem]], title: str) -> list[bool]:
         task_lists = (list_tasks(story.as_(who), story.now) for who in ("resident01", "officer"))
         return [title in [item.what for item in tasks] for tasks in task_lists]
 
-    assert has_task(desk_queries.desk, desk_queries.SCREEN) == [False, True]
+    assert has_task(desk_queries.list_tasks, desk_queries.SCREEN) == [False, True]
     page = f"/proposals/{proposal.code}/screening"
     assert "应当回避" in Visits(story.app, story.clock).sees("resident01", page, 403)
     with begin_write() as now:
         screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
     story.pass_until(proposal, "deliberating")
-    assert has_task(discussion_desk.desk, discussion_desk.GIVE) == [False, True]
+    assert has_task(discussion_desk.list_tasks, discussion_desk.GIVE) == [False, True]
 
 
-def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> None:
+def test_officer_cannot_approve_proposal_merged_with_their_own(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
     proposal = story.advanced()
     with begin_write() as now:
@@ -365,7 +371,7 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
         )
     story.pass_days(20)
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
-    task_lists = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
+    task_lists = (desk_queries.list_tasks(story.as_(who), story.now) for who in ("resident02", "officer"))
     assert [desk_queries.DECIDE in [item.what for item in tasks] for tasks in task_lists] == [False, True]
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/decision"
     assert "应当回避" in visits.sees("resident02", page, 403)
@@ -375,7 +381,7 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
 
 
 @pytest.mark.each_database
-def test_an_author_stays_one_through_two_mergers(story: Story) -> None:
+def test_authorship_is_kept_through_chain_of_merges(story: Story) -> None:
     first, second, third = (story.screened(True, OTHER, f"resident0{n}") for n in (2, 3, 4))
     story.advanced()
     with begin_write() as now:

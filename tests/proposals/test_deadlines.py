@@ -7,10 +7,10 @@ import pytest
 from sqlalchemy import select
 
 from makers.cycles import opened
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council.convening import actions as convening
 from micro_projects.deliberation.council.convening import moving
 from micro_projects.extensions import db
@@ -22,13 +22,13 @@ from micro_projects.proposals.screening.decision_actions import Ruling
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
-AHEAD = timedelta(days=Pack().convene_days)
+AHEAD = timedelta(days=Ruleset().convene_days)
 
 
 def sign_in(client, login):
@@ -36,16 +36,16 @@ def sign_in(client, login):
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def told(msgid):
-    return list(db.session.scalars(select(Letter.person_id).where(Letter.msgid == msgid)))
+def notified_person_ids(msgid):
+    return list(db.session.scalars(select(Notification.person_id).where(Notification.msgid == msgid)))
 
 
-def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
+def test_approval_deadline_runs_from_end_of_result_notice(story, client):
     proposal = story.selected(over=False)
     page = f"/proposals/{proposal.code}"
 
     def approval_task(login):
-        return next(iter(desk_lines(story.as_(login), story.now, "审定：")), None)
+        return next(iter(find_task_lines(story.as_(login), story.now, "审定：")), None)
 
     assert (approval_task("officer")["waits"], approval_task("officer")["deadline"]) == (True, None)
     sign_in(client, "officer")
@@ -71,13 +71,13 @@ def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
         decision_actions.decide(story.as_("district"), proposal, YES, now)
 
 
-def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
+def test_council_is_shown_deadline_for_requesting_district_review(story, client):
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-    (line,) = desk_lines(story.as_("moderator"), story.now, "请通知开会")
+    (line,) = find_task_lines(story.as_("moderator"), story.now, "请通知开会")
     until = last_minute(line["deadline"] + AHEAD)
-    assert story.as_("moderator").id in told(notifications.ASK_COMES)
+    assert story.as_("moderator").id in notified_person_ids(notifications.ASK_COMES)
     assert f"议事会可以在{until}前提请区里复议一次" in client.get(f"/proposals/{proposal.code}").text
     sign_in(client, "moderator")
     form = client.get(line["url"]).text
@@ -93,7 +93,7 @@ def test_the_council_is_told_until_when_it_may_ask_the_district(story, client):
         assert proposal.state == state
 
 
-def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
+def test_no_session_task_after_council_declines_district_review(story):
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -101,37 +101,37 @@ def test_a_council_that_voted_not_to_ask_is_not_called_for_it_again(story):
         cycle_hooks.apply_motion_decision(
             "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
         )
-    assert desk_lines(story.as_("moderator"), story.now, "请通知开会") == []
+    assert find_task_lines(story.as_("moderator"), story.now, "请通知开会") == []
 
 
-def test_a_supplement_to_an_agenda_tells_that_time_too(story, client):
+def test_agenda_supplement_form_shows_district_review_deadline(story, client):
     proposal, chair = story.selected(), story.as_("moderator")
     with begin_write() as now:
         session = convening.convene(
             chair, story.founded.place(), now + timedelta(days=9), "二楼", now, topics=["楼道"]
         )
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-    until = last_minute(decision_actions.ask_until(proposal))
+    until = last_minute(decision_actions.get_referral_deadline(proposal))
     sign_in(client, "moderator")
     assert f"（要在{until}前表决）" in client.get(f"/sessions/{session.code}/supplement").text
 
 
-def test_a_session_called_for_after_that_time_is_to_be_moved(story):
+def test_session_after_review_deadline_creates_rescheduling_task(story):
     proposal, chair = story.selected(), story.as_("moderator")
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
-    until = decision_actions.ask_until(proposal)
+    until = decision_actions.get_referral_deadline(proposal)
     with begin_write() as now:
         session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
-    assert [task["deadline"] for task in desk_lines(chair, story.now, "请改期")] == [until - AHEAD]
-    assert desk_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
+    assert [task["deadline"] for task in find_task_lines(chair, story.now, "请改期")] == [until - AHEAD]
+    assert find_task_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
     with begin_write() as now:
         moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)
-    assert desk_lines(chair, story.now, "请改期") == []
+    assert find_task_lines(chair, story.now, "请改期") == []
 
 
 @pytest.mark.parametrize("lapsed", [False, True])
-def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, client, lapsed):
+def test_author_is_notified_when_deferred_proposal_can_be_carried_over(story, client, lapsed):
     proposal, author = story.deliberating(), story.as_("resident01")
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
@@ -139,23 +139,23 @@ def test_the_author_of_a_deferred_one_is_told_when_it_can_be_carried_on(story, c
         )
         if lapsed:
             actions.lapse(CLOCK_ACTOR, proposal, now)
-    assert told(notifications.LAPSED_DEFERRED) == [author.id] * lapsed
+    assert notified_person_ids(notifications.LAPSED_DEFERRED) == [author.id] * lapsed
     assert ("可以带着附议再提" in client.get(f"/proposals/{proposal.code}").text) is lapsed
     following = opened(story.founded, story.now, year=2027).id
     story.pass_days(1)
-    assert told(notifications.TO_CARRY) == []  # its rule pack is still on notice
+    assert notified_person_ids(notifications.TO_CARRY) == []  # its rule pack is still on notice
     story.pass_days(13)
-    assert told(notifications.TO_CARRY) == [author.id]
+    assert notified_person_ids(notifications.TO_CARRY) == [author.id]
     sign_in(client, "resident01")
     assert "可以连同附议带到2027年第1批" in client.get("/letters").text
     with begin_write() as now:
         actions.carry(author, proposal, cycles.by_id(following), now)
     story.pass_days(30)
-    assert told(notifications.TO_CARRY) == [author.id]
+    assert notified_person_ids(notifications.TO_CARRY) == [author.id]
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text
 
 
-def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, client):
+def test_carry_over_reminder_is_sent_twice_and_offer_ends_with_window(story, client):
     proposal = story.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
@@ -163,8 +163,11 @@ def test_reminded_twice_and_promised_nothing_once_that_time_is_over(story, clien
         )
     until = cycles.phases(opened(story.founded, story.now, year=2027).id)["proposing"].ends_at
     story.pass_days((until - story.now).days + 1)
-    assert told(notifications.TO_CARRY) == [proposal.author_id] * 2
+    assert notified_person_ids(notifications.TO_CARRY) == [proposal.author_id] * 2
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, proposal, now)
-    assert (told(notifications.LAPSED_DEFERRED), told(notifications.LAPSED)) == ([], [proposal.author_id])
+    assert (
+        notified_person_ids(notifications.LAPSED_DEFERRED),
+        notified_person_ids(notifications.LAPSED),
+    ) == ([], [proposal.author_id])
     assert "可以带着附议再提" not in client.get(f"/proposals/{proposal.code}").text

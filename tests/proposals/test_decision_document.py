@@ -15,7 +15,7 @@ from support.people import People
 pytestmark = pytest.mark.founded
 
 
-def test_it_is_among_the_files_that_an_auditor_can_open(story: Story, client: Client) -> None:
+def test_approval_document_is_listed_in_audit_files(story: Story, client: Client) -> None:
     code, people = story.selected().code, People(client)
     people.as_("officer").post(
         f"/proposals/{code}/decision",
@@ -27,7 +27,7 @@ def test_it_is_among_the_files_that_an_auditor_can_open(story: Story, client: Cl
     assert f"提案{code}的会议决定" in people.as_("auditor").get("/audit/files")
 
 
-def test_nothing_is_approved_with_a_ground_against_it(story: Story, client: Client) -> None:
+def test_approval_with_refusal_ground_is_rejected(story: Story, client: Client) -> None:
     code, day = story.selected().code, story.now.astimezone(ZONE).date().isoformat()
     typed = {"meeting_number": "福街会1号", "meeting_on": day, "ground": "law", "reason": "占用消防通道"}
     page = People(client).as_("officer").post(f"/proposals/{code}/decision", 422, approved="yes", **typed)

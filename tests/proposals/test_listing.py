@@ -3,7 +3,7 @@
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.troubles import Neighbourhood
 from micro_projects.compat.legacy import proposals
 from micro_projects.extensions import db
@@ -14,20 +14,20 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
-def listed(story, states=(), after=0, limit=10):
+def listed_codes(story, states=(), after=0, limit=10):
     return [line.code for line in page_queries.listing(story.cycle_id, states, "", "", after, limit)]
 
 
-def test_what_is_submitted_is_listed_and_counted_as_it_stands(story):
+def test_listing_and_counts_track_state_of_submitted_proposals(story):
     story.draft(who="resident03")
-    assert (listed(story), proposals.counts(story.cycle_id)) == ([], {})
+    assert (listed_codes(story), proposals.counts(story.cycle_id)) == ([], {})
     first = story.seconded().code
     assert proposals.counts(story.cycle_id) == {"seconded": 1}
     second = story.submitted(who="resident02").code
     assert proposals.counts(story.cycle_id) == {"seconded": 1, "submitted": 1}
-    assert listed(story) == [first, second]
-    assert listed(story, limit=1) == [first]
-    assert listed(story, after=1) == listed(story, ["submitted"]) == [second]
+    assert listed_codes(story) == [first, second]
+    assert listed_codes(story, limit=1) == [first]
+    assert listed_codes(story, after=1) == listed_codes(story, ["submitted"]) == [second]
     assert list(checks.listed()) == []
 
 
@@ -39,21 +39,21 @@ def test_what_is_submitted_is_listed_and_counted_as_it_stands(story):
         "UPDATE proposal_count SET proposals = 2",
     ],
 )
-def test_doctor_names_a_list_that_was_changed(story, forged):
+def test_doctor_reports_tampered_proposal_listing(story, forged):
     story.submitted()
     with begin_write():
         db.session.execute(sa.text(forged))
     assert [finding.check for finding in checks.listed()] == [checks.LISTED]
 
 
-def test_an_urgent_order_that_was_stopped_is_neither_received_nor_withdrawn(inside, clock, founded):
+def test_cancelled_urgent_order_is_listed_as_neither_received_nor_withdrawn(inside, clock, founded):
     neighbourhood = Neighbourhood(inside, clock, founded).listed()
     neighbourhood.begin()
     report, visits = neighbourhood.trouble("井盖没了"), Objecting(neighbourhood)
     why = {"why": "会有人摔倒", "wish": "换一个井盖", "kind": "works", "estimate": "1200"}
     visits.sends("officer", f"/matters/{report.code}/urgent", **{f"urgent-{k}": v for k, v in why.items()})
     order = queries.by_id(neighbourhood.read(report).proposal_id)
-    visits.decides(visits.takes_up(visits.objects("resident02", newest(order, "E8"), order.code)))
+    visits.decides(visits.takes_up(visits.objects("resident02", latest_notice(order, "E8"), order.code)))
     page = visits.sees("", "/c/FT-LH/2026/proposals")
     assert "一共收到 0 件提案" in page
     assert "异议成立，应急立项作废" in page

@@ -17,7 +17,7 @@ from support.founded import PASSWORD
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_the_last_of_many_reaches_every_desk(story, client):
+def test_long_task_list_says_it_is_truncated_and_later_items_move_up(story, client):
     many = [
         story.seconded(replace(TEXT, title=f"第{n}处的休息座椅"), f"resident{20 + n % 40}")
         for n in range(MOST + 1)
@@ -32,12 +32,12 @@ def test_the_last_of_many_reaches_every_desk(story, client):
     page = client.get("/desk").text
     assert f"至少有 {MOST} 项待办" in page
     assert f"只列最急的 {MOST} 件" in page
-    assert task_codes(desk_queries.desk, officer) == [proposal.code for proposal in first]
+    assert task_codes(desk_queries.list_tasks, officer) == [proposal.code for proposal in first]
 
     with begin_write() as now:
         for proposal in first:
             screening.prepare_screening(worker, proposal, None, "没有发现问题。", now)
-    assert task_codes(desk_queries.desk, worker) == [last.code]
+    assert task_codes(desk_queries.list_tasks, worker) == [last.code]
 
     with begin_write() as now:
         for proposal in many:
@@ -46,15 +46,15 @@ def test_the_last_of_many_reaches_every_desk(story, client):
     story.pass_until(last, "deliberating")
     with begin_write() as now:
         for proposal in first:
-            conditions.lawful(officer, proposal, now)
+            conditions.give_legality_opinion(officer, proposal, now)
     counsel = replace(officer, holdings=(Holding("counsel", 0, last.path),))
-    assert task_codes(discussion.desk, counsel) == [last.code]
-    assert len(task_codes(discussion.desk, officer)) == len(many)
+    assert task_codes(discussion.list_tasks, counsel) == [last.code]
+    assert len(task_codes(discussion.list_tasks, officer)) == len(many)
 
 
-def test_two_roles_make_one_line(story):
+def test_person_with_two_roles_gets_task_once(story):
     proposal = story.advanced()
     both = replace(
         story.as_("worker1"), holdings=story.as_("worker1").holdings + story.as_("officer").holdings
     )
-    assert [item.args["code"] for item in desk_queries.desk(both, story.now)] == [proposal.code]
+    assert [item.args["code"] for item in desk_queries.list_tasks(both, story.now)] == [proposal.code]

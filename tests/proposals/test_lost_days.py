@@ -8,7 +8,7 @@ import pytest
 from proposals.test_consequences import NO
 
 from makers import outages
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import Story
 from makers.visits import Visits
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -37,7 +37,7 @@ def sees(story: Story, who: str, path: str) -> str:
     return Visits(story.app, story.clock).sees(who, path)
 
 
-def refused(story: Story) -> Proposal:
+def create_refused_proposal(story: Story) -> Proposal:
     proposal = story.selected()
     with begin_write() as now:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
@@ -45,38 +45,42 @@ def refused(story: Story) -> Proposal:
 
 
 @pytest.mark.each_database
-def test_the_author_gets_back_the_days_to_rewrite_after_each_outage(story: Story) -> None:
+def test_amendment_deadline_is_extended_after_each_outage(story: Story) -> None:
     proposal, visits = story.screened(), Objecting(story)
     while notices.newest(proposal.id, "D1") is None:
         story.pass_days(1)
-    visits.decides(visits.takes_up(visits.objects("resident02", newest(proposal, "D1"), proposal.code)))
+    visits.decides(
+        visits.takes_up(visits.objects("resident02", latest_notice(proposal, "D1"), proposal.code))
+    )
     until = queries.rerun_until(queries.pending_reruns(proposal.id)[0])
     for _ in range(2):
         story.clock.move_to(until - HOUR)
-        outages.down(story.clock, until + HOUR, served=False)
+        outages.simulate_outage(story.clock, until + HOUR, served=False)
         assert state_after_tick(story, proposal) == "screened_in"
-        outages.look(served=True)
+        outages.record_heartbeat(served=True)
         assert state_after_tick(story, proposal) == "screened_in"
         until = queries.rerun_until(queries.pending_reruns(proposal.id)[0])
         assert until > story.now
         assert f"最迟{last_minute(until)}修改文本" in sees(story, "", f"/proposals/{proposal.code}")
         assert f"文本的期限顺延到{last_minute(until)}" in sees(story, "resident01", "/letters")
-        assert [task.deadline for task in desk_queries.desk(story.as_("resident01"), story.now)] == [until]
+        assert [task.deadline for task in desk_queries.list_tasks(story.as_("resident01"), story.now)] == [
+            until
+        ]
     story.clock.move_to(until)
     assert state_after_tick(story, proposal) == "lapsed"
 
 
 @pytest.mark.parametrize("asks", [True, False])
-def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: bool) -> None:
-    proposal = refused(story)
-    first = decision_actions.ask_until(proposal)
+def test_district_review_deadline_is_extended_after_outage(story: Story, asks: bool) -> None:
+    proposal = create_refused_proposal(story)
+    first = decision_actions.get_referral_deadline(proposal)
     story.clock.move_to(first - HOUR)
-    outages.down(story.clock, first + HOUR)
+    outages.simulate_outage(story.clock, first + HOUR)
     with pytest.raises(Refused, match="days_owed"), begin_write() as now:
-        decision_actions.asked(proposal.id, True, story.as_("moderator"), now)
+        decision_actions.record_referral_vote(proposal.id, True, story.as_("moderator"), now)
     assert state_after_tick(story, proposal) == "refused"
     [due] = cycle_hooks.list_due_motions("proposal.ask_district", story.founded.community, story.now)
-    assert due.until == decision_actions.ask_until(proposal) > story.now
+    assert due.until == decision_actions.get_referral_deadline(proposal) > story.now
     assert last_minute(due.until) in sees(story, "", f"/proposals/{proposal.code}")
     for who in ("moderator", "resident01"):
         assert f"复议的期限顺延到{last_minute(due.until)}" in sees(story, who, "/letters")
@@ -88,11 +92,11 @@ def test_the_council_gets_back_the_days_to_ask_the_district(story: Story, asks: 
     assert state_after_tick(story, proposal) == ("reconsidering" if asks else "refused_finally")
 
 
-def test_a_council_that_voted_not_to_ask_has_lost_nothing(story: Story) -> None:
-    proposal = refused(story)
+def test_outage_does_not_extend_review_deadline_after_council_declined(story: Story) -> None:
+    proposal = create_refused_proposal(story)
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "proposal.ask_district", proposal.id, "lose", story.as_("moderator"), now
         )
-    outages.down(story.clock, decision_actions.ask_until(proposal) + HOUR)
+    outages.simulate_outage(story.clock, decision_actions.get_referral_deadline(proposal) + HOUR)
     assert state_after_tick(story, proposal) == "refused_finally"

@@ -17,7 +17,7 @@ TITLE = "没有交出去的想法"
 
 
 @pytest.mark.parametrize("end", [None, actions.withdraw, actions.lapse])
-def test_no_page_shows_it_to_others(story, client, end):
+def test_unsubmitted_draft_is_not_shown_to_other_users_on_any_page(story, client, end):
     draft = story.draft(replace(TEXT, title=TITLE))
     if end:
         with begin_write() as now:

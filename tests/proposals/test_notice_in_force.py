@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from micro_projects.community.journal import actions as journal
 from micro_projects.db.triggers import TRIGGERS
 from micro_projects.disclosure import hookspecs as disclosure_hooks
@@ -32,31 +32,31 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def year(inside, clock, founded) -> Story:
-    story = Story(inside, clock, founded)
+def year(inside, clock, founded) -> VotingScenario:
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     return story
 
 
-def result(year: Story) -> tuple[Notice, str, str]:
+def post_result_notice(year: VotingScenario) -> tuple[Notice, str, str]:
     """A D3, its winner, and one that is not funded."""
     year.freeze()
     wins, loses, _ = year.codes
     return voids.adopted(year, [[wins]] * 20), wins, loses
 
 
-def in_force(code: str, kind: str = "D3") -> Notice:
-    return newest(queries.by_code(code), kind)
+def current_notice(code: str, kind: str = "D3") -> Notice:
+    return latest_notice(queries.by_code(code), kind)
 
 
-def goes_on(code: str, notice: Notice) -> bool:
+def log_says_may_proceed(code: str, notice: Notice) -> bool:
     """What the log says when the notice is over."""
     entries = notices.entries_of(queries.by_code(code).ref)
     ended = [showing.sentence(entry) for entry in entries if entry.kind == "notice.released"]
@@ -64,17 +64,17 @@ def goes_on(code: str, notice: Notice) -> bool:
     return "可以进入下一步" in release_text
 
 
-def selected_anew(year: Story) -> tuple[Notice, str]:
+def select_in_second_round(year: VotingScenario) -> tuple[Notice, str]:
     """The first round's D3, and what the second round has counted as selected."""
-    notice, wins, loses = result(year)
+    notice, wins, loses = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     visits = Objecting(year)
     visits.decides(visits.takes_up(visits.letter(notice, loses)), "procedure")
-    counted_again(year, wins)
+    count_second_round(year, wins)
     return notice, wins
 
 
-def counted_again(year: Story, wins: str) -> None:
+def count_second_round(year: VotingScenario, wins: str) -> None:
     year.pass_days(1)
     year.to(year.round.opens_at)
     year.cast_many([[wins]] * 20)
@@ -82,7 +82,7 @@ def counted_again(year: Story, wins: str) -> None:
     assert (year.round.number, queries.by_code(wins).state) == (2, "selected")
 
 
-def withheld(year: Story, notice: Notice) -> None:
+def redact_notice(year: VotingScenario, notice: Notice) -> None:
     with begin_write() as now:
         entry, log = notices.entry_of(notice), current_log()
         row = redactions.request(
@@ -92,44 +92,44 @@ def withheld(year: Story, notice: Notice) -> None:
 
 
 @pytest.mark.each_database
-def test_corrections_in_a_later_log_of_notices_that_are_withheld_lead_to_approval(year: Story) -> None:
+def test_approval_succeeds_after_redacted_notice_is_corrected_in_successor_log(year: VotingScenario) -> None:
     code = "FT-LH-2026-001"
-    d2 = in_force(code, "D2")
-    withheld(year, d2)
+    d2 = current_notice(code, "D2")
+    redact_notice(year, d2)
     voids.uphold(year, voids.object_to(year, d2), "fact")
-    notice, wins, _ = result(year)
+    notice, wins, _ = post_result_notice(year)
     objection = voids.object_to(year, notice, wins)
-    withheld(year, notice)
+    redact_notice(year, notice)
     year.to(year.clock.now())
     last = heads.last_signed(heads.head())
     with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
     voids.uphold(year, objection, "fact")
-    year.to(in_force(wins).gate_unconfirmed_at)
+    year.to(current_notice(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
     assert (wins, queries.by_code(wins).state, [*checks.gates()]) == (code, "approved", [])
 
 
 @pytest.mark.each_database
-def test_a_stored_correction_of_a_void_rounds_notice_is_no_notice_of_the_next(year: Story) -> None:
-    _, wins = selected_anew(year)
+def test_correction_for_voided_round_does_not_count_as_next_round_notice(year: VotingScenario) -> None:
+    _, wins = select_in_second_round(year)
     with begin_write() as now:  # as the first release posted it
         late = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
     year.to(late.gate_unconfirmed_at)
     with pytest.raises(Refused, match="no_notice"):
         voids.approve(year, wins)
-    assert (due_queries.approvals(), goes_on(wins, late)) == ({}, False)
+    assert (due_queries.approvals(), log_says_may_proceed(wins, late)) == ({}, False)
     year.adopt()
-    year.to(in_force(wins).gate_unconfirmed_at)
+    year.to(current_notice(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
     assert [*checks.gates()] == []
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance"])
-def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
-    year: Story, outcome: str
+def test_objection_to_voided_round_supplement_does_not_affect_next_round(
+    year: VotingScenario, outcome: str
 ) -> None:
-    notice, wins, loses = result(year)
+    notice, wins, loses = post_result_notice(year)
     with begin_write() as now:
         supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D3", queries.by_code(wins), now, why="fact")
     voids.uphold(year, voids.object_to(year, supplement, wins), "substance")
@@ -137,13 +137,13 @@ def test_a_letter_against_a_void_rounds_supplement_leaves_the_next_round_alone(
     with begin_write() as now:
         journal.apply_transition(queries.by_code(wins), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     year.to(year.disclose("D2", [queries.by_code(wins)]).gate_unconfirmed_at)
-    counted_again(year, wins)
+    count_second_round(year, wins)
     visits = Objecting(year)
     visits.decides(visits.takes_up(visits.letter(supplement, wins)), outcome)
-    assert (queries.by_code(wins).state, in_force(wins)) == ("selected", supplement)
+    assert (queries.by_code(wins).state, current_notice(wins)) == ("selected", supplement)
 
 
-def forced(year: Story, code: str) -> list[str]:
+def force_approval_and_check(year: VotingScenario, code: str) -> list[str]:
     """What doctor finds once it is approved with the guards taken away."""
     with begin_write() as now:
         for name in TRIGGERS:
@@ -152,30 +152,30 @@ def forced(year: Story, code: str) -> list[str]:
     return [finding.what.partition(": ")[2] for finding in checks.gates()]
 
 
-FOUND = ["proposal.approve was taken, though the D3 in force had never let it go"]
+EXPECTED_FINDINGS = ["proposal.approve was taken, though the D3 in force had never let it go"]
 
 
-def test_doctor_takes_no_void_rounds_notice_for_the_next(year: Story) -> None:
-    assert forced(year, selected_anew(year)[1]) == FOUND
+def test_doctor_reports_approval_based_on_voided_round_notice(year: VotingScenario) -> None:
+    assert force_approval_and_check(year, select_in_second_round(year)[1]) == EXPECTED_FINDINGS
 
 
-def test_doctor_takes_no_notice_for_its_correction_that_still_runs(year: Story) -> None:
-    notice, wins, _ = result(year)
+def test_doctor_reports_approval_while_correction_notice_is_running(year: VotingScenario) -> None:
+    notice, wins, _ = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     visits = Objecting(year)
     visits.decides(visits.takes_up(visits.letter(notice, wins)), "fact")
     year.pass_days(1)
-    assert forced(year, wins) == FOUND
+    assert force_approval_and_check(year, wins) == EXPECTED_FINDINGS
 
 
 @pytest.mark.each_database
-def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(year: Story) -> None:
-    notice, wins, _ = result(year)
+def test_doctor_accepts_district_review_after_correction_was_set_aside(year: VotingScenario) -> None:
+    notice, wins, _ = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(wins), no, now)
-        decision_actions.asked(queries.by_code(wins).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(queries.by_code(wins).id, True, year.actor("moderator"), now)
     visits = Objecting(year)
     objection_urls = [visits.takes_up(visits.letter(notice, "procedure")) for _ in range(2)]
     for at, outcome in zip(objection_urls, ("fact", "procedure"), strict=True):
@@ -187,11 +187,11 @@ def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(
     assert [*checks.gates()] == []
 
 
-def test_an_objection_to_the_round_holds_its_proposals_and_defers_its_winners(year: Story) -> None:
-    (notice, wins, _), visits = result(year), Objecting(year)
+def test_objection_to_round_blocks_approval_and_defers_winners_if_upheld(year: VotingScenario) -> None:
+    (notice, wins, _), visits = post_result_notice(year), Objecting(year)
     assert "整个结果" in visits.sees("resident02", f"/notices/{notice.code}/object")
     at = visits.objects("resident02", notice, year.round.code)
-    voids.take_up_last(year, objections.find(at.rpartition("/")[2]).objection)
+    voids.acknowledge_at_deadline(year, objections.find(at.rpartition("/")[2]).objection)
     year.to(notice.gate_unconfirmed_at)
     with pytest.raises(Refused, match="held"):
         voids.approve(year, wins)
@@ -199,8 +199,8 @@ def test_an_objection_to_the_round_holds_its_proposals_and_defers_its_winners(ye
     assert queries.by_code(wins).state == "deferred"
 
 
-def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> None:
-    notice, wins, loses = result(year)
+def test_upheld_objection_with_round_as_subject_defers_winners(year: VotingScenario) -> None:
+    notice, wins, loses = post_result_notice(year)
     with begin_write() as now:
         disclosure_hooks.apply_upheld_objection(
             "round", year.round.id, notice, "substance", year.actor("officer"), now
@@ -209,10 +209,12 @@ def test_one_that_is_stored_as_naming_the_round_defers_them_too(year: Story) -> 
 
 
 @pytest.mark.each_database
-def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: Story, tmp_path: Path) -> None:
-    notice, wins, _ = result(year)
+def test_result_correction_is_single_notice_containing_objection_answer(
+    year: VotingScenario, tmp_path: Path
+) -> None:
+    notice, wins, _ = post_result_notice(year)
     voids.uphold(year, voids.object_to(year, notice), "fact")
-    correction = in_force(wins)
+    correction = current_notice(wins)
     facts = whole_facts({part.name: part.body for part in notices.parts(notices.entry_of(correction))})
     assert (correction.number, facts["correction"], facts["round"]) == (2, "属实。", year.round.code)
     assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
@@ -224,16 +226,16 @@ def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: S
     assert run([str(bundle_path)], output, output) == 0, output.getvalue()
 
 
-def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> None:
+def test_notice_end_does_not_say_withdrawn_or_unfunded_proposal_proceeds(year: VotingScenario) -> None:
     gone = queries.by_code("FT-LH-2026-003")
     with begin_write() as now:
         actions.withdraw(year.actor("resident01"), gone, now)
     year.freeze()
     wins, loses = year.codes
-    d2, d3 = in_force(wins, "D2"), voids.adopted(year, [[wins]] * 20)
+    d2, d3 = current_notice(wins, "D2"), voids.adopted(year, [[wins]] * 20)
     year.to(d3.gate_unconfirmed_at)
-    assert [goes_on(code, d2) for code in (wins, gone.code)] == [True, False]
-    assert [goes_on(code, d3) for code in (wins, loses)] == [True, False]
+    assert [log_says_may_proceed(code, d2) for code in (wins, gone.code)] == [True, False]
+    assert [log_says_may_proceed(code, d3) for code in (wins, loses)] == [True, False]
     assert [(subject.code, subject.only_over) for subject in notices.subjects(d3.id)][:2] == [
         (wins, False),
         (loses, True),
@@ -245,7 +247,9 @@ def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> No
 
 
 @pytest.mark.parametrize("counted", [False, True])
-def test_a_deferred_one_goes_on_after_d1_while_the_council_may_take_it_up(year: Story, counted: bool) -> None:
+def test_log_says_deferred_proposal_may_proceed_only_before_count(
+    year: VotingScenario, counted: bool
+) -> None:
     code = "FT-LH-2026-003"
     with begin_write() as now:
         journal.apply_transition(queries.by_code(code), MACHINE, "defer", by=CLOCK_ACTOR, at=now)
@@ -255,13 +259,15 @@ def test_a_deferred_one_goes_on_after_d1_while_the_council_may_take_it_up(year: 
     with begin_write() as now:
         supplement = disclosure_actions.supplement(CLOCK_ACTOR, "D1", queries.by_code(code), now, why="fact")
     year.to(supplement.gate_unconfirmed_at)
-    assert goes_on(code, supplement) is not counted
+    assert log_says_may_proceed(code, supplement) is not counted
 
 
 @pytest.mark.parametrize("advanced", [False, True])
-def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advanced: bool) -> None:
+def test_correction_of_voided_council_vote_does_not_say_proposal_proceeds(
+    year: VotingScenario, advanced: bool
+) -> None:
     code = "FT-LH-2026-001"
-    d2 = in_force(code, "D2")
+    d2 = current_notice(code, "D2")
     first, second = (voids.object_to(year, d2, code, who) for who in ("resident02", "resident03"))
     voids.uphold(year, first)
     year.pass_days(1)
@@ -269,18 +275,18 @@ def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advance
         with begin_write() as now:
             journal.apply_transition(queries.by_code(code), MACHINE, "advance", by=CLOCK_ACTOR, at=now)
     voids.uphold(year, second, "fact")
-    year.to((correction := in_force(code, "D2")).gate_unconfirmed_at)
-    assert not goes_on(code, correction)
+    year.to((correction := current_notice(code, "D2")).gate_unconfirmed_at)
+    assert not log_says_may_proceed(code, correction)
 
 
 @pytest.mark.each_database
-def test_no_approval_is_late_while_a_letter_found_late_holds_it(year: Story) -> None:
+def test_approval_is_not_overdue_while_late_paper_objection_is_pending(year: VotingScenario) -> None:
     def count_overdue_entries() -> int:
         return [entry.kind for entry in notices.entries_of(queries.by_code(wins).ref)].count(
             "proposal.overdue"
         )
 
-    notice, wins, _ = result(year)
+    notice, wins, _ = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     year.pass_days(9)
     visits = Objecting(year)
@@ -300,8 +306,8 @@ def test_no_approval_is_late_while_a_letter_found_late_holds_it(year: Story) -> 
     approved_by_district(year, wins)
 
 
-def test_a_letter_found_after_an_approval_was_late_gives_no_new_time(year: Story) -> None:
-    notice, wins, _ = result(year)
+def test_paper_objection_found_after_approval_deadline_does_not_extend_it(year: VotingScenario) -> None:
+    notice, wins, _ = post_result_notice(year)
     year.to(notice.gate_unconfirmed_at)
     year.pass_days(25)
     visits = Objecting(year)
@@ -312,7 +318,7 @@ def test_a_letter_found_after_an_approval_was_late_gives_no_new_time(year: Story
     assert queries.by_code(wins).state == "approved"
 
 
-def approved_by_district(year: Story, code: str) -> None:
+def approved_by_district(year: VotingScenario, code: str) -> None:
     with begin_write() as now:
         ruling = decision_actions.Ruling(True, "区办〔2026〕1号", now.date(), "同意")
         decision_actions.decide(year.actor("district"), queries.by_code(code), ruling, now)

@@ -33,12 +33,12 @@ def second(visits, count):
         visits.presses(f"resident{10 + n}", PAGE, "/second")
 
 
-def test_one_post_publishes_text_and_photos(visits):
+def test_single_form_submission_publishes_proposal_with_photos(visits):
     pasted = SHORT | {"problem": "\uf06c\t晚上太黑\n\uf0d8\t老人怕摔"}
     receipt = visits.sends("resident01", NEW, **pasted, estimate="3万5", photos=make_photos(2))
     assert "¥35,000" in visits.sees("resident01", receipt)
     proposal = queries.by_code(CODE)
-    assert [file.public for _, file in photos.of(proposal.id)] == [True, True]
+    assert [file.public for _, file in photos.list_photos(proposal.id)] == [True, True]
     assert queries.version(proposal.id, 1).problem == "• 晚上太黑\n• 老人怕摔"
 
 
@@ -55,14 +55,14 @@ def test_a_refused_form_saves_nothing_and_keeps_its_photos(story, visits, mistak
     assert queries.drafts_of(story.as_("resident01").id, story.cycle_id) == 0
     kept = dict(re.findall(r'name="(photos-\d-kept)" value="([^"]+)"', response.text))
     visits.sends("resident01", NEW, **SHORT, **kept)
-    assert len(photos.of(queries.by_code(CODE).id)) == 2
+    assert len(photos.list_photos(queries.by_code(CODE).id)) == 2
 
 
 def test_a_seventh_photo_is_refused(visits):
     assert "最多上传 6 张" in visits.sends("resident01", NEW, 422, **SHORT, photos=make_photos(7))
 
 
-def test_only_an_unseen_or_own_similar_proposal_adds_a_step(story, visits):
+def test_confirmation_step_appears_only_for_unseen_or_own_similar_proposal(story, visits):
     story.submitted()
     assert visits.sends("resident02", NEW, **SHORT).endswith("/submit")
     assert visits.sends("resident01", NEW, **SHORT, seen=PAGE).endswith("/submit")
@@ -76,7 +76,7 @@ def test_a_saved_draft_is_submitted_from_its_form(visits):
 
 
 @pytest.mark.each_database
-def test_screening_fills_in_what_the_author_left_open(story, visits):
+def test_screening_fills_in_kind_and_estimate_left_blank_by_author(story, visits):
     visits.sends("resident01", NEW, **SHORT)
     assert "待社区估算" in visits.sees("", PAGE)
     assert "待社区估算" in visits.sees("", "/c/FT-LH/2026/proposals")
@@ -122,5 +122,5 @@ def test_a_proposal_between_batches_takes_photos_support_and_comments(visits):
     visits.presses("resident10", page, "/second")
     visits.presses("resident10", f"{page}/discussion", "/comments", text="早该装了")
     proposal = queries.by_code(page.rpartition("/")[2])
-    assert (proposal.state, proposal.seconds, len(photos.of(proposal.id))) == ("pooled", 1, 1)
+    assert (proposal.state, proposal.seconds, len(photos.list_photos(proposal.id))) == ("pooled", 1, 1)
     assert TEXT.title in visits.sees("worker1", "/c/FT-LH/counter/seconds")

@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from flask import Flask
 
 from makers.proposals import TEXT, Story
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
@@ -17,7 +17,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 LIST = "/c/FT-LH/2026/proposals"
@@ -33,7 +33,7 @@ def sign_out(client: Client) -> None:
     assert client.post("/sign-out").status_code == 303
 
 
-def typed(**more: str) -> dict[str, str]:
+def proposal_fields(**more: str) -> dict[str, str]:
     return {
         "title": TEXT.title,
         "problem": TEXT.problem,
@@ -46,15 +46,17 @@ def typed(**more: str) -> dict[str, str]:
     }
 
 
-def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client) -> None:
+def test_proposal_is_submitted_seconded_screened_and_appealed_through_pages(
+    story: Story, client: Client
+) -> None:
     assert "还没有提案" in client.get(LIST).text
     assert client.get(f"{LIST}/new").status_code == 302
     sign_in(client, "resident01")
     assert client.get(f"{LIST}/new").status_code == 200
-    short = client.post(f"{LIST}/new", data=typed(problem="", go_on="1"))
+    short = client.post(f"{LIST}/new", data=proposal_fields(problem="", go_on="1"))
     assert short.status_code == 422
     assert TEXT.wish.split("，")[0] in short.text
-    going = client.post(f"{LIST}/new", data=typed(go_on="1"))
+    going = client.post(f"{LIST}/new", data=proposal_fields(go_on="1"))
     assert going.status_code == 303
     assert going.location.endswith("/submit")
     looked = client.get(going.location)
@@ -101,10 +103,10 @@ def test_a_resident_proposes_and_neighbours_second(story: Story, client: Client)
     )
     assert good.status_code == 303
     sign_out(client)
-    appeals_once(client)
+    assert_can_appeal_once(client)
 
 
-def appeals_once(client: Client) -> None:
+def assert_can_appeal_once(client: Client) -> None:
     sign_in(client, "resident01")
     assert "申诉" in client.get("/proposals/FT-LH-2026-001").text
     form = client.get("/proposals/FT-LH-2026-001/appeal")
@@ -115,18 +117,18 @@ def appeals_once(client: Client) -> None:
     assert client.post("/proposals/FT-LH-2026-001/appeal", data={"text": "请再议"}).status_code == 409
 
 
-def test_nothing_passes_with_a_ground_against_it(story: Story, client: Client) -> None:
+def test_passing_screening_with_rejection_ground_is_refused(story: Story, client: Client) -> None:
     code, both = story.seconded().code, {"passed": "yes", "ground": "illegal", "reason": "理由"}
     sign_in(client, "officer")
     assert "请在上面选“不通过”" in client.post(f"/proposals/{code}/screening", data=both).text
 
 
-def test_a_worker_enters_for_a_resident(story: Story, client: Client) -> None:
+def test_worker_can_propose_and_second_on_behalf_of_residents(story: Story, client: Client) -> None:
     sign_in(client, "worker1")
     assert "代哪位居民填写" in client.get(f"{LIST}/new").text
-    nobody = client.post(f"{LIST}/new", data=typed(save="1", resident="没有这个人"))
+    nobody = client.post(f"{LIST}/new", data=proposal_fields(save="1", resident="没有这个人"))
     assert nobody.status_code == 422
-    created = client.post(f"{LIST}/new", data=typed(go_on="1", resident="DEMO00000000"))
+    created = client.post(f"{LIST}/new", data=proposal_fields(go_on="1", resident="DEMO00000000"))
     assert created.status_code == 303
     client.post(created.location)
     proposal = queries.by_code("FT-LH-2026-001")
@@ -139,13 +141,13 @@ def test_a_worker_enters_for_a_resident(story: Story, client: Client) -> None:
     assert "DEMO00000001" in twice.text
 
 
-def test_a_draft_says_that_workers_read_it(story: Story, client: Client) -> None:
+def test_draft_page_says_workers_can_read_it(story: Story, client: Client) -> None:
     code = story.draft().code
     sign_in(client, "worker1")
     assert "只有提案人和社区工作者看得到" in client.get(f"/proposals/{code}").text
 
 
-def test_a_draft_is_its_authors(story: Story, client: Client) -> None:
+def test_draft_is_inaccessible_to_visitors_and_other_residents(story: Story, client: Client) -> None:
     code = story.draft().code
     assert client.get(f"/proposals/{code}").status_code == 404
     sign_in(client, "resident02")
@@ -159,8 +161,8 @@ def test_a_draft_is_its_authors(story: Story, client: Client) -> None:
     assert client.post(f"/proposals/{code}/withdraw").status_code == 303
 
 
-def test_filters_search_and_pages(story: Story, client: Client) -> None:
-    fill(story, 45)
+def test_proposal_list_filters_searches_and_paginates(story: Story, client: Client) -> None:
+    insert_proposals(story, 45)
     first = client.get(LIST)
     assert first.text.count("/proposals/FT-LH-2026-0") == 30
     assert f"{LIST}?after=30" in first.text.replace("&amp;", "&")
@@ -170,7 +172,7 @@ def test_filters_search_and_pages(story: Story, client: Client) -> None:
     assert client.get(f"{LIST}?kind=works&after=x").status_code == 200
 
 
-def fill(story: Story, count: int) -> None:
+def insert_proposals(story: Story, count: int) -> None:
     """Rows straight into the tables, as no act does, to have very many."""
     now, cycle = story.now, story.cycle
     author = story.as_("resident01").id
@@ -225,29 +227,29 @@ def fill(story: Story, count: int) -> None:
     db.session.commit()
 
 
-def test_statements_do_not_grow_with_the_data(story: Story, client: Client) -> None:
+def test_query_count_is_independent_of_number_of_proposals(story: Story, client: Client) -> None:
     addresses = (
         LIST,
         f"{LIST}?part=seconding&q=提案",
         "/proposals/FT-LH-2026-007",
         "/proposals/FT-LH-2026-007/discussion",
     )
-    fill(story, 50)
-    before = [_statements(client, address) for address in addresses]
+    insert_proposals(story, 50)
+    before = [_count_queries(client, address) for address in addresses]
     assert max(before) <= 8
-    fill(story, 4_950)
-    assert [_statements(client, address) for address in addresses] == before
+    insert_proposals(story, 4_950)
+    assert [_count_queries(client, address) for address in addresses] == before
     sign_in(client, "resident02")
-    assert max(_statements(client, address) for address in addresses) <= 12
+    assert max(_count_queries(client, address) for address in addresses) <= 12
 
 
-def _statements(client: Client, address: str) -> int:
-    with counted() as statements:
+def _count_queries(client: Client, address: str) -> int:
+    with record_statements() as statements:
         assert client.get(address).status_code == 200
     return len(statements)
 
 
-def test_the_seconding_ends(story: Story, client: Client) -> None:
+def test_seconding_is_refused_from_exact_deadline(story: Story, client: Client) -> None:
     proposal = story.submitted()
     story.clock.move_to(queries.seconding_until(story.cycle) - timedelta(seconds=1))
     sign_in(client, "resident10")
@@ -260,16 +262,16 @@ def test_the_seconding_ends(story: Story, client: Client) -> None:
     assert "24:00" in late.text
 
 
-def test_a_selected_one_tells_its_deadline_within_the_same_statements(story: Story, client: Client) -> None:
+def test_selected_proposal_page_stays_within_query_budget(story: Story, client: Client) -> None:
     address = f"/proposals/{story.selected().code}"
     client.get(address)
-    assert _statements(client, address) <= 8
+    assert _count_queries(client, address) <= 8
 
 
-def test_the_form_names_the_cap_of_each_kind(
+def test_proposal_form_shows_cost_cap_per_kind(
     inside: Flask, clock: ManualClock, founded: Founded, client: Client
 ) -> None:
     caps = {"service": 200_000_00, "goods": 80_000_00, "works": 400_000_00}
-    Story(inside, clock, founded).begin(Pack(caps=caps))
+    Story(inside, clock, founded).begin(Ruleset(caps=caps))
     sign_in(client, "resident01")
     assert "货物类不超过¥80,000" in client.get(f"{LIST}/new").text

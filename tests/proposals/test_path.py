@@ -10,7 +10,7 @@ from micro_projects.proposals.proposal import queries
 pytestmark = pytest.mark.founded
 
 
-def test_from_draft_to_deliberation(story: Story) -> None:
+def test_notice_lists_all_proposals_but_only_screened_in_reach_deliberation(story: Story) -> None:
     unsupported = story.submitted()
     assert (unsupported.code, unsupported.state) == ("FT-LH-2026-001", "submitted")
     passed = story.screened(words=OTHER, who="resident02")

@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points.models import ProposalPoint
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import transition_proposal
@@ -35,47 +35,47 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def put(story: Story, login: str, proposal: Proposal, where: Where) -> None:
+def set_location(story: Story, login: str, proposal: Proposal, where: Location) -> None:
     with begin_write() as now:
         point_actions.set_point(story.as_(login), proposal, where, now)
 
 
-def refused(story: Story, login: str, proposal: Proposal, where: Where = Where(INSIDE)) -> str:  # noqa: B008
+def refusal_code(story: Story, login: str, proposal: Proposal, where: Location = Location(INSIDE)) -> str:  # noqa: B008
     with pytest.raises(Refused) as caught:
-        put(story, login, proposal, where)
+        set_location(story, login, proposal, where)
     return caught.value.refusal.code
 
 
-def test_by_the_author_at_first_and_by_a_worker_until_the_ballot_is_frozen(story: Story) -> None:
+def test_author_sets_location_until_seconded_and_worker_afterwards(story: Story) -> None:
     proposal = story.submitted()
     text_hash = queries.version(proposal.id, 1).text_hash
-    put(story, "resident01", proposal, Where(INSIDE))
-    assert refused(story, "resident02", proposal) == "not_author"
-    assert refused(story, "worker9", proposal) in ("not_allowed", "not_on_roll")
-    assert refused(story, "resident01", proposal, Where((114_900_000, 21_906_500))) == "point_off_map"
-    assert refused(story, "resident01", proposal, Where(grid="FT-XM-G1")) == "point_no_grid"
+    set_location(story, "resident01", proposal, Location(INSIDE))
+    assert refusal_code(story, "resident02", proposal) == "not_author"
+    assert refusal_code(story, "worker9", proposal) in ("not_allowed", "not_on_roll")
+    assert refusal_code(story, "resident01", proposal, Location((114_900_000, 21_906_500))) == "point_off_map"
+    assert refusal_code(story, "resident01", proposal, Location(grid="FT-XM-G1")) == "point_no_grid"
     point = point_queries.newest(proposal.id)
     assert point is not None
     assert (point.lon, point.lat, point.grid) == (*INSIDE, "FT-LH-G1")
     with begin_write() as now:
         transition_proposal(proposal, "second", by=story.as_("resident02"), at=now)
-    assert refused(story, "resident01", proposal) == "point_author_too_late"
-    put(story, "worker1", proposal, Where(grid="FT-LH-G3"))
+    assert refusal_code(story, "resident01", proposal) == "point_author_too_late"
+    set_location(story, "worker1", proposal, Location(grid="FT-LH-G3"))
     newer = point_queries.newest(proposal.id)
     assert newer is not None
     assert (newer.lon, newer.grid) == (None, "FT-LH-G3")
-    put(story, "worker1", proposal, Where())
+    set_location(story, "worker1", proposal, Location())
     assert point_queries.newest(proposal.id) is None
     assert db.session.scalar(sa.text("SELECT count(*) FROM proposal_point")) == 3
     assert proposal.version == 1
     assert queries.version(proposal.id, 1).text_hash == text_hash
 
 
-def test_after_freezing_nobody_and_the_database_says_so_too(story: Story) -> None:
+def test_action_and_database_refuse_location_change_after_ballot_freeze(story: Story) -> None:
     proposal = story.selected()
-    assert refused(story, "worker1", proposal) == "point_too_late"
+    assert refusal_code(story, "worker1", proposal) == "point_too_late"
     with pytest.raises(DatabaseError, match="proposal_point_before_freezing"):
-        _insert(proposal, *INSIDE)
+        _insert_location(proposal, *INSIDE)
     db.session.rollback()
 
 
@@ -83,15 +83,17 @@ def test_after_freezing_nobody_and_the_database_says_so_too(story: Story) -> Non
     ("guard", "lon", "grid"),
     [("proposal_point_on_map", 114_900_000, "FT-LH-G1"), ("proposal_point_grid", INSIDE[0], "FT-LH")],
 )
-def test_the_database_keeps_points_on_the_map(story: Story, guard: str, lon: int, grid: str) -> None:
+def test_database_rejects_location_outside_community_map(
+    story: Story, guard: str, lon: int, grid: str
+) -> None:
     proposal = story.submitted()
     with pytest.raises(DatabaseError, match=guard):
-        _insert(proposal, lon, INSIDE[1], grid)
+        _insert_location(proposal, lon, INSIDE[1], grid)
     db.session.rollback()
 
 
-def test_an_answer_stays(story: Story) -> None:
-    put(story, "resident01", story.submitted(), Where(INSIDE))
+def test_database_rejects_changing_or_deleting_location_history(story: Story) -> None:
+    set_location(story, "resident01", story.submitted(), Location(INSIDE))
     for statement in (
         "UPDATE proposal_point SET lon = 0, lat = 0",
         "DELETE FROM proposal_point",
@@ -102,7 +104,7 @@ def test_an_answer_stays(story: Story) -> None:
         db.session.rollback()
 
 
-def _insert(proposal: Proposal, lon: int, lat: int, grid: str = "FT-LH-G1") -> None:
+def _insert_location(proposal: Proposal, lon: int, lat: int, grid: str = "FT-LH-G1") -> None:
     db.session.execute(
         sa.text(
             "INSERT INTO proposal_point (proposal_id, map_id, lon, lat, grid_id, by_id, at) SELECT :id, m.id, :lon, "
@@ -112,7 +114,7 @@ def _insert(proposal: Proposal, lon: int, lat: int, grid: str = "FT-LH-G1") -> N
     )
 
 
-def test_pressed_on_the_picture_without_a_script(client: Client, story: Story) -> None:
+def test_location_can_be_set_by_map_click_without_javascript(client: Client, story: Story) -> None:
     proposal = story.submitted()
     sign_in(client, "resident01")
     address = f"/proposals/{proposal.code}"
@@ -147,9 +149,9 @@ def test_pressed_on_the_picture_without_a_script(client: Client, story: Story) -
     assert point_queries.newest(proposal.id) is None
 
 
-def test_the_list_shows_who_lies_where(client: Client, story: Story) -> None:
+def test_proposal_list_maps_located_proposals_and_lists_the_rest(client: Client, story: Story) -> None:
     here, nowhere = story.submitted(), story.submitted(who="resident02")
-    put(story, "resident01", here, Where(INSIDE))
+    set_location(story, "resident01", here, Location(INSIDE))
     page = client.get("/c/FT-LH/2026/proposals").text
     assert page.count('class="map-dot"') == 1
     assert f'<a class="map-dot" href="/proposals/{here.code}">' in page
@@ -161,7 +163,7 @@ def test_the_list_shows_who_lies_where(client: Client, story: Story) -> None:
     assert client.post(f"/proposals/{here.code}/point", data={"grid": "FT-LH-G2"}).status_code == 403
 
 
-def grid_added(story: Story) -> tuple[int, int]:
+def add_grid_after_loading_map(story: Story) -> tuple[int, int]:
     """The map as this process has read it, and a grid that came afterwards."""
     read = map_queries.in_force(story.founded.community)
     assert read is not None
@@ -171,27 +173,27 @@ def grid_added(story: Story) -> tuple[int, int]:
     return read.id, grid.id
 
 
-def test_a_grid_that_is_added_after_the_map_can_be_chosen(story: Story, client: Client) -> None:
+def test_grid_added_after_map_import_can_be_chosen(story: Story, client: Client) -> None:
     at = f"/proposals/{story.submitted().code}"
-    grid_added(story)
+    add_grid_after_loading_map(story)
     sign_in(client, "resident01")
     assert client.post(f"{at}/point", data={"grid": "FT-LH-G5"}).status_code == 303
     assert "第5网格" in client.get(at).text
 
 
-def test_it_is_named_also_when_another_process_took_the_choice(story: Story, client: Client) -> None:
+def test_new_grid_chosen_in_another_process_is_shown_by_name(story: Story, client: Client) -> None:
     proposal = story.submitted()
-    map_id, grid_id = grid_added(story)
+    map_id, grid_id = add_grid_after_loading_map(story)
     with begin_write() as now:
         there = {"map_id": map_id, "grid_id": grid_id, "by_id": proposal.author_id, "at": now}
         db.session.add(ProposalPoint(proposal_id=proposal.id, **there))
     assert "第5网格" in client.get(f"/proposals/{proposal.code}").text
 
 
-def test_a_point_lies_in_the_grid_that_the_map_in_force_draws_around_it(story: Story, client: Client) -> None:
+def test_grid_of_clicked_location_follows_current_map(story: Story, client: Client) -> None:
     pressed, named = story.submitted(), story.submitted(who="resident02")
-    put(story, "resident01", pressed, Where(INSIDE))
-    put(story, "resident02", named, Where(grid="FT-LH-G1"))
+    set_location(story, "resident01", pressed, Location(INSIDE))
+    set_location(story, "resident02", named, Location(grid="FT-LH-G1"))
     old = map_queries.in_force(pressed.place_id)
     assert old is not None
     first, second, *rest = old.map.grids
@@ -200,13 +202,13 @@ def test_a_point_lies_in_the_grid_that_the_map_in_force_draws_around_it(story: S
         map_actions.import_map(
             story.as_("admin"), places.place("FT-LH"), replace(old.map, grids=changed), now
         )
-    points = point_queries.of([pressed.code, named.code])
+    points = point_queries.by_codes([pressed.code, named.code])
     assert (points[pressed.code].grid, points[named.code].grid) == ("FT-LH-G2", "FT-LH-G1")
     assert "第2网格" in client.get(f"/proposals/{pressed.code}").text
 
 
 @pytest.mark.parametrize("fields", [("x", "y"), ("lon", "lat")])
-def test_a_position_of_hundreds_of_digits_is_none(
+def test_oversized_coordinates_do_not_cause_server_error(
     client: Client, story: Story, fields: tuple[str, str]
 ) -> None:
     proposal, far = story.submitted(), dict.fromkeys(fields, "9" * 400)

@@ -11,7 +11,7 @@ from makers.projects import Works
 from makers.proposals import OTHER, TEXT
 from makers.visits import Visits
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
@@ -34,7 +34,7 @@ def visits(story):
 
 
 @pytest.mark.each_database
-def test_late_proposal_waits_in_public_and_joins_the_next_batch(story, visits):
+def test_late_proposal_is_public_in_pool_and_joins_next_batch(story, visits):
     form = visits.browser("resident01").get("/c/FT-LH/propose").location
     receipt = visits.sends("resident01", form, **TEXT.columns() | {"estimate": "18000"}, send="1")
     assert "预计由2026年第2批办理" in visits.sees("resident01", receipt)
@@ -64,7 +64,7 @@ def test_late_proposal_waits_in_public_and_joins_the_next_batch(story, visits):
     assert findings() == []
 
 
-def test_form_of_an_earlier_batch_submits_to_the_one_now_collecting(story):
+def test_earlier_batch_form_submits_to_currently_open_batch(story):
     open_batch(story)
     story.pass_days(17)
     assert propose(story).code == "FT-LH-2026B2-001"
@@ -79,9 +79,9 @@ def test_pool_limits_each_resident_until_they_withdraw_one(story, visits):
 
 
 @pytest.mark.parametrize(
-    "rule", [{"proposals_per_resident": 1}, {"caps": {**Pack().caps, "works": 30_000_00}}]
+    "rule", [{"proposals_per_resident": 1}, {"caps": {**Ruleset().caps, "works": 30_000_00}}]
 )
-def test_proposal_outside_a_batchs_rules_keeps_waiting(story, visits, rule):
+def test_proposal_ineligible_for_batch_stays_in_pool(story, visits, rule):
     fits, excluded = propose(story), propose(story, OTHER)
     with begin_write() as now:
         pack = replace(story.cycle.pack, **rule)
@@ -94,7 +94,7 @@ def test_proposal_outside_a_batchs_rules_keeps_waiting(story, visits, rule):
             now,
             batch=2,
         )
-        cycle_actions.decided(cycle.id, True, story.as_("moderator"), now)
+        cycle_actions.apply_council_decision(cycle.id, True, story.as_("moderator"), now)
         cycle_actions.open_cycle(story.as_("officer"), cycle, now)
     story.pass_days(17)
     assert (fits.state, excluded.state) == ("submitted", "pooled")
@@ -102,7 +102,7 @@ def test_proposal_outside_a_batchs_rules_keeps_waiting(story, visits, rule):
     assert "留在项目库等下一批" in visits.sees("resident01", "/letters")
 
 
-def test_proposal_outlives_its_year_and_lapses_after_twelve_months(story, visits):
+def test_pooled_proposal_survives_year_end_and_lapses_after_twelve_months(story, visits):
     proposal = propose(story)
     story.pass_days(364)
     assert "预计由2027年第1批办理" in visits.sees("", "/proposals/FT-LH-K1")
@@ -111,5 +111,5 @@ def test_proposal_outlives_its_year_and_lapses_after_twelve_months(story, visits
     assert "等了一年" in visits.sees("", "/proposals/FT-LH-K1")
 
 
-def test_pool_explains_itself_before_the_first_cycle(client):
+def test_propose_link_shows_explanation_before_first_cycle(client):
     assert "第一次启动" in client.get("/c/FT-LH/propose", follow_redirects=True).text

@@ -15,7 +15,7 @@ from support.client import Client
 pytestmark = [pytest.mark.founded, pytest.mark.postgres]
 
 
-def test_from_draft_to_a_late_approval(story: Story, client: Client) -> None:
+def test_proposal_runs_from_draft_to_overdue_approval_on_postgresql(story: Story, client: Client) -> None:
     proposal = story.selected()
     for part in ("", "/discussion", "/versions/1"):
         assert client.get(f"/proposals/{proposal.code}{part}").status_code == 200
@@ -28,6 +28,6 @@ def test_from_draft_to_a_late_approval(story: Story, client: Client) -> None:
     assert proposal.state == "approved"
 
 
-def test_a_title_is_found_in_small_letters_too(story: Story, client: Client) -> None:
+def test_title_search_is_case_insensitive_on_postgresql(story: Story, client: Client) -> None:
     story.submitted(replace(TEXT, title="楼道换LED灯"))
     assert "楼道换LED灯" in client.get("/c/FT-LH/2026/proposals?q=led").text

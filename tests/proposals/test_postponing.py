@@ -8,14 +8,14 @@ import pytest
 from sqlalchemy import select
 
 from makers import cycles as cycle_makers
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, TEXT, Story
 from makers.visits import Visits
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.journal.checks import transitions
 from micro_projects.cycles import actions as cycle_actions
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
@@ -37,25 +37,25 @@ def window(year: Story):
     return cycles.phases(year.cycle_id)["proposing"]
 
 
-def moves(year: Story) -> int:
+def count_postponements(year: Story) -> int:
     return [entry.kind for entry in notices.entries_of(year.cycle.ref)].count("cycle.postponed")
 
 
-def invited() -> bool:
+def was_proposing_announced() -> bool:
     return any("proposing-began" in key for key in db.session.scalars(select(Announcement.key)))
 
 
-def until_the_gate_opens(year: Story) -> None:
+def wait_until_ruleset_takes_effect(year: Story) -> None:
     for _ in range(90):
         if notices.newest(year.cycle_id, "C1")[1].released_at:
             return
-        assert not invited()
+        assert not was_proposing_announced()
         year.pass_days(1)
     raise AssertionError(year.cycle.state)
 
 
-def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
-    assert (year.cycle.state, invited()) == ("open", True)
+def assert_window_was_postponed(year: Story, left: timedelta = PLANNED) -> None:
+    assert (year.cycle.state, was_proposing_announced()) == ("open", True)
     assert window(year).ends_at - year.now >= left
     phases = cycles.phases(year.cycle_id)
     assert phases["deliberating"].starts_at - window(year).ends_at == timedelta(days=9)
@@ -65,11 +65,11 @@ def residents_have_their_time(year: Story, left: timedelta = PLANNED) -> None:
     assert f"征集到{last_minute(window(year).ends_at)}为止" in told
 
 
-def test_an_objection_that_outlasts_the_window_does_not_end_the_year(year: Story) -> None:
+def test_proposal_window_is_postponed_when_ruleset_objection_outlasts_it(year: Story) -> None:
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
     draft = year.draft(who="resident03")
     with begin_write() as now:
-        said = objections.Said(year.cycle.ref, "资金池写错了")
+        said = objections.ObjectionInput(year.cycle.ref, "资金池写错了")
         made = objections.file_objection(
             year.as_("resident02"), notices.newest(year.cycle_id, "C1")[0], said, now
         )
@@ -79,72 +79,78 @@ def test_an_objection_that_outlasts_the_window_does_not_end_the_year(year: Story
     year.pass_days(13)
     with begin_write() as now:
         deciding.decide(by, made, "fact", "属实，已更正。", now)
-    until_the_gate_opens(year)
-    residents_have_their_time(year)
+    wait_until_ruleset_takes_effect(year)
+    assert_window_was_postponed(year)
     assert draft.state == "draft"
-    assert moves(year) <= 2
+    assert count_postponements(year) <= 2
 
 
-def test_nor_does_an_officer_who_opens_it_after_the_windows_end(year: Story) -> None:
+def test_proposal_window_is_postponed_when_cycle_opens_late(year: Story) -> None:
     moderator = year.as_("moderator")
     with begin_write() as now:
         cycle = cycle_actions.plan(
-            moderator, year.founded.place(), 2026, Pack(), cycle_makers.dates(now), now
+            moderator, year.founded.place(), 2026, Ruleset(), cycle_makers.dates(now), now
         )
-        cycle_actions.decided(cycle.id, True, moderator, now)
+        cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
     year.cycle_id = cycle.id
     year.clock.forward(timedelta(days=30))
     with begin_write() as now:
         cycle_actions.open_cycle(year.as_("officer"), cycle, now)
-    until_the_gate_opens(year)
-    residents_have_their_time(year, PLANNED - timedelta(days=5))  # nobody looked into the letter box
-    assert moves(year) == 1
+    wait_until_ruleset_takes_effect(year)
+    assert_window_was_postponed(year, PLANNED - timedelta(days=5))  # nobody looked into the letter box
+    assert count_postponements(year) == 1
 
 
-def test_nor_a_program_that_was_down_all_the_time(year: Story) -> None:
+def test_proposal_window_is_postponed_when_outage_covers_it(year: Story) -> None:
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
     year.clock.forward(timedelta(days=30))
     year.pass_days(1)
-    until_the_gate_opens(year)
-    residents_have_their_time(year)
+    wait_until_ruleset_takes_effect(year)
+    assert_window_was_postponed(year)
 
 
-def test_an_urgent_order_meanwhile_takes_nothing_from_residents(year: Story) -> None:
+def test_urgent_order_does_not_prevent_postponing_proposal_window(year: Story) -> None:
     year.cycle_id = cycle_makers.opened(year.founded, year.now).id
     with begin_write() as now:
         urgent_actions.order(year.as_("officer"), year.as_("worker1").id, year.cycle, TEXT, now, matter=None)
     year.clock.forward(timedelta(days=30))
     year.pass_days(1)
-    until_the_gate_opens(year)
+    wait_until_ruleset_takes_effect(year)
     assert window(year).ends_at - year.now >= PLANNED
 
 
-def test_the_rules_are_offered_until_their_notice_ends_not_until_proposing_begins(year: Story) -> None:
+def test_cycle_page_shows_notice_end_as_deadline_for_ruleset_review(year: Story) -> None:
     moderator = year.as_("moderator")
     with begin_write() as now:
         dates = cycle_makers.dates(now + timedelta(days=40))
-        cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Pack(), dates, now)
-        cycle_actions.decided(cycle.id, True, moderator, now)
+        cycle = cycle_actions.plan(moderator, year.founded.place(), 2026, Ruleset(), dates, now)
+        cycle_actions.apply_council_decision(cycle.id, True, moderator, now)
         cycle_actions.open_cycle(year.as_("officer"), cycle, now)
     ends = last_minute(notices.newest(cycle.id, "C1")[0].ends_at)
     page = Visits(year.app, year.clock).opens("resident01", "/c/FT-LH/2026")
     assert f"截止：{ends}" in page.text
 
 
-def test_the_dates_stand_where_a_week_is_left_and_nobody_objected(year: Story) -> None:
+def test_proposal_window_is_unchanged_with_week_left_and_no_objection(year: Story) -> None:
     began = year.now
     year.begin()
-    assert (window(year).starts_at, window(year).ends_at, moves(year)) == (began, began + PLANNED, 0)
+    assert (window(year).starts_at, window(year).ends_at, count_postponements(year)) == (
+        began,
+        began + PLANNED,
+        0,
+    )
     year.pass_days(30)
-    assert moves(year) == 0
+    assert count_postponements(year) == 0
 
 
 @pytest.mark.parametrize(("one_is_in", "outcome"), [(False, "rejected"), (True, "rejected"), (True, "fact")])
-def test_a_letter_found_late_leaves_a_week_to_propose(year: Story, one_is_in: bool, outcome: str) -> None:
+def test_late_paper_objection_to_ruleset_leaves_week_for_proposals(
+    year: Story, one_is_in: bool, outcome: str
+) -> None:
     year.begin()
     first = year.submitted(OTHER, "resident02") if one_is_in else None
     draft, visits = year.draft(who="resident03"), Objecting(year)
-    at = visits.takes_up(visits.letter(newest(year.cycle, "C1"), "procedure"))
+    at = visits.takes_up(visits.letter(latest_notice(year.cycle, "C1"), "procedure"))
     year.pass_days(10)
     assert "现在可以提出来" not in visits.sees("", "/c/FT-LH/2026")
     assert "对实施细则的异议办结以前不能提案" in visits.sees("", "/log/QH/entries")
@@ -159,9 +165,9 @@ def test_a_letter_found_late_leaves_a_week_to_propose(year: Story, one_is_in: bo
     assert window(year).ends_at == ends
 
 
-def test_one_found_after_the_windows_end_does_not_open_it_again(year: Story) -> None:
+def test_paper_objection_found_after_proposal_window_does_not_reopen_it(year: Story) -> None:
     year.begin().seconded()
     year.pass_days(8)
-    Objecting(year).letter(newest(year.cycle, "C1"), "procedure")
+    Objecting(year).letter(latest_notice(year.cycle, "C1"), "procedure")
     year.pass_days(1)
-    assert moves(year) == 0
+    assert count_postponements(year) == 0

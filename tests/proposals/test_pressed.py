@@ -18,7 +18,7 @@ from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import queries
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.walker import Walker
+from support.walker import FormClient
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -26,10 +26,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.fixture
 def as_(app, settings):
     """Somebody at a browser of their own."""
-    return lambda login: Visitor(Walker(app, settings.base_url).client, login).sign_in(PASSWORD)
+    return lambda login: Visitor(FormClient(app, settings.base_url).client, login).sign_in(PASSWORD)
 
 
-def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
+def test_risk_assessment_is_confirmed_once_for_amended_text(story: Story, as_) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
@@ -48,7 +48,7 @@ def test_a_risk_is_confirmed_for_the_new_text_once(story: Story, as_) -> None:
     assert [one.assessment.version for one in condition_queries.assessments(proposal.id)] == [2, 1]
 
 
-def test_a_worker_carries_for_the_author_and_the_two_lead_to_each_other(story: Story, as_) -> None:
+def test_worker_carries_over_proposal_for_author_and_both_pages_link(story: Story, as_) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
@@ -74,7 +74,7 @@ def test_a_worker_carries_for_the_author_and_the_two_lead_to_each_other(story: S
     assert submitted.on_behalf_of == proposal.author_id
 
 
-def test_an_upheld_objection_returns_it_and_the_authors_new_text_settles_that(story: Story, as_) -> None:
+def test_upheld_objection_returns_proposal_until_author_amends_it(story: Story, as_) -> None:
     proposal = story.advanced()
     here, notice = f"/proposals/{proposal.code}", notices.newest(proposal.id, "D2")[0]
     objection = as_("resident02").submit(f"/notices/{notice.code}/object", text="座椅挡住消防通道。").path

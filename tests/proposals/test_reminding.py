@@ -8,7 +8,7 @@ import pytest
 
 from makers import conditions
 from makers.proposals import Story
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.places.calendar_rules import take_working_days
 from micro_projects.community.places.queries import calendar
 from micro_projects.extensions import db
@@ -20,13 +20,15 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def heard(story: Story) -> list[str]:
+def sent_reminders(story: Story) -> list[str]:
     """What each reminder says."""
-    query = db.select(Letter.facts).where(Letter.msgid == reminding.REMIND).order_by(Letter.id)
+    query = (
+        db.select(Notification.facts).where(Notification.msgid == reminding.REMIND).order_by(Notification.id)
+    )
     return [*db.session.scalars(query)]
 
 
-def left(story: Story, days: int) -> None:
+def advance_to_days_before_freeze(story: Story, days: int) -> None:
     """Go to where so many working days are left until the list may be fixed."""
     until = freeze_by(story.cycle)
     assert until
@@ -36,33 +38,33 @@ def left(story: Story, days: int) -> None:
 
 
 @pytest.mark.each_database
-def test_an_author_hears_twice_before_the_day_and_never_after_it(story: Story) -> None:
+def test_author_is_reminded_of_missing_documents_10_and_3_days_before_freeze(story: Story) -> None:
     story.advanced()
     found = []
     for days in (11, 10, 9, 4, 3, 2):
-        left(story, days)
-        found.append(len(heard(story)))
+        advance_to_days_before_freeze(story, days)
+        found.append(len(sent_reminders(story)))
     assert found == [0, 1, 1, 1, 2, 2]
-    for said in heard(story):
+    for said in sent_reminders(story):
         assert "还缺场地权利人的书面同意" in said
         assert "还没有单位承诺管养" in said
         assert "风险评估" not in said, "offices see to that"
 
 
-def test_what_was_given_is_not_asked_for_again(story: Story) -> None:
+def test_no_further_reminder_once_documents_are_recorded(story: Story) -> None:
     proposal = story.advanced()
-    left(story, 10)
+    advance_to_days_before_freeze(story, 10)
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ("consent", "maintainer"))
-    left(story, 3)
-    assert len(heard(story)) == 1
+    advance_to_days_before_freeze(story, 3)
+    assert len(sent_reminders(story)) == 1
 
 
-def test_after_a_long_stop_only_the_last_call_comes(story: Story) -> None:
+def test_only_final_reminder_is_sent_after_scheduler_downtime(story: Story) -> None:
     story.advanced()
-    left(story, 1)
-    assert len(heard(story)) == 1
+    advance_to_days_before_freeze(story, 1)
+    assert len(sent_reminders(story)) == 1
     story.clock.forward(timedelta(days=3))
     tick(story.app)
     db.session.rollback()
-    assert len(heard(story)) == 1, "the day is over"
+    assert len(sent_reminders(story)) == 1, "the day is over"

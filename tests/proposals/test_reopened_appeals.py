@@ -28,7 +28,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 
 
 @pytest.mark.parametrize("appeals", [True, False])
-def test_the_cycle_does_not_end_before_the_appeals(inside, clock, founded, appeals: bool) -> None:
+def test_cycle_stays_open_for_appeals_when_ended_notice_is_extended(
+    inside, clock, founded, appeals: bool
+) -> None:
     def go(to) -> None:
         db.session.rollback()
         clock.move_to(to)
@@ -54,7 +56,7 @@ def test_the_cycle_does_not_end_before_the_appeals(inside, clock, founded, appea
     assert (cycles.by_id(story.cycle_id).state == "open") == appeals
 
 
-def to(story: Story, at: datetime) -> None:
+def advance_to(story: Story, at: datetime) -> None:
     db.session.rollback()
     story.clock.move_to(at)
     tick(story.app)
@@ -63,22 +65,22 @@ def to(story: Story, at: datetime) -> None:
 
 def nobody_screened_in(story: Story) -> tuple[Proposal, Notice]:
     proposal = story.screened(False)
-    to(story, cycles.phases(story.cycle_id)["proposing"].ends_at)
+    advance_to(story, cycles.phases(story.cycle_id)["proposing"].ends_at)
     return proposal, queries.first_notice(story.cycle_id, "D1")
 
 
 @pytest.mark.parametrize("lost", ["holiday", "holiday told late", "outage", "lasting outage"])
-def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, lost: str) -> None:
+def test_holiday_or_outage_extends_appeal_period_when_all_are_screened_out(story: Story, lost: str) -> None:
     proposal, notice = nobody_screened_in(story)
     ended = notice.ends_at
-    to(story, ended + timedelta(hours=9 if lost == "holiday told late" else -5))
+    advance_to(story, ended + timedelta(hours=9 if lost == "holiday told late" else -5))
     if lost.startswith("holiday"):
         holidays.last_day_off(ended)
     elif lost == "outage":
-        outages.down(story.clock, ended + timedelta(hours=1))
+        outages.simulate_outage(story.clock, ended + timedelta(hours=1))
     else:
-        outages.down(story.clock, notice.gate_unconfirmed_at + timedelta(hours=1), served=False)
-        to(story, story.now)
+        outages.simulate_outage(story.clock, notice.gate_unconfirmed_at + timedelta(hours=1), served=False)
+        advance_to(story, story.now)
         visits = Visits(story.app, story.clock)
         page = visits.sees("resident01", f"/proposals/{proposal.code}")
         assert ("去申诉" in page, "期限还要顺延" in page) == (True, True)
@@ -88,41 +90,41 @@ def test_a_notice_with_nobody_screened_in_gains_days_to_appeal(story: Story, los
         assert ("公示期还要顺延" in entering, last_minute(ended) in entering) == (True, False)
         with pytest.raises(Refused, match="days_owed"), begin_write() as now:
             actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
-        outages.look(served=True)
-    to(story, story.now)
-    to(story, max(story.now, ended))
+        outages.record_heartbeat(served=True)
+    advance_to(story, story.now)
+    advance_to(story, max(story.now, ended))
     assert (notice.ends_at > story.now, story.cycle.state) == (True, "open")
     assert "截止时间顺延到" in Visits(story.app, story.clock).sees("resident01", "/letters")
     with begin_write() as now:
         actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
 
 
-def test_and_none_once_its_last_gate_has_passed(story: Story) -> None:
+def test_appeal_period_is_not_extended_after_notice_takes_effect(story: Story) -> None:
     proposal, notice = nobody_screened_in(story)
     ended = notice.ends_at
     with begin_write() as now:
         actions.appeal(story.as_("resident01"), proposal, "不属于物业的职责", now)
-    to(story, notice.gate_unconfirmed_at)
+    advance_to(story, notice.gate_unconfirmed_at)
     holidays.last_day_off(ended)
-    to(story, story.now)
+    advance_to(story, story.now)
     assert (notice.ends_at, story.cycle.state) == (ended, "open")
 
 
-def test_a_timely_letter_against_it_is_an_objection_until_the_cycle_has_ended(story: Story) -> None:
+def test_timely_paper_objection_to_proposal_notice_is_accepted_until_cycle_ends(story: Story) -> None:
     _proposal, notice = nobody_screened_in(story)
-    to(story, notice.ends_at + timedelta(hours=9))
+    advance_to(story, notice.ends_at + timedelta(hours=9))
     visits = Objecting(story)
     at = visits.letter(notice, "procedure")
-    to(story, notice.gate_unconfirmed_at)
+    advance_to(story, notice.gate_unconfirmed_at)
     assert story.cycle.state == "open"
     visits.sends("worker2", f"{at}/withdraw")
-    to(story, story.now)
+    advance_to(story, story.now)
     assert story.cycle.state == "ended"
     assert "请按信访来信登记" in visits.letter(notice, "procedure", 409)
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
-def test_an_objection_against_it_is_promised_nothing_that_does_not_follow(story: Story, outcome: str) -> None:
+def test_objection_page_says_screening_stands_when_all_are_screened_out(story: Story, outcome: str) -> None:
     proposal, notice = nobody_screened_in(story)
     visits = Objecting(story)
     at = visits.takes_up(visits.objects("resident02", notice, "procedure"))

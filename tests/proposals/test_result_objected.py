@@ -10,9 +10,9 @@ import pytest
 from sqlalchemy import literal, select, text
 
 from makers import conditions
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice
@@ -32,17 +32,17 @@ from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
 from support import examined, voids
-from support.voting import CONDITIONS, Story
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def year(inside, clock, founded) -> Story:
-    return Story(inside, clock, founded)
+def year(inside, clock, founded) -> VotingScenario:
+    return VotingScenario(inside, clock, founded)
 
 
-def voted(year: Story, *votes: int) -> Notice:
+def vote_and_post_result(year: VotingScenario, *votes: int) -> Notice:
     """The notice of a round's result."""
     year.to(year.round.opens_at)
     year.cast_many([[code] for code, count in zip(year.codes, votes, strict=False) for _ in range(count)])
@@ -53,24 +53,24 @@ def voted(year: Story, *votes: int) -> Notice:
     return notice
 
 
-def frozen(year: Story, **pack: int) -> Objecting:
+def freeze_round(year: VotingScenario, **pack: int) -> Objecting:
     year.open_cycle(**pack)
     year.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     year.freeze()
     return Objecting(year)
 
 
-def taken_up_late(year: Story, visits: Objecting, at: str) -> None:
+def acknowledge_near_deadline(year: VotingScenario, visits: Objecting, at: str) -> None:
     year.to(objections.find(at.rpartition("/")[2]).objection.due_at - timedelta(hours=1))
     visits.takes_up(at)
 
 
 @pytest.mark.each_database
-def test_a_cycle_does_not_end_under_an_open_objection(year: Story) -> None:
-    visits = frozen(year, min_score_floor=10)
-    notice = voted(year, 9, 5, 4)
+def test_cycle_does_not_end_while_objection_is_open(year: VotingScenario) -> None:
+    visits = freeze_round(year, min_score_floor=10)
+    notice = vote_and_post_result(year, 9, 5, 4)
     at = visits.objects("resident02", notice, year.codes[0])
-    taken_up_late(year, visits, at)
+    acknowledge_near_deadline(year, visits, at)
     year.to(notice.gate_unconfirmed_at)
     year.pass_days(1)
     assert year.cycle.state == "open"
@@ -79,9 +79,9 @@ def test_a_cycle_does_not_end_under_an_open_objection(year: Story) -> None:
     assert year.round.number == 2
 
 
-def test_a_fault_of_procedure_upheld_against_one_winner_is_told_to_the_vote(year: Story) -> None:
-    frozen(year)
-    notice = voted(year, 7, 7, 6)
+def test_upheld_procedure_objection_to_one_winner_voids_round(year: VotingScenario) -> None:
+    freeze_round(year)
+    notice = vote_and_post_result(year, 7, 7, 6)
     round_id, winner = year.round.id, queries.by_code(year.codes[0])
     assert winner.state == "selected"
     with begin_write() as now:
@@ -91,9 +91,9 @@ def test_a_fault_of_procedure_upheld_against_one_winner_is_told_to_the_vote(year
     assert rounds.by_id(round_id).state == "void"
 
 
-def test_nothing_is_approved_whose_text_was_another_on_the_ballot(year: Story) -> None:
-    frozen(year)
-    year.to(voted(year, 7, 7, 6).gate_unconfirmed_at)
+def test_approval_is_refused_when_text_differs_from_ballot(year: VotingScenario) -> None:
+    freeze_round(year)
+    year.to(vote_and_post_result(year, 7, 7, 6).gate_unconfirmed_at)
     changed, same = year.codes[:2]
     with begin_write():
         db.session.execute(text("DROP TRIGGER round_project_fixed"))
@@ -105,18 +105,18 @@ def test_nothing_is_approved_whose_text_was_another_on_the_ballot(year: Story) -
     voids.approve(year, same)
 
 
-def test_a_letter_found_after_the_cycle_ended_is_no_objection(year: Story) -> None:
-    visits = frozen(year, min_score_floor=10)
-    notice = voted(year, 9, 5, 4)
+def test_paper_objection_is_refused_after_cycle_ends(year: VotingScenario) -> None:
+    visits = freeze_round(year, min_score_floor=10)
+    notice = vote_and_post_result(year, 9, 5, 4)
     year.to(notice.gate_unconfirmed_at)
     year.pass_days(1)
     assert year.cycle.state == "ended"
     assert "请按信访来信登记" in visits.letter(notice, year.codes[0], 409)
 
 
-def test_winners_that_are_all_deferred_hold_the_year_no_longer(year: Story) -> None:
-    visits = frozen(year)
-    notice = voted(year, 7, 7, 6)
+def test_cycle_ends_when_all_winners_are_deferred(year: VotingScenario) -> None:
+    visits = freeze_round(year)
+    notice = vote_and_post_result(year, 7, 7, 6)
     visits.decides(visits.takes_up(visits.objects("resident02", notice, "procedure")))
     codes = year.codes
     assert {queries.by_code(code).state for code in codes} <= {"deferred", "lapsed"}
@@ -128,49 +128,49 @@ def test_winners_that_are_all_deferred_hold_the_year_no_longer(year: Story) -> N
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
-def test_an_objection_to_a_void_round_leaves_the_next_alone(year: Story, outcome: str) -> None:
-    visits = frozen(year)
-    notice, winner = voted(year, 20), year.codes[0]
+def test_objection_to_voided_round_does_not_affect_next_round(year: VotingScenario, outcome: str) -> None:
+    visits = freeze_round(year)
+    notice, winner = vote_and_post_result(year, 20), year.codes[0]
     first, second = (visits.objects(who, notice, winner) for who in ("resident02", "resident03"))
     visits.decides(visits.takes_up(first), "procedure")
     assert "有提案回到待投票状态的，再投一轮。" in visits.sees("", first)
     year.to(objections.find(second.rpartition("/")[2]).objection.due_at)
-    taken_up_late(year, visits, second)
+    acknowledge_near_deadline(year, visits, second)
     year.cast_many([[winner]] * 20)
     year.close()
     year.adopt()
-    in_force = newest(queries.by_code(winner), "D3")
+    in_force = latest_notice(queries.by_code(winner), "D3")
     visits.decides(second, outcome)
     assert (queries.by_code(winner).state, year.round.number, year.round.state) == ("selected", 2, "adopted")
-    assert newest(queries.by_code(winner), "D3") == in_force
+    assert latest_notice(queries.by_code(winner), "D3") == in_force
     assert "已经作废" in visits.sees("", second)
 
 
-def test_a_round_that_is_void_ends_no_year_though_its_winners_were_deferred(year: Story) -> None:
-    frozen(year)
-    codes, notice = year.codes, voted(year, 7, 7, 7)
+def test_cycle_stays_open_when_round_with_deferred_winners_is_voided(year: VotingScenario) -> None:
+    freeze_round(year)
+    codes, notice = year.codes, vote_and_post_result(year, 7, 7, 7)
     one, other = voids.object_to(year, notice), voids.object_to(year, notice, "", "resident03")
     voids.uphold(year, one, "substance")
     voids.uphold(year, other, "procedure")
     for proposal in map(queries.by_code, codes):
         with begin_write() as now:
-            conditions.opine(year.actor("officer"), proposal, proposal.estimate, now)
+            conditions.give_opinions(year.actor("officer"), proposal, proposal.estimate, now)
     year.pass_days(3)
     due = cycle_hooks.list_due_motions("proposal.advance", year.founded.community, year.clock.now())
     assert (sorted(one.code for one in due), year.cycle.state) == (sorted(codes), "open")
 
 
-def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ballot(year: Story) -> None:
+def test_unamended_text_with_upheld_objection_is_not_approved_despite_winning(year: VotingScenario) -> None:
     year.open_cycle()
     stays, goes = year.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
-    visits, d2 = Objecting(year), newest(stays, "D2")
+    visits, d2 = Objecting(year), latest_notice(stays, "D2")
     with begin_write() as now:
         residents = (year.actor(f"resident{n:02d}") for n in range(1, 30))
         actions.withdraw(next(one for one in residents if one.id == goes.author_id), goes, now)
     year.freeze()
     [code] = year.codes
     visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
-    year.to(voted(year, 20).gate_unconfirmed_at)
+    year.to(vote_and_post_result(year, 20).gate_unconfirmed_at)
     year.pass_days(12)
     with pytest.raises(Refused, match="never_rewritten"):
         voids.approve(year, code)
@@ -182,46 +182,46 @@ def test_a_text_that_was_rightly_objected_to_is_not_approved_for_being_on_the_ba
     assert queries.by_code(code).state == "refused"
 
 
-def deferred_and_voted_without(year: Story) -> tuple[Notice, str]:
+def deferred_and_voted_without(year: VotingScenario) -> tuple[Notice, str]:
     """Of three on one D1, one wins, one lacks the conditions and is deferred, one is still deliberated."""
     year.open_cycle()
     wins, lacks, _ = made = [year.propose(title, 40_000) for title in ("长者饭堂", "夜间照明", "健身角")]
     year.deliberate(made)
     with begin_write() as now:
-        journal.move_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
+        journal.transition_all([wins, lacks], MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         year.meet([wins], CONDITIONS, now)
     year.disclose("D2", [wins, lacks])
     year.freeze()
-    return voted(year, 20), lacks.code
+    return vote_and_post_result(year, 20), lacks.code
 
 
-def test_what_is_deferred_stays_so_when_no_vote_can_follow(year: Story) -> None:
+def test_deferred_proposal_stays_deferred_when_objection_is_upheld_after_vote(year: VotingScenario) -> None:
     (_result, code), visits = deferred_and_voted_without(year), Objecting(year)
-    visits.decides(visits.takes_up(visits.letter(newest(queries.by_code(code), "D1"), "procedure")))
+    visits.decides(visits.takes_up(visits.letter(latest_notice(queries.by_code(code), "D1"), "procedure")))
     deferred = queries.by_code(code)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, True)
     assert "退回商议" not in visits.sees("resident01", f"/proposals/{code}")
 
 
-def test_nor_does_a_fault_of_the_council_cost_it_its_seconds(year: Story) -> None:
+def test_deferred_proposal_can_be_carried_over_after_upheld_procedure_objection(year: VotingScenario) -> None:
     deferred = queries.by_code(deferred_and_voted_without(year)[1])
     with begin_write() as now:
-        upheld = (newest(deferred, "D2"), "procedure", year.actor("officer"), now)
+        upheld = (latest_notice(deferred, "D2"), "procedure", year.actor("officer"), now)
         disclosure_hooks.apply_upheld_objection("proposal", deferred.id, *upheld)
     assert (queries.waits_to_be_carried(deferred), queries.never_rewritten(deferred.id)) == (True, False)
 
 
-def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Story) -> None:
+def test_repeat_round_budget_excludes_proposal_under_district_review(year: VotingScenario) -> None:
     year.open_cycle(pool=500_000_00)
     a, b = (one.code for one in year.advance({"长者饭堂": 300_000, "夜间照明": 150_000}))
     year.freeze()
-    notice = voted(year, 20)
-    voids.take_up_last(year, objection := voids.object_to(year, notice, b))
+    notice = vote_and_post_result(year, 20)
+    voids.acknowledge_at_deadline(year, objection := voids.object_to(year, notice, b))
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(a), no, now)
-        decision_actions.asked(queries.by_code(a).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(queries.by_code(a).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
     year.pass_days(1)
     assert year.round.budget.fen == 150_000_00
@@ -234,9 +234,9 @@ def test_a_void_keeps_the_money_of_what_the_district_may_still_approve(year: Sto
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("corrected", [False, True])
-def test_the_notice_of_a_void_round_lets_nothing_go(year: Story, corrected: bool) -> None:
-    visits = frozen(year)
-    notice, (a, b, _c), void = voted(year, 20), year.codes, year.round
+def test_result_notice_of_voided_round_never_takes_effect(year: VotingScenario, corrected: bool) -> None:
+    visits = freeze_round(year)
+    notice, (a, b, _c), void = vote_and_post_result(year, 20), year.codes, year.round
     if corrected:
         voids.uphold(year, voids.object_to(year, notice, a, "resident03"), "fact")
     voids.uphold(year, voids.object_to(year, notice, b))
@@ -249,16 +249,16 @@ def test_the_notice_of_a_void_round_lets_nothing_go(year: Story, corrected: bool
 
 
 @pytest.mark.parametrize("outcomes", [["procedure"], ["substance"], ["fact", "procedure"]])
-def test_the_district_reviews_a_refusal_whatever_becomes_of_the_notice(
-    year: Story, outcomes: list[str]
+def test_district_can_decide_review_after_objections_to_result_are_decided(
+    year: VotingScenario, outcomes: list[str]
 ) -> None:
-    visits = frozen(year)
-    notice, code = voted(year, 20), year.codes[0]
+    visits = freeze_round(year)
+    notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
-        decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(queries.by_code(code).id, True, year.actor("moderator"), now)
 
     def approve() -> None:
         with begin_write() as now:
@@ -274,18 +274,18 @@ def test_the_district_reviews_a_refusal_whatever_becomes_of_the_notice(
     assert queries.by_code(code).state == "approved"
 
 
-def frozen_with_one_withdrawn(year: Story) -> tuple[Objecting, Notice]:
+def frozen_with_one_withdrawn(year: VotingScenario) -> tuple[Objecting, Notice]:
     """And its D2, against which a timely letter can still be entered."""
     year.open_cycle()
     *_, goes = year.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
-    d2 = newest(goes, "D2")
+    d2 = latest_notice(goes, "D2")
     with begin_write() as now:
         actions.withdraw(year.actor("worker1"), goes, now)
     year.freeze()
     return Objecting(year), d2
 
 
-def stage(year: Story, code: str) -> str:
+def open_data_stage(year: VotingScenario, code: str) -> str:
     """As the open data have it; the story's D1 names nobody, so it is made to name this one."""
     data, named = producing.dataset(year.founded.place(), 2026), {"proposals": [{"proposal": code}]}
     told = [replace(one, facts=named) if one.kind == "notice.D1" else one for one in data.told]
@@ -295,12 +295,10 @@ def stage(year: Story, code: str) -> str:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("won", [False, True])
-def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
-    year: Story, won: bool
-) -> None:
+def test_unapprovable_text_is_excluded_from_repeat_round(year: VotingScenario, won: bool) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     other, faulty = reversed(year.codes) if won else year.codes
-    notice, proposal = voted(year, 20), queries.by_code(faulty)
+    notice, proposal = vote_and_post_result(year, 20), queries.by_code(faulty)
     void = year.round
     with begin_write() as now:
         disclosure_hooks.apply_upheld_objection(
@@ -315,16 +313,18 @@ def test_a_text_that_cannot_be_approved_is_not_on_the_ballot_after_a_void_round(
         said.sentence, json.loads(said.sentence_facts), "zh"
     )
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
-    assert (stage(year, faulty), stage(year, other)) == ("not_funded", "on_ballot")
+    assert (open_data_stage(year, faulty), open_data_stage(year, other)) == ("not_funded", "on_ballot")
     assert "不参加重新表决" in " ".join(
-        db.session.scalars(select(Letter.msgid).where(Letter.person_id == proposal.author_id))
+        db.session.scalars(select(Notification.msgid).where(Notification.person_id == proposal.author_id))
     )
     assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("void", [True, False])
-def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: Story, void: bool) -> None:
+def test_objection_upheld_between_rounds_excludes_text_from_repeat_round(
+    year: VotingScenario, void: bool
+) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     other, faulty = year.codes
     proposal = queries.by_code(faulty)
@@ -335,20 +335,20 @@ def test_nor_when_the_objection_is_upheld_before_the_next_round_is_frozen(year: 
             "proposal", proposal.id, d2, "substance", year.actor("district"), now
         )
     if not void:  # a ballot that is frozen stays as it is
-        assert (proposal.state, stage(year, faulty)) == ("on_ballot", "on_ballot")
+        assert (proposal.state, open_data_stage(year, faulty)) == ("on_ballot", "on_ballot")
         return
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
     assert "之后重新交付表决" in visits.sees("", f"/proposals/{other}")
     year.to(roll_until(year.round))
     assert (year.round.number, year.codes, proposal.state) == (2, [other], "not_funded")
-    assert stage(year, faulty) == "not_funded"
+    assert open_data_stage(year, faulty) == "not_funded"
     assert "这个文本不能审定" in visits.sees("", f"/proposals/{faulty}")
-    theirs = select(Letter.msgid).where(Letter.person_id == proposal.author_id)
+    theirs = select(Notification.msgid).where(Notification.person_id == proposal.author_id)
     assert sum("不参加重新表决" in one for one in db.session.scalars(theirs)) == 1
     assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
 
 
-def test_no_page_promises_a_round_when_the_last_text_that_waited_for_it_has_ended(year: Story) -> None:
+def test_pages_promise_no_repeat_round_when_no_eligible_proposal_remains(year: VotingScenario) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     voids.void(year, "roll")
     visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
@@ -359,11 +359,11 @@ def test_no_page_promises_a_round_when_the_last_text_that_waited_for_it_has_ende
     assert ("重新投票" in page, "下一轮" in page) == (False, False)
     for code in year.codes:
         assert "重新交付表决" not in visits.sees("", f"/proposals/{code}")
-        assert stage(year, code) == "not_funded"
+        assert open_data_stage(year, code) == "not_funded"
 
 
 @pytest.mark.each_database
-def test_the_vote_that_was_promised_is_called_off_when_the_last_text_has_ended(year: Story) -> None:
+def test_announced_repeat_round_is_cancelled_when_last_proposal_drops_out(year: VotingScenario) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     voids.void(year, "roll")
     year.pass_days(1)
@@ -379,7 +379,7 @@ def test_the_vote_that_was_promised_is_called_off_when_the_last_text_has_ended(y
     assert not [one for one in examined.findings() if "not_fund" in one or "round" in one]
 
 
-def test_no_round_follows_a_void_one_of_which_no_text_can_be_approved(year: Story) -> None:
+def test_voided_round_is_not_repeated_when_no_text_is_approvable(year: VotingScenario) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
     visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
     void = year.round
@@ -390,11 +390,11 @@ def test_no_round_follows_a_void_one_of_which_no_text_can_be_approved(year: Stor
 
 
 @pytest.mark.parametrize("asked_before", [False, True])
-def test_nor_does_the_district_approve_one_objected_to_after_its_refusal(
-    year: Story, asked_before: bool
+def test_district_cannot_approve_text_with_objection_upheld_after_refusal(
+    year: VotingScenario, asked_before: bool
 ) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
-    notice, code = voted(year, 20), year.codes[0]
+    notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
@@ -402,7 +402,9 @@ def test_nor_does_the_district_approve_one_objected_to_after_its_refusal(
 
     def ask() -> None:
         with begin_write() as now:
-            decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
+            decision_actions.record_referral_vote(
+                queries.by_code(code).id, True, year.actor("moderator"), now
+            )
 
     def uphold() -> None:
         visits.decides(visits.takes_up(visits.letter(d2, "procedure")), "substance")
@@ -417,12 +419,12 @@ def test_nor_does_the_district_approve_one_objected_to_after_its_refusal(
 
 
 @pytest.mark.parametrize("kind", ["D1", "D2"])
-def test_a_timely_letter_against_an_earlier_notice_holds_the_approval(year: Story, kind: str) -> None:
+def test_timely_paper_objection_to_earlier_notice_blocks_approval(year: VotingScenario, kind: str) -> None:
     visits, _d2 = frozen_with_one_withdrawn(year)
-    notice, code = voted(year, 20), year.codes[0]
+    notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     proposal = queries.by_code(code)
-    at = visits.takes_up(visits.letter(newest(proposal, kind), "procedure"))
+    at = visits.takes_up(visits.letter(latest_notice(proposal, kind), "procedure"))
     with pytest.raises(Refused, match="held"):
         voids.approve(year, code)
     assert due_queries.approvals() == {}
@@ -430,18 +432,18 @@ def test_a_timely_letter_against_an_earlier_notice_holds_the_approval(year: Stor
     assert "街道暂时不能审定" in visits.sees("", f"/proposals/{code}")
     year.pass_days(2)
     visits.sends("worker2", f"{at}/withdraw")
-    assert due_queries.let_go(proposal.id) == year.clock.now()
+    assert due_queries.get_result_release_time(proposal.id) == year.clock.now()
     voids.approve(year, code)
 
 
-def test_and_the_review_by_the_district(year: Story) -> None:
+def test_timely_paper_objection_to_earlier_notice_blocks_district_review(year: VotingScenario) -> None:
     visits, d2 = frozen_with_one_withdrawn(year)
-    notice, code = voted(year, 20), year.codes[0]
+    notice, code = vote_and_post_result(year, 20), year.codes[0]
     year.to(notice.gate_unconfirmed_at)
     with begin_write() as now:
         no = decision_actions.Ruling(False, "街办〔2026〕1号", now.date(), "权属不清", ground="title")
         decision_actions.decide(year.actor("officer"), queries.by_code(code), no, now)
-        decision_actions.asked(queries.by_code(code).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(queries.by_code(code).id, True, year.actor("moderator"), now)
     visits.letter(d2, "procedure")
     yes = decision_actions.Ruling(True, "区办〔2026〕2号", now.date(), "同意")
     with pytest.raises(Refused, match="held"), begin_write() as now:

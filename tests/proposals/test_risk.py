@@ -8,7 +8,7 @@ from datetime import date, datetime
 
 import pytest
 import sqlalchemy as sa
-from deliberation.forums.test_hearing import answered, called, held
+from deliberation.forums.test_hearing import answered, call_forum, held
 from hypothesis import given
 from hypothesis import strategies as st
 from sqlalchemy.exc import DatabaseError
@@ -31,7 +31,7 @@ from support.client import Client
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
-WHO = "街道平安办"
+ASSESSOR = "街道平安办"
 
 
 def refused(code: str, do: Callable[[datetime], object]) -> None:
@@ -40,7 +40,7 @@ def refused(code: str, do: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def state(proposal: Proposal) -> str:
+def risk_state(proposal: Proposal) -> str:
     return next(
         line.state
         for line in condition_queries.load_conditions([proposal])[proposal.id]
@@ -52,7 +52,7 @@ scores = st.tuples(st.integers(0, 3), st.integers(1, 3))
 
 
 @given(st.lists(scores, min_size=6, max_size=6))
-def test_the_level_is_the_worst_aspects(given_: list[tuple[int, int]]) -> None:
+def test_risk_level_equals_that_of_worst_aspect(given_: list[tuple[int, int]]) -> None:
     aspects = [Aspect(key, a, b if a else 0) for key, (a, b) in zip(ASPECTS, given_, strict=True)]
     level = condition_rules.level(aspects)
     order = ["low", "medium", "high"]
@@ -62,14 +62,14 @@ def test_the_level_is_the_worst_aspects(given_: list[tuple[int, int]]) -> None:
     assert condition_rules.level(worse) == "high"  # no number of small ones hides a large one
 
 
-def test_levels() -> None:
+def test_risk_level_follows_likelihood_and_severity_matrix() -> None:
     table = {(1, 1): "low", (1, 2): "low", (1, 3): "medium", (2, 2): "medium", (2, 3): "high", (3, 3): "high"}
     for (likely, bad), level in table.items():
         assert condition_rules.level(conditions.risky(likely, bad)) == level
         assert condition_rules.level(conditions.risky(bad, likely)) == level
 
 
-def test_every_aspect_is_answered(story: Story) -> None:
+def test_risk_assessment_requires_all_aspects_assessor_and_staff_role(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
     wrong = [
@@ -81,7 +81,8 @@ def test_every_aspect_is_answered(story: Story) -> None:
     ]
     for aspects in wrong:
         refused(
-            "aspect_missing", lambda now, a=aspects: risk_actions.assess_risk(worker, proposal, WHO, a, now)
+            "aspect_missing",
+            lambda now, a=aspects: risk_actions.assess_risk(worker, proposal, ASSESSOR, a, now),
         )
     refused(
         "reason_needed", lambda now: risk_actions.assess_risk(worker, proposal, " ", conditions.SAFE, now)
@@ -91,57 +92,59 @@ def test_every_aspect_is_answered(story: Story) -> None:
         by = story.as_(who)
         refused(
             "not_allowed",
-            lambda now, by=by: risk_actions.assess_risk(by, proposal, WHO, conditions.SAFE, now),
+            lambda now, by=by: risk_actions.assess_risk(by, proposal, ASSESSOR, conditions.SAFE, now),
         )
     with begin_write() as now:
-        risk_actions.assess_risk(worker, proposal, WHO, conditions.risky(1, 2), now)
-    assert state(proposal) == "met"
+        risk_actions.assess_risk(worker, proposal, ASSESSOR, conditions.risky(1, 2), now)
+    assert risk_state(proposal) == "met"
     refused("risk_stands", lambda now: risk_actions.confirm_risk(worker, proposal, now))
     query = sa.select(LogEntry.subject_code).where(LogEntry.kind == "risk.assessed")
     assert list(db.session.scalars(query)) == [proposal.code]
 
 
-def test_a_high_risk_waits_for_its_hearing(story: Story) -> None:
+def test_high_risk_blocks_ballot_until_confirmed_after_hearing(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
     with begin_write() as now:
         conditions.meet(officer, proposal, now, ["legality", "consent", "maintainer"])
-        risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(3, 3), now)
-    assert state(proposal) == "hearing"
+        risk_actions.assess_risk(officer, proposal, ASSESSOR, conditions.risky(3, 3), now)
+    assert risk_state(proposal) == "hearing"
     refused("hearing_needed", lambda now: risk_actions.confirm_risk(officer, proposal, now))
     # assessing it lower does not go round the hearing, nor does the database's owner
     with begin_write() as now:
-        risk_actions.assess_risk(officer, proposal, WHO, conditions.SAFE, now)
-    assert state(proposal) == "hearing"
+        risk_actions.assess_risk(officer, proposal, ASSESSOR, conditions.SAFE, now)
+    assert risk_state(proposal) == "hearing"
     with pytest.raises(DatabaseError, match="proposal_conditions_met"):
         db.session.execute(sa.text(f"UPDATE proposal SET state = 'on_ballot' WHERE id = {proposal.id}"))
     db.session.rollback()
-    held(story, hearing := called(story, proposal, "hearing"))
+    held(story, hearing := call_forum(story, proposal, "hearing"))
     answered(story, hearing)
-    assert state(proposal) == "hearing"  # held is not enough: after it the assessment is confirmed or revised
+    assert (
+        risk_state(proposal) == "hearing"
+    )  # held is not enough: after it the assessment is confirmed or revised
     with begin_write() as now:
         row = risk_actions.confirm_risk(officer, proposal, now)
-    assert (row.hearing, state(proposal)) == (hearing, "met")
+    assert (row.hearing, risk_state(proposal)) == (hearing, "met")
     assert condition_queries.unmet(proposal) == []
 
 
-def test_a_hearing_for_one_text_and_the_next_text(story: Story) -> None:
+def test_amended_text_needs_hearing_only_if_risk_stays_high(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
     with begin_write() as now:
-        risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(2, 3), now)
+        risk_actions.assess_risk(officer, proposal, ASSESSOR, conditions.risky(2, 3), now)
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
-    assert state(proposal) == "outdated"
+    assert risk_state(proposal) == "outdated"
     with begin_write() as now:  # still true, and still high: it waits for the hearing
         risk_actions.confirm_risk(officer, proposal, now)
-    assert state(proposal) == "hearing"
+    assert risk_state(proposal) == "hearing"
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="两张座椅"), now)
-        risk_actions.assess_risk(officer, proposal, WHO, conditions.risky(1, 2), now)
-    assert state(proposal) == "met"  # another text, which is not dangerous
+        risk_actions.assess_risk(officer, proposal, ASSESSOR, conditions.risky(1, 2), now)
+    assert risk_state(proposal) == "met"  # another text, which is not dangerous
 
 
-def test_no_approval_without_it(story: Story) -> None:
+def test_approval_is_refused_without_current_risk_assessment(story: Story) -> None:
     """Somebody with the database in hands takes the assessment away from what was chosen: neither door opens."""
     proposal = story.selected()
     officer = story.as_("officer")
@@ -150,7 +153,7 @@ def test_no_approval_without_it(story: Story) -> None:
         db.session.execute(sa.text("DROP TRIGGER risk_assessment_no_update"))
         db.session.execute(sa.text("UPDATE risk_assessment SET version = version + 9"))
     db.session.expire_all()
-    assert state(proposal) != "met"
+    assert risk_state(proposal) != "met"
     refused("risk_unmet", lambda now: decision_actions.decide(officer, proposal, yes, now))
     with pytest.raises(DatabaseError, match="proposal_risk_assessed"):
         db.session.execute(sa.text(f"UPDATE proposal SET state = 'approved' WHERE id = {proposal.id}"))
@@ -163,12 +166,12 @@ def test_no_approval_without_it(story: Story) -> None:
     assert proposal.state == "approved"
 
 
-def test_pages(story: Story, client: Client) -> None:
+def test_risk_form_validates_input_and_high_risk_requires_hearing(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}/risk"
     assert "还没有评估" in client.get(here).text
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
-    filled = {"who": WHO} | {f"{key}-likelihood": "0" for key in ASPECTS}
+    filled = {"who": ASSESSOR} | {f"{key}-likelihood": "0" for key in ASPECTS}
     assert client.get(f"{here}/assess").status_code == 200
     half = {**filled, "noise-likelihood": "3", "noise-severity": "2", "noise-affected": "三号楼住户"}
     again = client.post(f"{here}/assess", data=half)

@@ -14,7 +14,7 @@ from micro_projects.proposals.proposal.machine import MACHINE, STATES
 from micro_projects.proposals.proposal.text_fields import Text
 
 
-def test_a_complete_text_has_every_field() -> None:
+def test_proposal_text_is_incomplete_without_any_required_field() -> None:
     assert rules.complete(TEXT, KINDS)
     for gap in (
         {"title": ""},
@@ -27,7 +27,7 @@ def test_a_complete_text_has_every_field() -> None:
         assert not rules.complete(replace(TEXT, **gap), KINDS), gap  # type: ignore[arg-type]
 
 
-def test_the_hash_follows_every_field() -> None:
+def test_text_hash_changes_with_every_field() -> None:
     changed = [
         replace(TEXT, title="另一个"),
         replace(TEXT, problem="另一个"),
@@ -40,7 +40,7 @@ def test_the_hash_follows_every_field() -> None:
     assert len({one.hash() for one in [TEXT, *changed]}) == 8
 
 
-def test_a_survey_is_asked_of_organisations_services_only() -> None:
+def test_survey_is_required_only_for_service_proposed_by_organisation() -> None:
     assert rules.survey_missing("协会", "service", 49)
     assert rules.survey_missing("协会", "service", None)
     assert not rules.survey_missing("协会", "service", 50)
@@ -48,14 +48,14 @@ def test_a_survey_is_asked_of_organisations_services_only() -> None:
     assert not rules.survey_missing("协会", "works", None)
 
 
-def test_codes_and_the_last_day() -> None:
+def test_proposal_code_format_and_last_moment_of_window() -> None:
     assert rules.code("FT-LH", 2026, 7) == "FT-LH-2026-007"
     assert rules.code("FT-LH", 2026, 1234) == "FT-LH-2026-1234"
     midnight = datetime(2026, 3, 22, 16, tzinfo=UTC)
     assert rules.window_last(midnight) < midnight
 
 
-def test_one_hash_or_none() -> None:
+def test_same_text_requires_all_hashes_present_and_equal() -> None:
     assert rules.same_text([b"a", b"a", b"a"])
     assert not rules.same_text([b"a", b"b"])
     assert not rules.same_text([b"a", None])
@@ -76,25 +76,25 @@ def test_one_hash_or_none() -> None:
         (["withdrawn", "lapsed"], False),
     ],
 )
-def test_a_cycle_waits_for_what_is_not_final(states: list[str], waits: bool) -> None:
+def test_cycle_is_unfinished_while_any_proposal_is_not_final(states: list[str], waits: bool) -> None:
     said = {"disclosed": True, "appeals_closed": True, "appeal_open": False}
     assert rules.unfinished(states, **said) is waits
 
 
-def test_a_cycle_waits_for_its_notice_and_appeals() -> None:
+def test_cycle_is_unfinished_until_notice_is_posted_and_appeals_close() -> None:
     assert rules.unfinished([], disclosed=False, appeals_closed=True, appeal_open=False)
     assert rules.unfinished([], disclosed=True, appeals_closed=False, appeal_open=False)
     assert rules.unfinished([], disclosed=True, appeals_closed=True, appeal_open=True)
 
 
-def test_every_state_and_step_has_its_words() -> None:
+def test_every_proposal_state_and_transition_has_label() -> None:
     assert set(ANSWERS_NOW) == set(STATES) == MACHINE.states
     grouped = [state for _, states in GROUPS.values() for state in states]
     assert sorted(grouped) == sorted(MACHINE.states - {"draft", "pooled"})  # the pool has its own list
     assert {f"proposal.{s.act}" for s in MACHINE.steps} <= set(STEPS)
 
 
-def test_a_frozen_text_keeps_its_hash_when_fields_are_added() -> None:
+def test_text_hash_stays_stable_when_new_fields_are_added() -> None:
     """What is hashed holds exactly what its author filled in: a later field is no part of an older text."""
     words = Text("标题", "问题", "希望", "地点", "大家", "works", Money.yuan(5))
     assert sorted(words.facts()) == sorted(

@@ -8,7 +8,7 @@ import pytest
 
 from makers import conditions
 from makers.council import Council
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import Story
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.disclosure import hookspecs as disclosure_hooks
@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
-from support.statements import VISITOR, counted
+from support.statements import VISITOR, record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -28,38 +28,39 @@ def visits(story: Story) -> Objecting:
     return Objecting(story)
 
 
-def two_to_d1(story: Story, visits: Objecting) -> tuple[Proposal, str, str]:
+def file_two_objections(story: Story, visits: Objecting) -> tuple[Proposal, str, str]:
     proposal = story.screened()
     while notices.newest(proposal.id, "D1") is None:
         story.pass_days(1)
     made = (
-        visits.objects(who, newest(proposal, "D1"), proposal.code) for who in ("resident02", "resident03")
+        visits.objects(who, latest_notice(proposal, "D1"), proposal.code)
+        for who in ("resident02", "resident03")
     )
     first, second = map(visits.takes_up, made)
     return proposal, first, second
 
 
-def test_who_upheld_one_objection_answers_the_next_but_none_to_the_correction(
+def test_officer_who_upheld_objection_handles_others_but_not_those_to_correction(
     story: Story, visits: Objecting
 ) -> None:
-    proposal, first, second = two_to_d1(story, visits)
+    proposal, first, second = file_two_objections(story, visits)
     who = visits.handler(first)
     visits.decides(first, "fact")
     assert second.rpartition("/")[2] in visits.sees(who, "/desk")
     visits.presses(who, second, "/decide", outcome="rejected", answer="不成立。")
-    third = visits.objects("resident04", newest(proposal, "D1"), proposal.code)
+    third = visits.objects("resident04", latest_notice(proposal, "D1"), proposal.code)
     assert third.rpartition("/")[2] not in visits.sees(who, "/desk")
 
 
-def test_of_two_deadlines_for_a_new_version_the_later_holds(story: Story, visits: Objecting) -> None:
-    proposal, first, second = two_to_d1(story, visits)
+def test_later_of_two_amendment_deadlines_applies(story: Story, visits: Objecting) -> None:
+    proposal, first, second = file_two_objections(story, visits)
     visits.decides(first)
     story.pass_days(7)
     visits.decides(second)
     early, late = map(queries.rerun_until, queries.pending_reruns(proposal.id))
     assert f"等提案人最迟{last_minute(late)}修改文本" in visits.sees("", f"/proposals/{proposal.code}")
-    assert [one.deadline for one in desk_queries.desk(story.as_("resident01"), story.now)] == [late]
-    with counted() as asked:
+    assert [one.deadline for one in desk_queries.list_tasks(story.as_("resident01"), story.now)] == [late]
+    with record_statements() as asked:
         story.app.test_client().get(f"/proposals/{proposal.code}")
     assert len(asked) <= VISITOR
     story.pass_days((late - story.now - timedelta(seconds=1)).days)
@@ -69,13 +70,13 @@ def test_of_two_deadlines_for_a_new_version_the_later_holds(story: Story, visits
     assert queries.by_id(proposal.id).state == "lapsed"
 
 
-def assessed(story: Story, proposal: Proposal) -> Proposal:
+def give_opinions(story: Story, proposal: Proposal) -> Proposal:
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     return proposal
 
 
-def before_council(story: Story) -> list[str]:
+def codes_due_for_council(story: Story) -> list[str]:
     return [
         one.code
         for one in cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.now)
@@ -84,57 +85,57 @@ def before_council(story: Story) -> list[str]:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure", "rejected"])
-def test_a_letter_to_d1_found_after_deliberation_began_holds_the_council(
+def test_paper_objection_found_during_deliberation_blocks_council_vote(
     story: Story, visits: Objecting, outcome: str
 ) -> None:
-    proposal = assessed(story, story.deliberating())
-    at = visits.takes_up(visits.letter(newest(proposal, "D1"), proposal.code))
-    assert before_council(story) == []
+    proposal = give_opinions(story, story.deliberating())
+    at = visits.takes_up(visits.letter(latest_notice(proposal, "D1"), proposal.code))
+    assert codes_due_for_council(story) == []
     assert "议事会暂时不能表决" in visits.sees("", f"/proposals/{proposal.code}")
     visits.decides(at, outcome)
     if outcome == "substance":
         assert "请修改文本" in visits.sees("resident01", "/desk")
         visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
-        assessed(story, queries.by_id(proposal.id))
-    assert newest(proposal, "D1").number == (1 if outcome == "rejected" else 2)
-    assert before_council(story) == []
+        give_opinions(story, queries.by_id(proposal.id))
+    assert latest_notice(proposal, "D1").number == (1 if outcome == "rejected" else 2)
+    assert codes_due_for_council(story) == []
     story.pass_days(25)
-    assert before_council(story) == [proposal.code]
+    assert codes_due_for_council(story) == [proposal.code]
 
 
-def test_a_letter_found_during_the_vote_puts_the_item_off(story: Story, visits: Objecting) -> None:
-    proposal = assessed(story, story.deliberating())
+def test_paper_objection_found_during_council_vote_postpones_item(story: Story, visits: Objecting) -> None:
+    proposal = give_opinions(story, story.deliberating())
     council = Council(story.app, story.clock, story.founded)
     council.convene()
     council.open()
     council.open_item(1)
     council.call()
     council.vote(yes=range(1, 17))
-    visits.letter(newest(proposal, "D1"), proposal.code)
+    visits.letter(latest_notice(proposal, "D1"), proposal.code)
     assert council.declare() == "put_off"
     assert queries.by_id(proposal.id).state == "deliberating"
 
 
-def upheld(story: Story, proposal: Proposal, kind: str) -> None:
+def uphold_objection(story: Story, proposal: Proposal, kind: str) -> None:
     with begin_write() as now:
         by = story.as_("officer2")
         disclosure_hooks.apply_upheld_objection(
-            "proposal", proposal.id, newest(proposal, kind), "substance", by, now
+            "proposal", proposal.id, latest_notice(proposal, kind), "substance", by, now
         )
 
 
-def test_what_the_council_advanced_meanwhile_comes_back_to_be_amended(
-    story: Story, visits: Objecting
-) -> None:
+def test_upheld_objection_returns_advanced_proposal_for_amendment(story: Story, visits: Objecting) -> None:
     proposal = story.advanced()
-    upheld(story, proposal, "D1")
+    uphold_objection(story, proposal, "D1")
     assert queries.by_id(proposal.id).state == "deliberating"
     visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
 
 
 @pytest.mark.parametrize("kind", ["D1", "D2"])
-def test_what_has_gone_on_the_ballot_owes_no_version(story: Story, visits: Objecting, kind: str) -> None:
+def test_objection_upheld_after_ballot_does_not_request_amendment(
+    story: Story, visits: Objecting, kind: str
+) -> None:
     proposal = story.selected()
-    upheld(story, proposal, kind)
+    uphold_objection(story, proposal, kind)
     assert not queries.rerun_pending(proposal.id)
     assert "请修改文本" not in visits.sees("resident01", "/letters")

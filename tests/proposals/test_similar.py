@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from sqlalchemy import delete, select
 
 from makers.proposals import OTHER, TEXT, Story
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.extensions import db
 from micro_projects.proposals import checks
 from micro_projects.proposals.proposal import queries
@@ -21,7 +21,7 @@ from micro_projects.proposals.similar import showing as similar_showing
 from micro_projects.proposals.similar import views as similar_views
 from micro_projects.proposals.similar.models import SimilarTerm
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -48,12 +48,12 @@ KNOWN = (
         ("", "", []),
     ],
 )
-def test_what_is_about_the_same_is_found_and_nothing_else(title, problem, found):
+def test_similarity_matches_only_proposals_on_same_topic(title, problem, found):
     others = [rules.Text(n, *one) for n, one in enumerate(KNOWN)]
     assert rules.most_alike(rules.weights(title, problem), others) == found
 
 
-def test_words_that_everybody_uses_make_nothing_alike():
+def test_common_words_are_ignored_or_downweighted_in_similarity():
     assert rules.terms("希望小区的居民") == []
     assert rules.terms("Lamps, lamp, glass — 12") == ["lamp", "glass", "12"]
     mine, theirs = {"路灯": 2.0, "扶手": 1.0}, {"路灯": 2.0, "坡道": 1.0}
@@ -64,14 +64,14 @@ def test_words_that_everybody_uses_make_nothing_alike():
 
 
 @pytest.mark.founded
-def test_a_version_is_found_by_its_words_and_an_old_one_no_more(story: Story) -> None:
+def test_similarity_index_matches_latest_text_only_and_can_be_rebuilt(story: Story) -> None:
     proposal = story.submitted()
     place = proposal.place_id
     assert [one.code for one in similar_queries.similar(place, "加装休息座椅", "")] == [proposal.code]
     assert similar_queries.similar(place, "加装休息座椅", "", but=proposal.id) == []
     assert similar_queries.similar(place, "组织书法班", "没有老师") == []
     assert similar_queries.similar(place + 1, "加装休息座椅", "") == []
-    with counted() as asked:
+    with record_statements() as asked:
         similar_queries.similar(place, TEXT.title, TEXT.problem)
     assert len(asked) == 3
     kept = set(db.session.scalars(select(SimilarTerm.term).where(SimilarTerm.proposal_id == proposal.id)))
@@ -88,7 +88,7 @@ def _signed_in(client: Client, login: str) -> None:
 
 
 @pytest.mark.founded
-def test_while_typing_each_is_offered_with_its_way_on(story: Story, client: Client) -> None:
+def test_live_suggestions_list_similar_proposals_with_next_action(story: Story, client: Client) -> None:
     proposal = story.submitted()
     story.draft(replace(OTHER, title="三号楼前的椅子和休息座椅"), "resident05")
     asked = "/c/FT-LH/proposals/similar?q=" + "加装休息座椅"
@@ -108,7 +108,7 @@ def test_while_typing_each_is_offered_with_its_way_on(story: Story, client: Clie
 
 
 @pytest.mark.founded
-def test_somebody_asks_no_more_often_than_typing_does(story: Story, client: Client) -> None:
+def test_similar_proposal_lookup_is_rate_limited(story: Story, client: Client) -> None:
     _signed_in(client, "resident05")
     for _ in range(similar_views.MOST):
         assert client.get("/c/FT-LH/proposals/similar").status_code == 200
@@ -127,7 +127,9 @@ def test_somebody_asks_no_more_often_than_typing_does(story: Story, client: Clie
         ("approved", False, "查看结果"),
     ],
 )
-def test_what_became_of_it_says_what_to_do(story: Story, state: str, open_: bool, way: str) -> None:
+def test_suggested_action_depends_on_similar_proposal_state(
+    story: Story, state: str, open_: bool, way: str
+) -> None:
     one = similar_queries.Similar(1, "FT-LH-2026-001", "装路灯", state, 3, 0, 2026, open_)
     with story.app.test_request_context():
         (shown,) = similar_showing.lines([one], story.as_("resident05"))
@@ -136,14 +138,12 @@ def test_what_became_of_it_says_what_to_do(story: Story, state: str, open_: bool
 
 
 @pytest.mark.founded
-def test_the_command_has_proposals_found_again_however_often_it_is_run(
-    story: Story, environment: dict[str, str]
-) -> None:
+def test_index_similar_command_rebuilds_index_idempotently(story: Story, environment: dict[str, str]) -> None:
     proposal = story.submitted()
     db.session.execute(delete(SimilarTerm))
     db.session.commit()
     for _ in range(2):
-        said = CliRunner().invoke(attach(), ["index-similar"], env=environment)
+        said = CliRunner().invoke(register_commands(), ["index-similar"], env=environment)
         db.session.rollback()
         found = similar_queries.similar(proposal.place_id, TEXT.title, "")
         assert (said.output, [one.code for one in found]) == ("1 proposals\n", [proposal.code])

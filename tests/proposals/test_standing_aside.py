@@ -20,66 +20,66 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 HOUSEMATE, NEIGHBOUR = "resident02", "resident03"
 
 
-def in_office(story: Story, role: str, *logins: str) -> None:
+def grant_role(story: Story, role: str, *logins: str) -> None:
     place = places.place("FT-LH" if role == "worker" else "FT")
     with begin_write() as now:
         for login in logins:
             give_role(story.as_("admin"), place, story.as_(login).id, role, now.date(), None, now)
 
 
-def offered(story: Story, login: str, at: str, tail: str) -> bool:
+def has_link(story: Story, login: str, at: str, tail: str) -> bool:
     return f'{tail}"' in Visits(story.app, story.clock).opens(login, at).html
 
 
-def on_desk(story: Story, login: str, what: str) -> bool:
-    return what in [item.what for item in desk_queries.desk(story.as_(login), story.now)]
+def has_task(story: Story, login: str, what: str) -> bool:
+    return what in [item.what for item in desk_queries.list_tasks(story.as_(login), story.now)]
 
 
 @pytest.mark.each_database
-def test_nobody_of_the_household_screens(story: Story) -> None:
+def test_officer_in_author_household_cannot_screen_proposal(story: Story) -> None:
     proposal = story.seconded()
     at = f"/proposals/{proposal.code}"
-    in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
+    grant_role(story, "officer", HOUSEMATE, NEIGHBOUR)
     with pytest.raises(Refused, match="own_interest"), begin_write() as now:
         screening_actions.screen(story.as_(HOUSEMATE), proposal, True, None, "要件齐备。", now)
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
-        assert on_desk(story, login, desk_queries.SCREEN) is asked
-        assert offered(story, login, at, "/screening") is asked
+        assert has_task(story, login, desk_queries.SCREEN) is asked
+        assert has_link(story, login, at, "/screening") is asked
     assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/screening", 403)
 
 
-def test_a_worker_of_the_household_still_prepares_it(story: Story) -> None:
+def test_worker_in_author_household_can_prepare_screening(story: Story) -> None:
     at = f"/proposals/{story.seconded().code}"
-    in_office(story, "worker", HOUSEMATE)
-    assert offered(story, HOUSEMATE, at, "/screening")
+    grant_role(story, "worker", HOUSEMATE)
+    assert has_link(story, HOUSEMATE, at, "/screening")
     Visits(story.app, story.clock).presses(HOUSEMATE, f"{at}/screening", "/prepare", note="没有发现问题。")
 
 
-def test_nobody_of_the_household_approves(story: Story) -> None:
+def test_officer_in_author_household_cannot_approve_proposal(story: Story) -> None:
     proposal = story.selected()
-    in_office(story, "officer", HOUSEMATE, NEIGHBOUR)
+    grant_role(story, "officer", HOUSEMATE, NEIGHBOUR)
     with pytest.raises(Refused, match="own_interest"), begin_write() as now:
         decide(story.as_(HOUSEMATE), proposal, Ruling(True, "福街会1号", date(2026, 6, 1), ""), now)
     for login, asked in ((HOUSEMATE, False), (NEIGHBOUR, True)):
-        assert on_desk(story, login, desk_queries.DECIDE) is asked
-        assert offered(story, login, f"/proposals/{proposal.code}", "/decision") is asked
+        assert has_task(story, login, desk_queries.DECIDE) is asked
+        assert has_link(story, login, f"/proposals/{proposal.code}", "/decision") is asked
 
 
-def test_the_district_is_offered_its_step_once_that_is_overdue(story: Story) -> None:
+def test_district_sees_screening_link_only_when_overdue(story: Story) -> None:
     at = f"/proposals/{story.seconded().code}"
-    assert not offered(story, "district", at, "/screening")
+    assert not has_link(story, "district", at, "/screening")
     story.pass_days(20)
-    assert offered(story, "district", at, "/screening")
+    assert has_link(story, "district", at, "/screening")
 
 
-def test_who_stands_aside_is_not_offered_to_assess_the_risk(story: Story) -> None:
+def test_worker_in_author_household_cannot_assess_risk(story: Story) -> None:
     at = f"/proposals/{story.deliberating().code}/risk"
-    in_office(story, "worker", HOUSEMATE)
-    assert [offered(story, who, at, "/assess") for who in (HOUSEMATE, "worker1")] == [False, True]
+    grant_role(story, "worker", HOUSEMATE)
+    assert [has_link(story, who, at, "/assess") for who in (HOUSEMATE, "worker1")] == [False, True]
     assert "应当回避" in Visits(story.app, story.clock).sees(HOUSEMATE, f"{at}/assess", 403)
 
 
-def test_nor_to_give_an_opinion(story: Story) -> None:
+def test_officer_in_author_household_is_not_offered_opinion_form(story: Story) -> None:
     at = f"/proposals/{story.deliberating().code}/opinion"
-    in_office(story, "officer", HOUSEMATE)
-    assert [offered(story, who, at, "/opinion/price") for who in (HOUSEMATE, "officer")] == [False, True]
+    grant_role(story, "officer", HOUSEMATE)
+    assert [has_link(story, who, at, "/opinion/price") for who in (HOUSEMATE, "officer")] == [False, True]

@@ -17,24 +17,24 @@ pytestmark = pytest.mark.founded
 SERVICE = replace(TEXT, kind="service")
 
 
-def of_organisation(proposal: Proposal, answers: int) -> Proposal:
+def set_organisation(proposal: Proposal, answers: int) -> Proposal:
     with begin_write():
         proposal.organisation, proposal.survey_answers = "老年协会", answers
     return proposal
 
 
-def test_not_by_a_correction(story: Story) -> None:
-    proposal = of_organisation(story.submitted(), 49)
+def test_correcting_organisation_proposal_to_service_requires_survey(story: Story) -> None:
+    proposal = set_organisation(story.submitted(), 49)
     with pytest.raises(Refused, match="survey_needed"), begin_write() as now:
         correct(story.as_("resident01"), proposal, SERVICE, now)
-    of_organisation(proposal, 50)
+    set_organisation(proposal, 50)
     with begin_write() as now:
         correct(story.as_("resident01"), proposal, SERVICE, now)
     assert proposal.kind == "service"
 
 
-def test_nor_by_a_new_version(story: Story) -> None:
-    proposal = of_organisation(story.deliberating(), 49)
+def test_amending_organisation_proposal_to_service_requires_survey(story: Story) -> None:
+    proposal = set_organisation(story.deliberating(), 49)
     with pytest.raises(Refused, match="survey_needed"), begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, SERVICE, now)
     with begin_write() as now:

@@ -11,7 +11,7 @@ from makers.proposals import TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.founded
 
 
-def test_any_two_are_compared_word_by_word(story: Story, client: Client) -> None:
+def test_versions_page_shows_word_diff_between_any_two_versions(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}/versions"
     assert "没有改过" in client.get(here).text
@@ -41,7 +41,7 @@ def test_any_two_are_compared_word_by_word(story: Story, client: Client) -> None
     assert "这两版的文字一样" in client.get(f"{here}?old=2&new=2").text
     for wrong in ("old=0&new=9", "old=x&new=²", "old=-1"):
         assert "从第 2 版到第 3 版改了什么" in client.get(f"{here}?{wrong}").text
-    with counted() as asked:
+    with record_statements() as asked:
         client.get(here)
     assert len(asked) <= 8
     assert client.get("/proposals/FT-LH-2026-999/versions").status_code == 404

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from makers import conditions
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.disclosure import hookspecs as disclosure_hooks
@@ -26,8 +26,8 @@ from support import examined
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def withhold(story: Story, proposal: Proposal, words: str, *more: str, kind: str = "D1") -> None:
-    entry = notices.entry_of(newest(proposal, kind))
+def redact_text(story: Story, proposal: Proposal, words: str, *more: str, kind: str = "D1") -> None:
+    entry = notices.entry_of(latest_notice(proposal, kind))
     log = db.session.get_one(Log, entry.log_id)
     names = [part.name for part in notices.parts(entry) if part.body == words.encode()][:1]
     names += more
@@ -36,97 +36,97 @@ def withhold(story: Story, proposal: Proposal, words: str, *more: str, kind: str
         redactions.confirm(story.as_("district"), row, log, now)
 
 
-def printed(proposal: Proposal, kind: str) -> str:
+def notice_text(proposal: Proposal, kind: str) -> str:
     return "".join(
-        (part.body or b"").decode() for part in notices.parts(notices.entry_of(newest(proposal, kind)))
+        (part.body or b"").decode() for part in notices.parts(notices.entry_of(latest_notice(proposal, kind)))
     )
 
 
-def test_a_supplement_leaves_it_withheld(story: Story) -> None:
+def test_redacted_text_stays_redacted_in_supplementary_notice(story: Story) -> None:
     proposal = story.deliberating()
-    withhold(story, proposal, TEXT.problem)
+    redact_text(story, proposal, TEXT.problem)
     with begin_write() as now:
         disclosure_hooks.apply_upheld_objection(
             "proposal",
             proposal.id,
-            newest(proposal, "D1"),
+            latest_notice(proposal, "D1"),
             "fact",
             story.as_("officer2"),
             now,
         )
-    assert TEXT.problem not in printed(proposal, "D1")
-    page = Objecting(story).sees("", f"/notices/{newest(proposal, 'D1').code}")
+    assert TEXT.problem not in notice_text(proposal, "D1")
+    page = Objecting(story).sees("", f"/notices/{latest_notice(proposal, 'D1').code}")
     assert "已遮盖" in page
     assert TEXT.wish in page
 
 
 @pytest.mark.parametrize("problem", [TEXT.problem, "老人等车没有地方坐。"])
-def test_the_next_notice_leaves_it_withheld_until_it_is_written_anew(story: Story, problem: str) -> None:
+def test_redacted_text_stays_redacted_in_next_notice_unless_rewritten(story: Story, problem: str) -> None:
     proposal = story.deliberating()
-    withhold(story, proposal, TEXT.problem)
+    redact_text(story, proposal, TEXT.problem)
     story.pass_days(20)  # its bytes are destroyed
     proposal = queries.by_id(proposal.id)
     with begin_write() as now:
         text_actions.amend(
             story.as_("resident01"), proposal, replace(TEXT, title="座椅", problem=problem), now
         )
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
-    assert (problem in printed(proposal, "D2")) == (problem != TEXT.problem)
+    assert (problem in notice_text(proposal, "D2")) == (problem != TEXT.problem)
     assert examined.findings() == []
 
 
-def test_the_same_words_of_another_author_are_printed(story: Story) -> None:
+def test_redaction_does_not_affect_same_text_by_other_author(story: Story) -> None:
     one = story.screened()
     other = story.screened(True, replace(OTHER, problem=TEXT.problem), "resident02")
     story.pass_until(other, "deliberating")
-    withhold(story, one, TEXT.problem)
+    redact_text(story, one, TEXT.problem)
     other = queries.by_id(other.id)
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), other, other.estimate, now)
+        conditions.give_opinions(story.as_("officer"), other, other.estimate, now)
     story.advance(other)
-    assert TEXT.problem in printed(other, "D2")
+    assert TEXT.problem in notice_text(other, "D2")
 
 
 @pytest.mark.parametrize("days", [0, 20])
-def test_it_stays_withheld_when_the_facts_that_say_whose_it_was_went_along(story: Story, days: int) -> None:
+def test_text_stays_redacted_when_notice_facts_are_also_redacted(story: Story, days: int) -> None:
     proposal = story.deliberating()
-    withhold(story, proposal, TEXT.problem, "facts")
+    redact_text(story, proposal, TEXT.problem, "facts")
     story.pass_days(days)
     proposal = queries.by_id(proposal.id)
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
-    assert TEXT.problem not in printed(proposal, "D2")
-    assert TEXT.wish in printed(proposal, "D2")
+    assert TEXT.problem not in notice_text(proposal, "D2")
+    assert TEXT.wish in notice_text(proposal, "D2")
 
 
-def test_so_it_does_of_a_proposal_that_was_screened_out(story: Story) -> None:
+def test_redacted_text_of_screened_out_proposal_is_tracked_without_facts(story: Story) -> None:
     out = story.screened(False, OTHER, "resident02")
     passed = story.screened()
     story.pass_until(passed, "deliberating")
-    withhold(story, passed, OTHER.problem, "facts")
+    redact_text(story, passed, OTHER.problem, "facts")
     assert withheld_words(out.place_id) == {out.author_id: {OTHER.problem}}
 
 
-def test_a_notice_that_printed_no_screening_takes_none_along(story: Story) -> None:
+def test_redaction_in_deliberation_notice_does_not_cover_screening_reason(story: Story) -> None:
     proposal = story.deliberating()
     as_long = "长" * len(queries.screening(proposal.id).reason)
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, problem=as_long), now)
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
-    withhold(story, proposal, as_long, "facts", kind="D2")
+    redact_text(story, proposal, as_long, "facts", kind="D2")
     assert withheld_words(proposal.place_id) == {proposal.author_id: {as_long}}
 
 
 @pytest.mark.each_database
-def test_an_upgrade_takes_it_out_of_the_search(story: Story) -> None:
+def test_upgrade_removes_redacted_text_from_search_index(story: Story) -> None:
     proposal, pages = story.deliberating(), Objecting(story)
-    withhold(story, proposal, TEXT.problem)
+    redact_text(story, proposal, TEXT.problem)
     with begin_write() as now:  # as an earlier release left it
         indexing.put("proposal", proposal.code, proposal.path, proposal.title, TEXT.problem, now)
     assert proposal.code in pages.sees("", "/search?q=摔倒")
-    startup.derive()
+    startup.rebuild_derived_data()
     assert proposal.code not in pages.sees("", "/search?q=摔倒")
     assert proposal.code in pages.sees("", "/search?q=座椅")

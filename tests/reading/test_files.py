@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from micro_projects.cli.main import cli
-from micro_projects.cli.validate_import import Answer, Asked, answer
+from micro_projects.cli.validate_import import ValidationOptions, ValidationResult, validate_file
 from micro_projects.kernel.money import Money
 from micro_projects.voting.simulation import running
 
@@ -47,8 +47,10 @@ voter_id;vote
 """
 
 
-def of(kind: str, content: str | bytes, asked: Asked = Asked()) -> Answer:  # noqa: B008 - it never changes
-    return answer(kind, content if isinstance(content, bytes) else content.encode(), asked)
+def parse_file(
+    kind: str, content: str | bytes, asked: ValidationOptions = ValidationOptions()
+) -> ValidationResult:  # noqa: B008 - it never changes
+    return validate_file(kind, content if isinstance(content, bytes) else content.encode(), asked)
 
 
 def xlsx(text: str) -> bytes:
@@ -82,8 +84,8 @@ def xlsx(text: str) -> bytes:
         + "4,,,,,\n",
     ],
 )
-def test_the_same_three_people(content: str | bytes) -> None:
-    found, clean = of("roll", content), of("roll", ROLL)
+def test_roll_file_variants_yield_same_rows(content: str | bytes) -> None:
+    found, clean = parse_file("roll", content), parse_file("roll", ROLL)
     assert len(clean.rows) == 3
     assert found.rows == clean.rows
     assert not found.faults
@@ -115,8 +117,8 @@ def test_the_same_three_people(content: str | bytes) -> None:
         (ONE.replace("网格\n", "性别\n").replace("101,\n", "101,女性\n"), "性别", ["女"]),
     ],
 )
-def test_a_cell_of_the_roll(content: str | bytes, heading: str, values: list[str]) -> None:
-    found = of("roll", content)
+def test_roll_cell_values_are_normalised(content: str | bytes, heading: str, values: list[str]) -> None:
+    found = parse_file("roll", content)
     assert not found.faults
     assert [row[heading] for row in found.rows] == values
 
@@ -149,8 +151,10 @@ def test_a_cell_of_the_roll(content: str | bytes, heading: str, values: list[str
         ("round", ROUND.replace("6000", "6000元"), 10, "6000元"),
     ],
 )
-def test_what_cannot_be_read_as_meant(kind: str, content: str | bytes, row: int, why: str) -> None:
-    found = of(kind, content)
+def test_unreadable_content_is_reported_with_row_and_reason(
+    kind: str, content: str | bytes, row: int, why: str
+) -> None:
+    found = parse_file(kind, content)
     assert [fault["row"] for fault in found.faults] == [row]
     assert why in found.faults[0]["why"]
 
@@ -164,8 +168,8 @@ def test_what_cannot_be_read_as_meant(kind: str, content: str | bytes, row: int,
         ("FT-LH", "莲花社区", "2026-03-05", "2026-12-31"),
     ],
 )
-def test_accounts(change: str, to: str, begins: str, ends: str) -> None:
-    found = of("accounts", STAFF.replace(change, to))
+def test_staff_file_term_dates_are_parsed(change: str, to: str, begins: str, ends: str) -> None:
+    found = parse_file("accounts", STAFF.replace(change, to))
     assert not found.faults + found.notes
     assert [(row["任期开始"], row["任期结束"]) for row in found.rows] == [(begins, ends)]
 
@@ -180,48 +184,51 @@ def test_accounts(change: str, to: str, begins: str, ends: str) -> None:
         (DAYS + "2027-01-02,0,元旦,,\n", "0"),
     ],
 )
-def test_days_of_the_calendar(content: str | bytes, working: str) -> None:
-    found = of("calendar", content)
+def test_calendar_file_variants_yield_date_and_working_flag(content: str | bytes, working: str) -> None:
+    found = parse_file("calendar", content)
     assert not found.faults
     assert {row["来源"] for row in found.rows} == {"国务院办公厅"}
     assert (found.rows[0]["日期"], found.rows[0]["上班"]) == ("2027-01-01", working)
 
 
-def test_ballots() -> None:
+def test_ballot_file_yields_number_and_choices() -> None:
     for content in ('票号,选择\n47110815,"3,7"\n', "票号,选择\n47110815,3 7\n合计,1张\n"):
-        assert of("ballots", content).rows == [{"票号": "47110815", "选择": "3 7"}]
+        assert parse_file("ballots", content).rows == [{"票号": "47110815", "选择": "3 7"}]
 
 
-def test_ballots_whose_code_may_have_lost_its_zero_are_named() -> None:
-    found = of("ballots", "票号,选择\n47110815,2\n47110816,02\n47110817,5\n47110818,4\n")
+def test_ballot_code_with_possibly_dropped_zero_produces_warning() -> None:
+    found = parse_file("ballots", "票号,选择\n47110815,2\n47110816,02\n47110817,5\n47110818,4\n")
     assert "把代码 01 至 04 变成 1 至 4。请对照选票核对第 2, 5 行" in found.notes[0]
     assert not found.faults
-    assert not of("ballots", "票号,选择\n47110816,02\n").notes
+    assert not parse_file("ballots", "票号,选择\n47110816,02\n").notes
 
 
-def test_statements() -> None:
-    (line,) = of("bank", BANK + "本月合计,4000.00,0.00,,,,,\n").rows
+def test_bank_statement_skips_totals_and_checks_account_number() -> None:
+    (line,) = parse_file("bank", BANK + "本月合计,4000.00,0.00,,,,,\n").rows
     assert (line["交易日期"], line["借方金额"], line["余额"]) == ("2026-03-05", "4000.00", "96000.00")
-    quiet = of("bank", BANK.splitlines()[0], Asked(Money(500), Money(500)))
+    quiet = parse_file("bank", BANK.splitlines()[0], ValidationOptions(Money(500), Money(500)))
     assert not quiet.rows + quiet.faults
     own = BANK.replace("交易日期", "账号,交易日期").replace("2026", "44000000000000000009,2026")
-    assert not of("bank", own, Asked(account="44000000000000000009")).faults
-    assert "别的账户" in of("bank", own, Asked(account="4000021209200000888")).faults[0]["why"]
+    assert not parse_file("bank", own, ValidationOptions(account="44000000000000000009")).faults
+    assert (
+        "别的账户"
+        in parse_file("bank", own, ValidationOptions(account="4000021209200000888")).faults[0]["why"]
+    )
 
 
-def test_rounds_and_prices() -> None:
-    assert [row["费用"] for row in of("round", ROUND).rows] == ["6000", "5000"]
-    assert of("round", ROUND.encode("gb18030")).rows == of("round", ROUND).rows
-    assert of("prices", "不锈钢扶手，米，12，380").rows[0]["合价"] == "4560.00"
+def test_round_and_price_files_are_parsed() -> None:
+    assert [row["费用"] for row in parse_file("round", ROUND).rows] == ["6000", "5000"]
+    assert parse_file("round", ROUND.encode("gb18030")).rows == parse_file("round", ROUND).rows
+    assert parse_file("prices", "不锈钢扶手，米，12，380").rows[0]["合价"] == "4560.00"
 
 
-def test_the_sample_of_a_round_is_one() -> None:
-    found = of("round", running.SAMPLE)
+def test_sample_round_file_parses_without_errors() -> None:
+    found = parse_file("round", running.SAMPLE)
     assert [row["得票"] for row in found.rows] == ["2", "2"]
     assert not found.faults
 
 
-def test_the_command(tmp_path) -> None:
+def test_read_command_prints_json_and_fails_on_invalid_row(tmp_path) -> None:
     file = tmp_path / "roll.csv"
     file.write_text(ONE)
     good = CliRunner().invoke(cli, ["read", "roll", str(file), "--json"])

@@ -43,7 +43,7 @@ def submit(client, page, button, answers=None):
 
 
 @pytest.mark.founded
-def test_questions_are_answered_in_the_browser_and_remembered(client, app):
+def test_roll_import_questions_are_answered_in_browser_and_remembered(client, app):
     def upload(sheets):
         return client.post("/c/FT-LH/roll/import", data={"file": (BytesIO(workbook(sheets)), "roll.xlsx")})
 
@@ -68,14 +68,14 @@ def test_questions_are_answered_in_the_browser_and_remembered(client, app):
 
 
 @pytest.mark.founded
-def test_hidden_rows_remove_nobody_unasked(inside):
+def test_full_roll_import_with_hidden_rows_requires_explicit_flag(inside):
     result = CliRunner().invoke(
         import_roll, [str(FOLDER / "roll-filtered.xlsx"), "--community", "FT-LH", "--whole"]
     )
     assert (result.exit_code, "--hidden-rows skip" in result.output) == (2, True)
 
 
-def test_the_command_names_the_flag_that_settles_each_question(tmp_path):
+def test_read_command_suggests_flag_for_each_ambiguity(tmp_path):
     file = tmp_path / "roll.xlsx"
     file.write_bytes(workbook({"去年": ROWS[:2], "今年": ROWS}))
     arguments = ["read", "roll", str(file)]
@@ -107,7 +107,7 @@ def test_a_flat_workbook_and_its_roll_are_imported_unedited(inside):
 
 
 @pytest.mark.founded
-def test_an_unread_sheet_removes_nobody_unasked(inside, tmp_path):
+def test_full_roll_import_with_unread_sheet_requires_explicit_sheet(inside, tmp_path):
     first = [["姓名", "证件号码", "户号"], ["赵甲", "NEW0000001", "1栋101"]]
     second = [["姓名", "证件号码"], ["钱乙", "11010519491231002X"]]
     file = tmp_path / "roll.xlsx"

@@ -13,12 +13,12 @@ from micro_projects.execution.bank.statements import csv as statements
 from micro_projects.founding import reading, sheets
 from micro_projects.kernel.refusal import Refused
 from micro_projects.tables import Choices, Sheet, Workbook
-from support.first_day import identity
+from support.first_day import make_national_id
 
 TODAY = date(2026, 6, 1)
 SEEDS = 100
 NAMES = "张莲 李禾 王秀兰 陈志强 刘敏 周竹".split()
-IDS = [identity(n) for n in range(1, 7)]
+IDS = [make_national_id(n) for n in range(1, 7)]
 PHONES = [f"1380000000{n}" for n in range(6)]
 
 # key: (headings, cells). A key with a dash is a decoy; with a star, money; with a plus, mergeable.
@@ -58,7 +58,7 @@ SETUP = {
 }
 
 
-def lay_out(columns, rng):
+def make_random_layout(columns, rng):
     """Return a random layout of the columns, and the mapping with which a user would answer any question."""
     keys = [key for key in columns if key[0] != "-" or rng.random() < 0.4]
     rng.shuffle(keys)
@@ -117,13 +117,13 @@ def read_setup(book, choices):
 @pytest.mark.parametrize(
     ("columns", "read"), [(ROLL, read_roll), (BANK, read_bank), (PRICES, read_items), (SETUP, read_setup)]
 )
-def test_same_records_or_a_question(columns, read):
+def test_random_layout_gives_same_records_or_asks_for_column_mapping(columns, read):
     plain = [[headings.split()[0], *cells] for key, (headings, cells) in columns.items() if key[0] != "-"]
     expected = read(Workbook((Sheet("", list(zip(*plain, strict=True)), typed=True),)), None)
     assert expected
     unaided = 0
     for seed in range(SEEDS):
-        book, answers = lay_out(columns, random.Random(seed))
+        book, answers = make_random_layout(columns, random.Random(seed))
         try:
             found = read(book, None)
         except Refused:

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from micro_projects.cli.validate_import import Asked, answer
+from micro_projects.cli.validate_import import ValidationOptions, validate_file
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting.file_count import count_file
 from micro_projects.voting.simulation.running import SAMPLE
@@ -26,8 +26,8 @@ ROUND = {
     [SAMPLE.replace("6000", "6000.50").replace("10000", "10000.25"), json.dumps(ROUND)],
     ids=["pb", "json"],
 )
-def test_amounts_are_shown_as_decimals(text: str) -> None:
-    found = answer("round", text.encode(), Asked())
+def test_round_file_amounts_are_shown_as_decimals(text: str) -> None:
+    found = validate_file("round", text.encode(), ValidationOptions())
     assert (found.rows[0]["费用"], found.notes[0]) == ("6000.5", "预算：10000.25")
 
 
@@ -40,7 +40,7 @@ def test_amounts_are_shown_as_decimals(text: str) -> None:
         ({"budget": "²/1"}, "json_figure"),
     ],
 )
-def test_a_value_of_another_kind_is_refused_in_words(odd: dict[str, object], code: str) -> None:
+def test_round_file_value_of_wrong_type_is_refused(odd: dict[str, object], code: str) -> None:
     with pytest.raises(Refused) as refused:
         count_file(json.dumps(ROUND | odd).encode())
     assert refused.value.refusal.code == code

@@ -12,18 +12,18 @@ from typing import Any
 
 import pytest
 
-from micro_projects.cli.validate_import import Asked, answer
+from micro_projects.cli.validate_import import ValidationOptions, validate_file
 
 FILES: dict[str, dict[str, Any]] = json.loads(Path(__file__).with_name("files.json").read_text("utf-8"))
 
 
 @pytest.mark.parametrize("name", FILES)
-def test_it_is_read_as_it_was_meant(name: str) -> None:
+def test_saved_file_gives_expected_rows_notes_and_errors(name: str) -> None:
     file = FILES[name]
     data = (
         b64decode(file["base64"]) if "base64" in file else file["text"].encode(file.get("encoding", "utf-8"))
     )
-    found = answer(file["kind"], data, Asked())
+    found = validate_file(file["kind"], data, ValidationOptions())
     assert [" | ".join(filter(None, row.values())) for row in found.rows] == file["rows"]
     assert found.notes == file.get("notes", [])
     expected = file.get("faults", [])

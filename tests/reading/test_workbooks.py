@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from micro_projects.cli.validate_import import Asked, answer
+from micro_projects.cli.validate_import import ValidationOptions, validate_file
 from micro_projects.execution.bank.statements import csv as statements
-from micro_projects.execution.bank.statements.rules import former_marks, marks
+from micro_projects.execution.bank.statements.rules import legacy_fingerprints, line_fingerprints
 from micro_projects.founding import reading, sheets
 from micro_projects.kernel.text import public_name
 from micro_projects.tables import Choices, kinds, read_workbook
@@ -22,15 +22,17 @@ BANK = "交易日期,借方金额,贷方金额,余额\n2026-03-05,4.00,,96.00\n2
 
 
 def read(name, **choices):
-    return answer(re.split("[-.]", name)[0], (FOLDER / name).read_bytes(), Asked(choices=Choices(**choices)))
+    return validate_file(
+        re.split("[-.]", name)[0], (FOLDER / name).read_bytes(), ValidationOptions(choices=Choices(**choices))
+    )
 
 
-def plan(name, **options):
+def read_setup_plan(name, **options):
     return reading.read(sheets.rows(read_workbook((FOLDER / name).read_bytes())), {}, TODAY, **options)
 
 
 @pytest.mark.parametrize("name", ["two-level", "head-of-household", "database-export"])
-def test_unfamiliar_rolls(name):
+def test_rolls_in_unfamiliar_layouts_are_read(name):
     found = read(f"roll-{name}.xlsx")
     assert not found.faults
     assert [(row["姓名"], row["证件号码"][6:10], row["电话"], row["户号"]) for row in found.rows] == [
@@ -40,7 +42,7 @@ def test_unfamiliar_rolls(name):
 
 
 @pytest.mark.parametrize("name", ["newest-first", "bilingual"])
-def test_unfamiliar_statements(name):
+def test_bank_statements_in_unfamiliar_layouts_are_read(name):
     (found,) = statements.read((FOLDER / f"bank-{name}.xlsx").read_bytes(), TODAY).statements
     assert [line.amount.fen for line in found.lines] == [-1200000, 5000000, -350050, 1832, -1500]
     assert (found.lines[2].name, found.lines[2].text) == ("邻里文化服务中心", "FT-LH-2026-002-1")
@@ -48,8 +50,8 @@ def test_unfamiliar_statements(name):
 
 
 @pytest.mark.parametrize("name", ["contact-list", "three-tables"])
-def test_unfamiliar_setup_workbooks(name):
-    found = plan(f"setup-{name}.xlsx", term="2026.1.1-2028.12.31")
+def test_setup_workbooks_in_unfamiliar_layouts_are_read(name):
+    found = read_setup_plan(f"setup-{name}.xlsx", term="2026.1.1-2028.12.31")
     assert not found.faults
     assert [place.name for place in found.places] == ["临川区", "云溪街道", "松岗社区", "竹园社区"]
     assert [f"{office.role}:{office.place[-1][:2]}" for office in found.offices] == (
@@ -59,8 +61,8 @@ def test_unfamiliar_setup_workbooks(name):
 
 
 @pytest.mark.parametrize(("name", "counts"), [("flat", [1, 2, 6, 27]), ("three-sheets", [2, 3, 9, 52])])
-def test_two_districts(name, counts):
-    found = plan(f"setup-{name}.xlsx")
+def test_district_workbooks_give_expected_area_and_people_counts(name, counts):
+    found = read_setup_plan(f"setup-{name}.xlsx")
     assert not found.faults
     assert [
         *(len(found.of_level(level)) for level in ("subdistrict", "community", "grid")),
@@ -68,7 +70,7 @@ def test_two_districts(name, counts):
     ] == counts
 
 
-def test_a_missing_column_is_answered_once():
+def test_one_supplied_value_fills_a_missing_column():
     assert "  --value '来源:=NEW'" in read("calendar.xlsx").flags
     found = read("calendar.xlsx", meanings={"source": {"": "通知"}})
     assert [(row["日期"][-2:], row["上班"]) for row in found.rows] == [
@@ -84,7 +86,7 @@ def test_a_missing_column_is_answered_once():
     "name",
     "way-in-brackets.csv way-in-brackets-zero.csv icbc-shape.csv trailing-comma-total.csv closing-remark.xlsx heading-quchu.xlsx heading-number-and-name.xlsx".split(),
 )
-def test_statements_that_were_misread(name):
+def test_previously_misread_bank_statements_are_read_correctly(name):
     found = read(f"bank-{name}")
     paid, received = found.rows
     assert (paid["借方金额"], paid["对方户名"]) == ("4000.00", "青禾一号工程有限公司")
@@ -107,29 +109,37 @@ def test_statements_that_were_misread(name):
 @pytest.mark.parametrize("layout", ["{label}\n{table}", "{table}{label}\n"])
 def test_another_accounts_statement_is_refused(label, layout):
     data = layout.format(label=label.format("4400-0000-0009"), table=BANK).encode()
-    assert not answer("bank", data, Asked(account="440000000009")).faults
-    assert "别的账户" in answer("bank", data, Asked(account="440000000888")).faults[0]["why"]
+    assert not validate_file("bank", data, ValidationOptions(account="440000000009")).faults
+    assert (
+        "别的账户" in validate_file("bank", data, ValidationOptions(account="440000000888")).faults[0]["why"]
+    )
 
 
 @pytest.mark.parametrize(
     "label", ["币种：,{}", "币　别:{} 钞汇：汇", "Currency: {}", "单位：{}", "{}账户明细"]
 )
 def test_only_yuan_statements_are_read(label):
-    assert answer("bank", f"{label.format('美元')}\n{BANK}".encode(), Asked()).faults
-    assert not answer("bank", f"{label.format('人民币')}\n{BANK}".encode(), Asked()).faults
+    assert validate_file("bank", f"{label.format('美元')}\n{BANK}".encode(), ValidationOptions()).faults
+    assert not validate_file("bank", f"{label.format('人民币')}\n{BANK}".encode(), ValidationOptions()).faults
 
 
 def test_lines_imported_before_a_column_was_understood_are_recognised():
     (found,) = statements.read((FOLDER / "bank-heading-number-and-name.xlsx").read_bytes(), TODAY).statements
     before = [replace(line, name="", number="", text=line.text[:2]) for line in found.lines]
-    assert marks(before) in former_marks(found)
+    assert line_fingerprints(before) in legacy_fingerprints(found)
 
 
-def test_rival_money_columns_are_asked_about():
+def test_ambiguous_amount_columns_require_a_column_choice():
     data = "交易日期,交易金额(支出),记账金额(支出),收入,余额\n2026-03-05,1.00,7.00,,93.00\n".encode()
-    assert "  --column '记账金额(支出)=借方金额（支出）'" in answer("bank", data, Asked()).flags
     assert (
-        answer("bank", data, Asked(choices=Choices({"记账金额(支出)": "out"}))).rows[0]["借方金额"] == "7.00"
+        "  --column '记账金额(支出)=借方金额（支出）'"
+        in validate_file("bank", data, ValidationOptions()).flags
+    )
+    assert (
+        validate_file("bank", data, ValidationOptions(choices=Choices({"记账金额(支出)": "out"}))).rows[0][
+            "借方金额"
+        ]
+        == "7.00"
     )
 
 
@@ -143,7 +153,7 @@ def test_hidden_rows_are_left_out_unless_wanted(name, rows, kept):
     assert len(read(f"roll-{name}", hidden="read").rows) == 4
 
 
-def test_a_remark_that_somebody_died_is_pointed_out():
+def test_roll_remark_about_a_death_produces_a_note():
     assert "第 5 行写着“已故”" in "".join(read("roll-filtered.xlsx", hidden="read").notes)
 
 
@@ -157,7 +167,7 @@ def test_a_remark_that_somebody_died_is_pointed_out():
         ("format-last-row.xlsx", "姓名", "李禾"),
     ],
 )
-def test_rolls_that_were_misread_or_refused(name, column, value):
+def test_previously_misread_or_refused_rolls_are_read_correctly(name, column, value):
     found = read(f"roll-{name}")
     assert (found.rows[1][column], found.faults) == (value, [])
 

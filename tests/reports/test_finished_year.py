@@ -46,7 +46,7 @@ def read_draft(response):
     return "".join(Document(BytesIO(response.data)).element.xpath("//w:t/text()"))
 
 
-def test_every_report_agrees_with_the_accounts_to_the_fen(inside, client):
+def test_report_totals_match_ledger_exactly(inside, client):
     paid = db.session.scalar(select(func.sum(LedgerAccount.balance)).where(LedgerAccount.kind == "paid"))
     *_, total = load_workbook(BytesIO(client.get("/reports/QH/2026/ledger.xlsx").data)).active.values
     allocated, *uses = (round(yuan * 100) for yuan in total[-5:])
@@ -109,7 +109,7 @@ def test_the_dossier_is_complete_and_respects_redactions(inside, client, founded
     assert redacted_text not in read_dossier(client)
 
 
-def test_protected_attachments_reach_staff_and_a_recorded_auditor_only(inside, founded):
+def test_protected_attachments_require_staff_role_or_logged_audit_access(inside, founded):
     def list_protected(response):
         with response, ZipFile(BytesIO(response.data)) as archive:
             assert {"dossier.pdf", "index.xlsx"} <= set(archive.namelist())
@@ -155,7 +155,7 @@ def test_each_report_is_two_clicks_from_the_start_page(page, login, link):
     ):
         url = main.get_by_role("link", name=name).first.get_attribute("href")
         assert page.request.get(url).body().startswith(signature)
-    assert not axe.wrong(page)
+    assert not axe.find_problems(page)
     main.get_by_role("link", name="公开合规检查").click()
     page.wait_for_url("**/disclosures")
-    assert not axe.wrong(page)
+    assert not axe.find_problems(page)

@@ -43,7 +43,7 @@ NOTICE = Disclosure(
         ({"verified": Check(False, "/log")}, [("日志核验未通过", "/log")]),
     ],
 )
-def test_each_fault_of_a_notice_is_named_with_its_evidence(change, failures):
+def test_notice_compliance_failures_link_to_evidence(change, failures):
     assert (
         check_disclosure([NOTICE._replace(**change)], march(12), "/project", march(20)).failures == failures
     )
@@ -72,7 +72,7 @@ def test_every_project_state_is_known_to_the_reports():
     assert set(STATES) == {*PROGRESS, "terminated"} <= set(rules.STAGE_OF_STATE)
 
 
-def test_a_chapter_is_missing_only_once_it_was_due_here():
+def test_dossier_chapter_counts_as_missing_only_when_due_and_not_imported():
     assert explain_absence("settlement", "executing") == "not_due"
     assert explain_absence("settlement", "closed") == "missing"
     assert explain_absence("settlement", "terminated") == "not_needed"
@@ -81,7 +81,7 @@ def test_a_chapter_is_missing_only_once_it_was_due_here():
     assert explain_absence("acceptance", "closed", imported_at_state="executing") == "missing"
 
 
-def test_months():
+def test_report_months_are_parsed_and_listed():
     assert rules.parse_month_end("2028-02", 2027) == date(2028, 2, 29)
     assert rules.parse_month_end("12", 2027) == date(2027, 12, 31)
     assert rules.list_months(2026, date(2026, 3, 31)) == ["2026-02", "2026-01"]

@@ -7,7 +7,7 @@ from openpyxl import load_workbook
 
 from makers.projects import Works
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -40,7 +40,7 @@ def test_the_ledger_of_a_past_month_ignores_what_happened_later(works, client):
     assert [row["街道"] for row in read_ledger(client, "?month=2026-01")] == ["合计"]
 
 
-def test_a_late_project_reaches_the_overview_and_its_officers(works, app):
+def test_overdue_project_appears_in_overview_and_officer_tasks(works, app):
     assert 'id="late"' not in app.test_client().get("/reports/QH/2026").text
     works.pass_days(120)
     late = app.test_client().get("/reports/QH/2026").text.partition('id="late"')[2].partition("</section>")[0]
@@ -52,7 +52,7 @@ def test_a_late_project_reaches_the_overview_and_its_officers(works, app):
         assert client.get("/desk").text.count(f"督办逾期项目{works.code}") == chases
 
 
-def test_a_project_that_skipped_the_procedure_is_an_exception(works, client):
+def test_project_that_skipped_procedure_is_a_compliance_exception(works, client):
     assert client.get("/reports/FT/2026/disclosures").text.count('class="exception"') == 6
     assert works.code not in client.get("/reports/FT-XM/2026/disclosures").text
     checklist = client.get(f"/projects/{works.code}/dossier").text
@@ -62,7 +62,7 @@ def test_a_project_that_skipped_the_procedure_is_an_exception(works, client):
 
 def test_more_projects_need_no_more_queries(works, client):
     def count_queries():
-        with counted() as statements:
+        with record_statements() as statements:
             for page in ("", "/disclosures", "/ledger.xlsx", "/annual.docx"):
                 assert client.get(f"/reports/QH/2026{page}").status_code == 200
         return len(statements)

@@ -14,7 +14,7 @@ GROUP, WEB, SIGNER = 64_242, 64_243, 64_244
 
 
 @contextmanager
-def account(user: int, group: int = GROUP) -> Iterator[None]:
+def as_unix_user(user: int, group: int = GROUP) -> Iterator[None]:
     """Run the block as `user` in only `group`. Skips the test unless it runs as root."""
     if os.geteuid() != 0:
         pytest.skip("only root can be other accounts")
@@ -30,7 +30,7 @@ def account(user: int, group: int = GROUP) -> Iterator[None]:
         os.setgroups(groups)
 
 
-def give(folder: Path, user: int, group: int = GROUP) -> None:
+def change_owner(folder: Path, user: int, group: int = GROUP) -> None:
     """Change the owner of a folder and its contents."""
     for path in (folder, *folder.rglob("*")):
         os.chown(path, user, group)

@@ -29,7 +29,7 @@ def main(name: str, target: int) -> None:
     from micro_projects.web.transactions import begin_write
     from support import disclosed
 
-    disclosed.only_made_up()
+    disclosed.disable_validation()
 
     def copy_without_parts(like: LogEntry) -> LogEntry:
         """Return a copy of the log entry `like` without content parts."""

@@ -32,10 +32,10 @@ BUILT_IN_SETTINGS = (
     "trusted_proxies",
 )
 """The settings that `create_app` builds into an application. The others are read when used, so they can be swapped."""
-_KNOWN: dict[tuple[str, ...], tuple[Flask, dict[str, Any]]] = {}
+_APPS: dict[tuple[str, ...], tuple[Flask, dict[str, Any]]] = {}
 
 
-def own(settings: Settings) -> tuple[str, ...]:
+def cache_key(settings: Settings) -> tuple[str, ...]:
     """Return the cache key for a database state: the settings without the data locations."""
     places = (str(settings.home), settings.database_url)
     kind = settings.database_url.split(":")[0]
@@ -56,27 +56,27 @@ def new(settings: Settings, clock: Clock) -> Flask:
     return app
 
 
-def moved(settings: Settings, clock: Clock) -> Flask:
+def reuse_app(settings: Settings, clock: Clock) -> Flask:
     """Return the cached application for these settings, reset and pointed at their database and clock."""
     key = settings.database_url.split(":")[0], *(str(getattr(settings, name)) for name in BUILT_IN_SETTINGS)
-    if key not in _KNOWN:
+    if key not in _APPS:
         app = new(settings, clock)
         assert app.jinja_env  # create the lazy Jinja environment so that it is kept
         before = {name: dict(held) if isinstance(held, dict) else held for name, held in vars(app).items()}
-        _KNOWN[key] = app, before
+        _APPS[key] = app, before
         return app
-    app, before = _KNOWN[key]
-    _undo(app, before)
+    app, before = _APPS[key]
+    _restore_attributes(app, before)
     app.config["SQLALCHEMY_DATABASE_URI"] = settings.database_url
     app.extensions.update(settings=settings, clock=clock, vault=Vault.at(settings.keys))
-    engine = create_engine(settings.database_url, **made._engine_options(settings.database_url))
+    engine = create_engine(settings.database_url, **made._build_engine_options(settings.database_url))
     engines.share_compiled(engine)
     with app.app_context():
         db.engines[None] = engine  # type: ignore[index]
     return app
 
 
-def _undo(app: Flask, before: dict[str, Any]) -> None:
+def _restore_attributes(app: Flask, before: dict[str, Any]) -> None:
     """Restore the application's attributes to the snapshot `before`."""
     for name in vars(app).keys() - before.keys():
         delattr(app, name)

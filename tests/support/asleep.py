@@ -19,7 +19,7 @@ def watch() -> None:
     from micro_projects.server import scheduler
     from micro_projects.web.context import now
 
-    calls, awake = itertools.count(), scheduler.awake
+    calls, awake = itertools.count(), scheduler.list_candidate_jobs
 
     def due(job_names: set[str]) -> set[tuple[str, str]]:
         """Return (job name, key) for the due items of the named jobs."""
@@ -36,7 +36,7 @@ def watch() -> None:
 
     @wraps(awake)
     def checked_awake() -> list[Job]:
-        """Call `scheduler.awake`, occasionally asserting that no skipped job has due work."""
+        """Call `scheduler.list_candidate_jobs`, occasionally asserting that no skipped job has due work."""
         found = awake()
         if next(calls) % EVERY == 0 and (missed := due(asleep(found))):
             passed_by = asleep(awake())  # recheck, as another thread may have changed it
@@ -58,4 +58,4 @@ def watch() -> None:
             assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"
         return found
 
-    scheduler.awake, scheduler.due_of = checked_awake, checked_due_of
+    scheduler.list_candidate_jobs, scheduler.due_of = checked_awake, checked_due_of

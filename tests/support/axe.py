@@ -24,6 +24,6 @@ def too_wide(page: Page) -> list[str]:
     return [f"{wide} px wide on a screen of {width}"] if wide > width else []
 
 
-def wrong(page: Page, what: str = "") -> list[str]:
+def find_problems(page: Page, what: str = "") -> list[str]:
     """Return the page's width and axe problems, each prefixed with `what`."""
     return [f"{what} {problem}".strip() for problem in too_wide(page) + violations(page)]

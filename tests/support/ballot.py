@@ -15,7 +15,7 @@ import sqlalchemy as sa
 from micro_projects.db.engine import create_engine
 from support import year
 from support.databases import Databases
-from support.staging import continued, staged
+from support.staging import new_stage, resume_stage
 
 ROUND = "FT-LH-2026-R1"
 
@@ -26,16 +26,16 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
     if kind != "sqlite":
         played = databases.fresh(kind, "ballot", partial(year.copy, played))
-    stamp(played)
+    stamp_newest_migration(played)
     return played
 
 
-def opened(folder: Path) -> datetime:
+def current_time(folder: Path) -> datetime:
     """Return the template's current time, ten hours after the vote opened."""
     return datetime.fromisoformat((folder / "ballot-opened").read_text())
 
 
-def stamp(url: str) -> None:
+def stamp_newest_migration(url: str) -> None:
     """Stamp a database created from the models with the newest migration."""
     from alembic import command
 
@@ -50,23 +50,23 @@ def stamp(url: str) -> None:
 
 def play(folder: Path, url: str) -> None:
     """Fill the empty database at `url` with the year up to ten hours after the vote opened."""
-    at = take(folder, url, _home(folder))
-    with continued(_home(folder), url, at) as stage:
+    at = copy_opening_state(folder, url, _home(folder))
+    with resume_stage(_home(folder), url, at) as stage:
         stage.go(at + timedelta(hours=10))
         (folder / "ballot-opened").write_text(stage.clock.now().isoformat())
 
 
-def take(folder: Path, url: str, home: Path) -> datetime:
+def copy_opening_state(folder: Path, url: str, home: Path) -> datetime:
     """Copy the state at the opening of the vote into `url` and `home`, and return its time."""
     databases = Databases(folder)
-    played = opening(databases, folder)
+    played = opening_database_url(databases, folder)
     shutil.copyfile(played.removeprefix("sqlite:///"), url.removeprefix("sqlite:///"))
     databases.drop_all()
     shutil.copytree(folder / "voting-opens-home", home, dirs_exist_ok=True)
     return datetime.fromisoformat((folder / "voting-opens").read_text())
 
 
-def opening(databases: Databases, folder: Path) -> str:
+def opening_database_url(databases: Databases, folder: Path) -> str:
     """Return the URL of a fresh SQLite database simulated up to the opening of the vote."""
     return databases.fresh("sqlite", "voting-opens", partial(_play, folder))
 
@@ -77,8 +77,8 @@ def _play(folder: Path, url: str) -> None:
     from micro_projects.demo.year import Year
     from support import stations
 
-    with staged(folder / "voting-opens-home", url, year.BEGAN) as stage:
-        stage.stand = stations.keeping(folder, url, stage)
+    with new_stage(folder / "voting-opens-home", url, year.BEGAN) as stage:
+        stage.stand = stations.make_snapshot_callback(folder, url, stage)
         played = Year(stage, year.BEGAN.year)
         played.play_deliberation()
         played.prepare_vote()

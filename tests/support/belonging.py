@@ -11,7 +11,7 @@ def watch() -> None:
     from micro_projects.community.journal.belonging import ALONE
     from micro_projects.supervision.audits.acts.words import WORDS
 
-    make = journal._row
+    make = journal._build_entry_values
 
     def build_checked_row(*args: Any) -> dict[str, Any]:
         """Build an audit row and assert that it has a subject or area."""
@@ -23,4 +23,4 @@ def watch() -> None:
         )
         return row
 
-    journal._row = build_checked_row
+    journal._build_entry_values = build_checked_row

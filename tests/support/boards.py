@@ -17,7 +17,7 @@ from micro_projects.kernel.subject import Subject
 BOARD = "社区公告栏"
 
 
-def hang(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
+def report_posted(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
     """Insert a posting report for a timed notice; without one, its period would be extended."""
     worker = db.session.scalar(select(Person.id).order_by(Person.id).limit(1))
     if worker is not None and notice.ends_at is not None:
@@ -25,21 +25,21 @@ def hang(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
         db.session.flush()
 
 
-HANG = disclosure_hooks.notice_posted.bind(hang)
+AUTO_POSTING = disclosure_hooks.notice_posted.bind(report_posted)
 
 
 @contextmanager
-def at_once() -> Iterator[None]:
+def auto_posting() -> Iterator[None]:
     """Report every notice as posted on paper during the block."""
-    before = HANG.hook.functions
-    HANG.hook.functions = dict(before)
-    HANG.register()
+    before = AUTO_POSTING.hook.functions
+    AUTO_POSTING.hook.functions = dict(before)
+    AUTO_POSTING.register()
     try:
         yield
     finally:
-        HANG.hook.functions = before
+        AUTO_POSTING.hook.functions = before
 
 
-def hung() -> bool:
+def is_auto_posting() -> bool:
     """Return whether automatic posting reports are active."""
-    return hang in HANG.hook.functions.get(HANG.kind, ())
+    return report_posted in AUTO_POSTING.hook.functions.get(AUTO_POSTING.kind, ())

@@ -18,7 +18,7 @@ from urllib3.exceptions import HTTPError
 
 NAME, KEY, SECRET = "photos", "tests", "a secret that only tests know"
 SERVERS = ("master", "volume", "filer", "s3")
-PATIENCE = 120
+TIMEOUT = 120
 
 
 def program() -> str | None:
@@ -73,16 +73,16 @@ def running(folder: Path) -> Iterator[Storage]:
         )
     try:
         storage = Storage(ports[SERVERS.index("s3")])
-        _wait(storage, server, folder)
+        _wait_and_create_bucket(storage, server, folder)
         yield storage
     finally:
         server.kill()
         server.wait()
 
 
-def _wait(storage: Storage, server: subprocess.Popen[bytes], folder: Path) -> None:
+def _wait_and_create_bucket(storage: Storage, server: subprocess.Popen[bytes], folder: Path) -> None:
     """Wait until the server accepts requests and create the bucket; raise `RuntimeError` on timeout."""
-    client, until = storage.client(), time.monotonic() + PATIENCE
+    client, until = storage.client(), time.monotonic() + TIMEOUT
     while server.poll() is None and time.monotonic() < until:
         try:
             if not client.bucket_exists(NAME):

@@ -9,7 +9,7 @@ from pathlib import Path
 COMMIT = b"COMMIT\x00"
 
 
-class Cable:
+class DroppingProxy:
     """A proxy to PostgreSQL's socket that cuts the next COMMIT according to `at_commit`.
 
     ``unsent``: the server never gets it. ``unanswered``: the server commits but its reply is lost.
@@ -35,7 +35,7 @@ class Cable:
         self.listening.shutdown(socket.SHUT_RDWR)
         self.listening.close()
         for end in self.ends:
-            _cut(end)
+            _close_socket(end)
 
     def _accept(self) -> None:
         """Accept clients and start two relay threads for each; drop them while `down` is set."""
@@ -46,7 +46,7 @@ class Cable:
                 return
             self.ends.append(near)
             if self.down:
-                _cut(near)
+                _close_socket(near)
                 continue
             far = socket.socket(socket.AF_UNIX)
             far.connect(str(self.server))
@@ -62,20 +62,20 @@ class Cable:
             if self.at_commit and data.endswith(COMMIT):
                 how, self.at_commit, self.down = self.at_commit, "", self.then_down
                 heard.clear()
-                if how == "unanswered" and _sent(far, data):
+                if how == "unanswered" and _try_send(far, data):
                     return  # `_answer` closes it when the reply arrives
                 break
-            if not _sent(far, data):
+            if not _try_send(far, data):
                 break
-        _cut(near)
-        _cut(far)
+        _close_socket(near)
+        _close_socket(far)
 
     def _answer(self, near: socket.socket, far: socket.socket, heard: threading.Event) -> None:
         """Relay server data to the client until `heard` is cleared, then close both sockets."""
-        while (data := _read(far)) and heard.is_set() and _sent(near, data):
+        while (data := _read(far)) and heard.is_set() and _try_send(near, data):
             pass
-        _cut(near)
-        _cut(far)
+        _close_socket(near)
+        _close_socket(far)
 
 
 def _read(end: socket.socket) -> bytes:
@@ -86,7 +86,7 @@ def _read(end: socket.socket) -> bytes:
         return b""
 
 
-def _sent(end: socket.socket, data: bytes) -> bool:
+def _try_send(end: socket.socket, data: bytes) -> bool:
     """Send all data on a socket and return whether that succeeded."""
     try:
         end.sendall(data)
@@ -95,7 +95,7 @@ def _sent(end: socket.socket, data: bytes) -> bool:
     return True
 
 
-def _cut(end: socket.socket) -> None:
+def _close_socket(end: socket.socket) -> None:
     """Shut down and close a socket, ignoring errors from the shutdown."""
     try:
         end.shutdown(socket.SHUT_RDWR)

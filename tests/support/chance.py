@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 
 @contextmanager
-def of(name: str) -> Iterator[None]:
+def seeded_by(name: str) -> Iterator[None]:
     """Replace `os.urandom` with a generator seeded by `name` during the block."""
     before = os.urandom
     os.urandom = random._urandom = random.Random(name).randbytes  # type: ignore[attr-defined]

@@ -38,9 +38,9 @@ class Client(FlaskClient):
         settings = self.application.extensions["settings"]
         if args and isinstance(args[0], str) and not args[0].startswith("http"):
             kwargs.setdefault("base_url", settings.base_url)
-        _forget()
+        _roll_back_session()
         response = Context().run(super().open, *args, **kwargs)
-        _forget()
+        _roll_back_session()
         unsendable = [
             name for name, value in response.headers if not (value.isascii() and value.isprintable())
         ]
@@ -59,8 +59,8 @@ class Client(FlaskClient):
         if self.browser:
             kwargs["headers"] = {"Accept": "text/html", **dict(kwargs.get("headers") or {})}
         response = super().post(*args, **kwargs)
-        if self.inspect and sent_again.is_shown(self.application, response):
-            sent_again.reloaded(response, self.open)
+        if self.inspect and sent_again.is_reloadable_post_page(self.application, response):
+            sent_again.assert_reload_is_harmless(response, self.open)
         shown = self._shown(response) if self.confirms else None
         return response if shown is None else super().post(shown.action, data=shown.values)
 
@@ -79,7 +79,7 @@ class Client(FlaskClient):
         return str(URLSafeTimedSerializer(app.secret_key, salt="wtf-csrf-token").dumps(raw))
 
 
-def _forget() -> None:
+def _roll_back_session() -> None:
     """Roll back the test's database session, if there is an application context."""
     if has_app_context():
         from micro_projects.extensions import db

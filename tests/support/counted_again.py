@@ -31,7 +31,7 @@ def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
     """Draw a small round with many ties, as (data, rule, ties), covering every ballot form and parameter."""
     names = draw(st.permutations(NAMES[: draw(st.integers(2, 6))]))
     unit = draw(st.sampled_from([Fraction(1), Fraction(1, 4)]))
-    costs = st.integers(1, 8).map(lambda n: plain(n * unit))
+    costs = st.integers(1, 8).map(lambda n: int_if_whole(n * unit))
     projects = tuple(Project(n, draw(costs), withdrawn=draw(st.integers(0, 9)) == 0) for n in names)
     form: Form = draw(st.sampled_from(FORMS))
     chosen = st.lists(st.sampled_from(names), unique=True, max_size=4)
@@ -40,7 +40,7 @@ def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
         for picked in draw(st.lists(chosen, max_size=8))
     ]
     top = draw(st.sampled_from([None, 4])) if form == "ranked" else None
-    budget = plain(draw(st.integers(0, 20)) * unit)
+    budget = int_if_whole(draw(st.integers(0, 20)) * unit)
     data = RoundData(projects, distinct(ballots), budget, form, top)
     groups = draw(st.lists(st.sets(st.sampled_from(names), min_size=2).map(frozenset), max_size=2))
     rule = Rule(
@@ -54,17 +54,17 @@ def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
     return data, rule, Ties(kind, draw_ranks if kind == "lot" else {})
 
 
-def plain(value: Fraction) -> Number:
+def int_if_whole(value: Fraction) -> Number:
     """Return a fraction as an `int` if it is a whole number."""
     return value.numerator if value.denominator == 1 else value
 
 
-def one_by_one(data: RoundData) -> list[Ballot]:
+def expand_ballots(data: RoundData) -> list[Ballot]:
     """Expand a round's grouped ballots into one ballot per voter."""
     return [ballot for ballot, times in data.ballots for _ in range(times)]
 
 
-def at_cost(case: Case, project: str, cost: Number) -> bool:
+def wins_at_cost(case: Case, project: str, cost: Number) -> bool:
     """Return whether `project` wins when the round is recounted with it at `cost`."""
     projects = tuple(replace(p, cost=cost) if p.id == project else p for p in case[0].projects)
     return project in count(replace(case[0], projects=projects), *case[1:]).winners

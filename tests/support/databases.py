@@ -23,7 +23,7 @@ from support import postgres, rundir, warm
 KINDS = ("sqlite", "postgres")
 _COUNT = itertools.count(1)
 """Names are never reused in a process, because the application's caches are keyed by database URL."""
-BESIDE = ("", "-wal", "-shm", ".queue", ".moved")
+FILE_SUFFIXES = ("", "-wal", "-shm", ".queue", ".moved")
 """Suffixes of the files that belong to a SQLite database."""
 _FREE: dict[Path, list[warm.Slot]] = defaultdict(list)
 """Reusable slots, by run folder."""
@@ -121,7 +121,7 @@ class Databases:
     def _template(self, kind: str, template: str, fill: Fill | None) -> str:
         """Return the name of a template database, building it under a lock on first use."""
         name = f"template_{template}"
-        with rundir.turn(self.folder, f"{kind}-{name}"):
+        with rundir.file_lock(self.folder, f"{kind}-{name}"):
             done = self.folder / f"{kind}-{name}.done"
             if not done.exists():
                 self._drop(kind, name)  # half made by a worker that failed
@@ -175,7 +175,7 @@ class Databases:
             if slot.emptied():
                 _FREE[self.folder].append(slot)
         elif kind == "sqlite":
-            for beside in BESIDE:
+            for beside in FILE_SUFFIXES:
                 Path(f"{self._file(name)}{beside}").unlink(missing_ok=True)
         elif (self.folder / "postgres.json").exists():
             self._say("DROP DATABASE IF EXISTS {} WITH (FORCE)", name)
@@ -187,7 +187,7 @@ class Databases:
 
     def _slot(self, name: str) -> warm.Slot | None:
         """Return the connection-reuse slot of the named database, or None."""
-        return warm.of(str(self._file(name)))
+        return warm.find_slot(str(self._file(name)))
 
     def _free_slot(self) -> warm.Slot:
         """Return a reusable empty slot, or a new one."""

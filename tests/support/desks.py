@@ -5,9 +5,9 @@ from flask import current_app
 from micro_projects.front import desks
 
 
-def desk_lines(actor, now, words):
+def find_task_lines(actor, now, words):
     """Return the actor's task list lines containing `words`; ``waits`` marks those waiting for others."""
     with current_app.test_request_context():
-        shown = desks.desk(actor, now)
+        shown = desks.build_page_context(actor, now)
     every = [line | {"waits": part == "others"} for part in ("lines", "others") for line in shown[part]]
     return [line for line in every if words in line["what"]]

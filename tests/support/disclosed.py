@@ -1,7 +1,7 @@
 """Validate every public log entry that the application writes in tests against its JSON schema.
 
 Entries that a test writes directly are exempt. The kinds seen are recorded in the run's folder, so that a full run
-fails if one is never written (`never_made`).
+fails if one is never written (`find_unwritten_kinds`).
 """
 
 from __future__ import annotations
@@ -41,11 +41,11 @@ def watch(folder: Path) -> None:
     from micro_projects.disclosure.log import disclosing
 
     noted: set[str] = set()
-    write = disclosing._write
+    write = disclosing._write_entry
 
     def validate_and_write(row: Any, salted: Any) -> None:
         """Validate a log entry and record its kind, then write it."""
-        if not _made_up():
+        if not _is_written_by_test():
             if row.kind not in noted:
                 noted.add(row.kind)
                 with (folder / "kinds-made").open("a") as kinds:
@@ -58,10 +58,10 @@ def watch(folder: Path) -> None:
             assert not wrong, "\n".join(wrong)
         write(row, salted)
 
-    disclosing._write = validate_and_write  # every entry passes through here
+    disclosing._write_entry = validate_and_write  # every entry passes through here
 
 
-def only_made_up() -> None:
+def disable_validation() -> None:
     """Exempt all further log entries of this process from validation."""
     _ALL.append(True)
 
@@ -71,7 +71,7 @@ OF_TESTS = ("notice_test", "tie2")
 """Purposes of random draws that only tests use."""
 
 
-def _made_up() -> bool:
+def _is_written_by_test() -> bool:
     """Return whether the current log entry was written directly by test code."""
     if _ALL:
         return True
@@ -83,7 +83,7 @@ def _made_up() -> bool:
     return frame.f_code.co_filename.startswith(str(ROOT / "tests"))
 
 
-def never_made(folder: Path) -> set[str]:
+def find_unwritten_kinds(folder: Path) -> set[str]:
     """Return the log entry kinds that no test in this run wrote."""
     from micro_projects.kernel.disclosure import disclosure_kinds
     from micro_projects.registry import modules

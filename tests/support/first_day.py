@@ -46,7 +46,7 @@ NOTICE = """各省、自治区、直辖市人民政府：现将2026年部分节�
 """The State Council's notice for 2026, shortened."""
 
 
-def identity(n: int, born: str = "19800101") -> str:
+def make_national_id(n: int, born: str = "19800101") -> str:
     """Return a fictitious national ID number with a valid check character."""
     body = f"999999{born}{n % 1000:03d}"
     weights = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
@@ -60,7 +60,7 @@ def staff(offices: Iterable[tuple[str, str]] = OFFICES, first: int = 0) -> list[
     for n, ((title, place), name) in enumerate(
         zip(every, names(len(every), 500 + first), strict=True), first
     ):
-        rows.append([n + 1, name, identity(n), f"138{n:08d}", title, place, TERM])
+        rows.append([n + 1, name, make_national_id(n), f"138{n:08d}", title, place, TERM])
     return rows
 
 
@@ -70,7 +70,15 @@ def council(community: str = "莲花社区", seats: int = SEATS, first: int = 10
     for n, name in enumerate(names(seats, 600 + first)):
         phone = f"139{first + n:08d}"
         rows.append(
-            [community, name, identity(first + n), phone, f"第{n + 1}席", "退休", "是" if n < 3 else ""]
+            [
+                community,
+                name,
+                make_national_id(first + n),
+                phone,
+                f"第{n + 1}席",
+                "退休",
+                "是" if n < 3 else "",
+            ]
         )
     return rows
 
@@ -98,7 +106,10 @@ def office_workbook() -> bytes:
 
 def _residents(count: int) -> list[tuple[str, str, str]]:
     """Return (name, ID number, phone) for `count` fictitious residents."""
-    return [(name, identity(300 + n, "19700303"), f"137{n:08d}") for n, name in enumerate(names(count, 900))]
+    return [
+        (name, make_national_id(300 + n, "19700303"), f"137{n:08d}")
+        for n, name in enumerate(names(count, 900))
+    ]
 
 
 def roll(count: int = 40) -> bytes:

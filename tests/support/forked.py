@@ -61,8 +61,8 @@ class Forked:
         self._process.terminate()
 
 
-def command(*words: str) -> None:
+def run_cli(*words: str) -> None:
     """Run the `micro-projects` CLI in this process with the given arguments."""
-    from micro_projects.cli.main import attach
+    from micro_projects.cli.main import register_commands
 
-    attach()(words)
+    register_commands()(words)

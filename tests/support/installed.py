@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from support.code import ROOT
-from support.serving import Served
+from support.serving import ServerProcess
 
 
 class Installed:
@@ -40,9 +40,9 @@ class Installed:
         assert done.returncode == status, (words, done.stdout[-2000:], done.stderr[-2000:])
         return done.stdout + done.stderr
 
-    def served(self) -> Served:
-        """Return a `Served` for the installed application, not yet started."""
-        server = Served(self.environment, self.folder / "serve.log")
+    def served(self) -> ServerProcess:
+        """Return a `ServerProcess` for the installed application, not yet started."""
+        server = ServerProcess(self.environment, self.folder / "serve.log")
         server.command, server.folder = (str(self.program),), self.folder
         return server
 

@@ -7,29 +7,29 @@ from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.models import KeyShare
 from micro_projects.voting.keepers.words import Share
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 LOGINS = {"moderator": "moderator", "affairs": "affairs", "auditor": "auditor"}
 
 
-def take(story: Story, seat: str, login: str = "") -> Share:
+def collect_share(story: VotingScenario, seat: str, login: str = "") -> Share:
     """Collect and return the key share of a trustee seat."""
     by = story.actor(login or LOGINS[seat])
     with begin_write() as now:
         return keeper_actions.take(by, story.round, seat, now)
 
 
-def confirm(story: Story, seat: str, share: Share, login: str = "") -> None:
+def confirm(story: VotingScenario, seat: str, share: Share, login: str = "") -> None:
     """Confirm a trustee's share by entering the positions it is asked for."""
     with begin_write() as now:
         mine = db.session.get_one(KeyShare, (story.round.id, seat))
         typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
         keeper_actions.confirm(story.actor(login or LOGINS[seat]), story.round, typed, now)
-    keeper_actions.forget(story.round, seat)
+    keeper_actions.delete_confirmed_share(story.round, seat)
     db.session.rollback()
 
 
-def frozen(story: Story) -> Story:
+def freeze_with_trustees(story: VotingScenario) -> VotingScenario:
     """Advance the story to a frozen round whose key is split between three trustees."""
     story.open_cycle(key_keepers=True)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -37,9 +37,9 @@ def frozen(story: Story) -> Story:
     return story
 
 
-def opened(story: Story) -> dict[str, Share]:
+def open_with_shares(story: VotingScenario) -> dict[str, Share]:
     """Collect and confirm all three shares, open the round and return the shares by seat."""
-    taken = {seat: take(story, seat) for seat in LOGINS}
+    taken = {seat: collect_share(story, seat) for seat in LOGINS}
     for seat, share in taken.items():
         confirm(story, seat, share)
     story.to(story.round.opens_at)

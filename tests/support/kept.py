@@ -45,44 +45,44 @@ if TYPE_CHECKING:
 
 P = ParamSpec("P")
 R = TypeVar("R")
-ROOMY = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
+MIN_FREE_BYTES = {"sqlite": 3 * 1024**3, "postgresql": 6 * 1024**3}
 """Free bytes below which caching a state first evicts unused ones."""
-UNUSED = 15 * 60
+EVICT_AFTER_SECONDS = 15 * 60
 """Seconds without use after which a cached state is safe to evict."""
-WORTH = {"sqlite": 0.05, "postgresql": 0.4}
+MIN_BUILD_SECONDS = {"sqlite": 0.05, "postgresql": 0.4}
 """CPU seconds since the last cached state that justify another copy (3 MB, 25 MB)."""
 
 
-def kept(maker: Callable[P, R]) -> Callable[P, R]:
+def cached_state(maker: Callable[P, R]) -> Callable[P, R]:
     """Decorate a state-building function so that its database state and result are cached for the run."""
 
     @functools.wraps(maker)
     def reach(*args: P.args, **kwargs: P.kwargs) -> R:
         """Call the maker through the state cache, if the test has one."""
-        cache = Stand.current
+        cache = StateCache.current
         return maker(*args, **kwargs) if cache is None else cache.reach(maker, args, kwargs)
 
     return reach
 
 
-def forget_unused(databases: Databases) -> bool:
+def evict_unused(databases: Databases) -> bool:
     """Evict up to fifty least recently used cached states; return whether any were."""
-    with rundir.turn(databases.folder, "kept"):
+    with rundir.file_lock(databases.folder, "kept"):
         by_last_use = sorted(
             (result_file.stat().st_mtime, result_file.parent)
             for result_file in databases.folder.glob("kept/*/told")
         )
-        unused = [folder for at, folder in by_last_use[:50] if at < time() - UNUSED]
+        unused = [folder for at, folder in by_last_use[:50] if at < time() - EVICT_AFTER_SECONDS]
         for folder in unused:
             shutil.rmtree(folder)
             databases.forget(f"kept_{folder.name}")
     return bool(unused)
 
 
-class Stand:
+class StateCache:
     """Tracks which cached state the running test's database is in."""
 
-    current: Stand | None = None
+    current: StateCache | None = None
     body = False
     """Whether the test body is running. If so, states are restored at once; otherwise on the next connection."""
 
@@ -92,7 +92,7 @@ class Stand:
         self.app, self.clock, self.databases, self.patches = app, clock, databases, patches
         self.settings = app.extensions["settings"]
         self.url: str = self.settings.database_url
-        self.made_for = application.own(self.settings)
+        self.made_for = application.cache_key(self.settings)
         with app.app_context():
             self.engine = db.engine
         self.at = databases.origins.get(self.url) or ""
@@ -114,13 +114,18 @@ class Stand:
             if getattr(argument, "clock", None) is self.clock
         ]
         folder = self.databases.folder / "kept" / name
-        with rundir.turn(self.databases.folder, f"kept-{name}"):
+        with rundir.file_lock(self.databases.folder, f"kept-{name}"):
             is_cached = self._asked_for(folder)
             if not is_cached or not self._let_go():
-                with chance.of(name):
+                with chance.seeded_by(name):
                     result = maker(*args, **kwargs)
-                if not is_cached and process_time() - self.since > WORTH[self.engine.dialect.name]:
-                    self._keep(folder, (result, [naming.told(story) for story in stories]), stories)
+                if (
+                    not is_cached
+                    and process_time() - self.since > MIN_BUILD_SECONDS[self.engine.dialect.name]
+                ):
+                    self._keep(
+                        folder, (result, [naming.story_attributes(story) for story in stories]), stories
+                    )
                     self.since = process_time()
                 self.at, self.mark = name, self._written()
                 return result
@@ -132,11 +137,13 @@ class Stand:
         if not self.at or not alone or not (self.waiting or self.mark == self._written()):
             return ""
         try:
-            inputs = naming.plain((maker, args, kwargs, self.clock.now(), naming.patched(self.patches)))
-        except (naming.Nameless, RecursionError):
+            inputs = naming.describe(
+                (maker, args, kwargs, self.clock.now(), naming.describe_patches(self.patches))
+            )
+        except (naming.Uncacheable, RecursionError):
             return ""
         return hashlib.sha256(
-            f"{self.at} {boards.hung()} {self.made_for} {naming.source(maker)} {inputs}".encode()
+            f"{self.at} {boards.is_auto_posting()} {self.made_for} {naming.source_hash(maker)} {inputs}".encode()
         ).hexdigest()[:24]
 
     def arrive(self) -> None:
@@ -162,7 +169,7 @@ class Stand:
     def _asked_for(self, folder: Path) -> bool:
         """Mark a state and its predecessors as recently used, and return whether it is cached."""
         self.way.append(folder)
-        with rundir.turn(self.databases.folder, "kept"):
+        with rundir.file_lock(self.databases.folder, "kept"):
             for state_folder in reversed(self.way):
                 with suppress(FileNotFoundError):
                     os.utime(state_folder / "told")
@@ -170,8 +177,8 @@ class Stand:
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
         """Cache the current database, data folder and maker result, if there is room and the result can be pickled."""
-        while rundir.room(self.databases.folder) < ROOMY[self.engine.dialect.name]:
-            if not forget_unused(self.databases):
+        while rundir.free_bytes(self.databases.folder) < MIN_FREE_BYTES[self.engine.dialect.name]:
+            if not evict_unused(self.databases):
                 return
         if has_app_context():
             db.session.rollback()
@@ -209,7 +216,7 @@ class Stand:
 
     def _written(self) -> object:
         """Return a fingerprint that changes whenever the database or data folder is written to."""
-        files = sorted(_stamps(self.settings.home))
+        files = sorted(_list_modification_times(self.settings.home))
         if not self.url.startswith("sqlite"):
             return files, _WRITERS[0]
         database = Path(self.url.removeprefix("sqlite:///"))
@@ -223,13 +230,13 @@ class Stand:
         return files, found.st_mtime_ns, found.st_size, frames and head
 
 
-def _stamps(folder: Path | str) -> Iterator[tuple[str, int]]:
+def _list_modification_times(folder: Path | str) -> Iterator[tuple[str, int]]:
     """Yield (path, modification time) for everything under a folder."""
     with os.scandir(folder) as listed:
         for entry in listed:
             yield entry.path, entry.stat().st_mtime_ns
             if entry.is_dir(follow_symlinks=False):
-                yield from _stamps(entry.path)
+                yield from _list_modification_times(entry.path)
 
 
 # Pickling of makers' results, with ORM rows stored by their column values
@@ -257,7 +264,7 @@ def _load(written: bytes, stories: list[Any]) -> Any:
     class Unpickler(pickle.Unpickler):
         def persistent_load(self, said: Any) -> Any:
             """Resolve a pickled reference to a story or ORM row."""
-            return stories[said[1]] if said[0] == "story" else _row(*said[1:])
+            return stories[said[1]] if said[0] == "story" else _rebuild_row(*said[1:])
 
     return Unpickler(BytesIO(written)).load()
 
@@ -270,7 +277,7 @@ def _columns(row: Base) -> dict[str, Any]:
     return {name: value for name, value in found.dict.items() if name in columns}
 
 
-def _row(kind: type[Base], columns: dict[str, Any]) -> Base:
+def _rebuild_row(kind: type[Base], columns: dict[str, Any]) -> Base:
     """Rebuild an ORM row from column values and attach it to the session without a query."""
     row: Base = inspect(kind).class_manager.new_instance()
     for name, value in columns.items():
@@ -286,12 +293,12 @@ _WRITERS = [0]
 
 
 @event.listens_for(Engine, "commit")
-def _committed(connection: Any) -> None:
+def _count_commit(connection: Any) -> None:
     """Count a commit as a write."""
     _WRITERS[0] += 1
 
 
-def _starting() -> None:
+def _record_child_process() -> None:
     """Count a new child process as a writer and release pooled SQLite connections."""
     _WRITERS[0] += 1
     warm.share_all()
@@ -300,24 +307,24 @@ def _starting() -> None:
 @functools.wraps(subprocess.Popen.__init__)
 def _popen(self: Any, *args: Any, **kwargs: Any) -> None:
     """Wrap `Popen.__init__` to record that a child process is starting."""
-    _starting()
+    _record_child_process()
     _POPEN(self, *args, **kwargs)
 
 
 _POPEN = subprocess.Popen.__init__
 subprocess.Popen.__init__ = _popen  # type: ignore[method-assign]
-os.register_at_fork(before=_starting)  # an audit hook would be too slow
+os.register_at_fork(before=_record_child_process)  # an audit hook would be too slow
 
 
 @event.listens_for(Engine, "do_connect")  # listeners on the class run before an engine's own
-def _connecting(*_: Any) -> None:
+def _restore_before_connect(*_: Any) -> None:
     """Restore any pending cached state before a database connection opens."""
-    if Stand.current is not None:
-        Stand.current.arrive()
+    if StateCache.current is not None:
+        StateCache.current.arrive()
 
 
 @event.listens_for(Engine, "do_connect")
-def _warm(dialect: Any, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+def _reuse_connection(dialect: Any, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
     """Return a reusable SQLite connection from the database's slot, or None to connect normally."""
-    slot = warm.of(given[0]) if dialect.name == "sqlite" else None
+    slot = warm.find_slot(given[0]) if dialect.name == "sqlite" else None
     return slot.connect(**named) if slot and not slot.shared else None

@@ -30,17 +30,17 @@ def checks(table: sa.Table) -> dict[str, str]:
     }
 
 
-def _speaks_of(condition: str, column: str) -> bool:
+def _mentions_column(condition: str, column: str) -> bool:
     """Return whether a SQL condition mentions the column."""
     return re.search(rf"\b{column}\b", condition) is not None
 
 
-def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
+def _candidate_values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
     """Return the candidate values for a column, the default first."""
-    kind, sql = column.type.python_type if not _own(column) else None, " ".join(conditions)
+    kind, sql = column.type.python_type if not _custom_type_name(column) else None, " ".join(conditions)
     if isinstance(column.type, sa.Boolean):
         found: list[Any] = [0, 1]
-    elif isinstance(column.type, sa.DateTime) or _own(column) == "UtcDateTime":
+    elif isinstance(column.type, sa.DateTime) or _custom_type_name(column) == "UtcDateTime":
         found = list(DAYS)
     elif isinstance(column.type, sa.Date):
         found = [day[:10] for day in DAYS]
@@ -61,7 +61,7 @@ def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
     return [*found, None] if column.nullable else found
 
 
-def _own(column: sa.Column[Any]) -> str:
+def _custom_type_name(column: sa.Column[Any]) -> str:
     """Return the name of the column's type if it is one of the application's own, otherwise an empty string."""
     return type(column.type).__name__ if type(column.type).__name__ in ("UtcDateTime", "MoneyType") else ""
 
@@ -82,16 +82,16 @@ def row(table: sa.Table, *wanted: str, against: str = "") -> Row:
     values: Row = {}
     constrained = []
     for column in table.columns:
-        if any(_speaks_of(condition, column.name) for condition in all_conditions):
+        if any(_mentions_column(condition, column.name) for condition in all_conditions):
             constrained.append(column)
         elif not column.nullable:
-            values[column.name] = _values(column, ())[0]
+            values[column.name] = _candidate_values(column, ())[0]
     if constrained:
-        values |= _solved(constrained, conditions.values(), wanted, broken)
+        values |= _solve_constraints(constrained, conditions.values(), wanted, broken)
     return values
 
 
-def like(
+def similar_row(
     table: sa.Table,
     first: Row,
     same: Collection[str],
@@ -109,7 +109,7 @@ def like(
             # Vary the least constrained column, to keep the search small.
             name = min(
                 sorted(set(other) - set(same)),
-                key=lambda name: (_speaks_of(wanted_sql, name), _speaks_of(checks_sql, name)),
+                key=lambda name: (_mentions_column(wanted_sql, name), _mentions_column(checks_sql, name)),
             )
             apart.add(f'"{name}" <> {_literal(first[name])}' + (f" OR NOT ({where})" if where else ""))
     return row(table, *wanted, *shared, *sorted(apart))
@@ -126,7 +126,9 @@ def _literal(value: Any) -> str:
     )
 
 
-def _solved(columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable[str], broken: str) -> Row:
+def _solve_constraints(
+    columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable[str], broken: str
+) -> Row:
     """Find values that satisfy `kept` and `wanted` and violate `broken`, solving independent column groups
     separately.
     """
@@ -137,18 +139,24 @@ def _solved(columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable
         together, before = {columns[0].name}, 0
         while len(together) > before:
             before = len(together)
-            near = [condition for condition in where if any(_speaks_of(condition, name) for name in together)]
-            together |= {c.name for c in columns if any(_speaks_of(condition, c.name) for condition in near)}
-        values |= _first([c for c in columns if c.name in together], near)
+            near = [
+                condition
+                for condition in where
+                if any(_mentions_column(condition, name) for name in together)
+            ]
+            together |= {
+                c.name for c in columns if any(_mentions_column(condition, c.name) for condition in near)
+            }
+        values |= _find_first_solution([c for c in columns if c.name in together], near)
         columns = [c for c in columns if c.name not in together]
     return values
 
 
-def _first(columns: list[sa.Column[Any]], where: list[str]) -> Row:
+def _find_first_solution(columns: list[sa.Column[Any]], where: list[str]) -> Row:
     """Return the first combination of candidate values that satisfies all conditions."""
     sources, values = [], []
     for column in columns:
-        found = list(dict.fromkeys(_values(column, where)))
+        found = list(dict.fromkeys(_candidate_values(column, where)))
         sources.append(f'(SELECT column1 AS "{column.name}" FROM (VALUES {",".join(["(?)"] * len(found))}))')
         values += found
     query = f"SELECT * FROM {', '.join(sources)} WHERE {' AND '.join(where)} LIMIT 1"

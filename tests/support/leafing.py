@@ -7,7 +7,7 @@ from html import unescape
 from typing import Any
 
 
-def leafed(browser: Any, path: str, row: str) -> list[list[str]]:
+def read_all_pages(browser: Any, path: str, row: str) -> list[list[str]]:
     """Follow the "next" links from `path` and return the matches of the regex `row` on each page."""
     pages = []
     while path:

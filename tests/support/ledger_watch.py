@@ -13,7 +13,7 @@ from flask import Flask
 from micro_projects.execution.funds.rules import SOURCES
 from micro_projects.extensions import db
 
-WRONG = f"""
+INCONSISTENCIES_SQL = f"""
 SELECT 'cycle ' || cycle_id || ' does not add up to nothing: ' || SUM(balance)
 FROM ledger_account GROUP BY cycle_id HAVING SUM(balance) <> 0
 UNION ALL
@@ -27,7 +27,7 @@ WHERE balance <> sum OR (sum < 0 AND kind NOT IN ({", ".join(f"'{kind}'" for kin
 
 
 @contextmanager
-def watched(app: Flask) -> Iterator[None]:
+def checking_ledger(app: Flask) -> Iterator[None]:
     """Fail at the end of the block if the ledger was inconsistent at any commit or an error was logged."""
     found: list[str] = []
     seen = [0]
@@ -36,7 +36,7 @@ def watched(app: Flask) -> Iterator[None]:
         """Record ledger inconsistencies in the transaction about to commit."""
         cursor: Any = connection.connection.cursor()
         seen[0] += 1
-        found.extend(row[0] for row in cursor.execute(WRONG))
+        found.extend(row[0] for row in cursor.execute(INCONSISTENCIES_SQL))
 
     class Heard(logging.Handler):
         def emit(self, record: logging.LogRecord) -> None:

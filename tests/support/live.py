@@ -9,7 +9,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 
 
-def seen_is_kept(session: CouncilSession) -> None:
+def assert_live_state_matches_records(session: CouncilSession) -> None:
     """Assert that the session's stored live state equals one computed from its records."""
     row = db.session.get(SessionLive, session.id, populate_existing=True)
     assert row is not None

@@ -11,13 +11,13 @@ from flask import current_app
 from sqlalchemy import event, text
 
 from micro_projects.extensions import db
-from support.crowd import PATIENCE
+from support.crowd import TIMEOUT
 
 ASKS_FOR_LOCK = "pg_advisory_xact_lock("
 
 
 @contextmanager
-def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[list[Future]]:
+def run_before_statement(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[list[Future]]:
     """Run `other` to its end before the first statement that contains `at` (default: PostgreSQL's write lock)."""
     app, thread_id, begun = current_app._get_current_object(), get_ident(), []
 
@@ -30,7 +30,7 @@ def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[
         """Run `other` in another thread and wait for it, the first time a matching statement is sent."""
         if at in statement and not begun and get_ident() == thread_id:
             begun.append(pool.submit(inside))
-            begun[0].result(PATIENCE)
+            begun[0].result(TIMEOUT)
 
     event.listen(db.engine, "before_cursor_execute", on_statement)
     try:
@@ -41,7 +41,7 @@ def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[
     assert begun, f"no statement contained {at}"
 
 
-def rows(of: str) -> int:
+def count_committed_rows(of: str) -> int:
     """Count the committed rows of the table `of`, on a separate connection."""
     with db.engine.connect() as connection:
         return connection.scalar(text(f"SELECT count(*) FROM {of}"))

@@ -27,20 +27,20 @@ TESTS = Path(__file__).parent.parent
 LEAVES = str | bytes | int | float | Decimal | date | time | timedelta | Path | Enum | None
 
 
-class Nameless(Exception):  # noqa: N818 - no error, a reason to do it again
+class Uncacheable(Exception):  # noqa: N818 - no error, a reason to do it again
     """Raised when a value cannot be described for a cache key."""
 
 
-def plain(value: Any) -> Any:
-    """Return a form of `value` whose `repr` identifies it in any process. Raises `Nameless` if there is none."""
+def describe(value: Any) -> Any:
+    """Return a form of `value` whose `repr` identifies it in any process. Raises `Uncacheable` if there is none."""
     if isinstance(value, LEAVES):
         return value
     if isinstance(value, list | tuple):
-        return [plain(item) for item in value]
+        return [describe(item) for item in value]
     if isinstance(value, Mapping):
-        return "mapping", sorted(((plain(key), plain(item)) for key, item in value.items()), key=repr)
+        return "mapping", sorted(((describe(key), describe(item)) for key, item in value.items()), key=repr)
     if isinstance(value, Set):
-        return "set", sorted((plain(item) for item in value), key=repr)
+        return "set", sorted((describe(item) for item in value), key=repr)
     if isinstance(value, Flask | ModuleType):
         return type(value).__name__, value.name if isinstance(value, Flask) else value.__name__
     if isinstance(value, ManualClock):
@@ -48,27 +48,27 @@ def plain(value: Any) -> Any:
     if isinstance(value, type):
         return "type", value.__module__, value.__qualname__
     if callable(value):
-        return _function(value)
-    return _thing(value)
+        return _describe_callable(value)
+    return _describe_object(value)
 
 
-def _function(value: Any) -> Any:
+def _describe_callable(value: Any) -> Any:
     """Describe a callable by its name, closure and default arguments."""
     if isinstance(value, functools._lru_cache_wrapper):
         value = value.__wrapped__
     if isinstance(value, partial):
-        return "partial", plain(value.func), plain(value.args), plain(value.keywords)
+        return "partial", describe(value.func), describe(value.args), describe(value.keywords)
     if isinstance(value, MethodType):
-        return "method", plain(value.__self__), value.__func__.__qualname__
+        return "method", describe(value.__self__), value.__func__.__qualname__
     if not isinstance(value, FunctionType):
-        return _thing(value)
-    cells = [plain(cell.cell_contents) for cell in value.__closure__ or ()]
-    given = plain((value.__defaults__, value.__kwdefaults__))
+        return _describe_object(value)
+    cells = [describe(cell.cell_contents) for cell in value.__closure__ or ()]
+    given = describe((value.__defaults__, value.__kwdefaults__))
     return "function", value.__module__, value.__qualname__, value.__code__.co_firstlineno, cells, given
 
 
-def _thing(value: Any) -> Any:
-    """Describe an ORM row by its identity, or another object by its attributes. Raises `Nameless` if it has none."""
+def _describe_object(value: Any) -> Any:
+    """Describe an ORM row by its identity, or another object by its attributes. Raises `Uncacheable` if it has none."""
     try:
         return "row", type(value).__qualname__, of_table(value).identity
     except NoInspectionAvailable:
@@ -76,35 +76,35 @@ def _thing(value: Any) -> Any:
     names = [name for base in type(value).__mro__ for name in getattr(base, "__slots__", ())]
     held = {**getattr(value, "__dict__", {}), **{n: getattr(value, n) for n in names if hasattr(value, n)}}
     if not held:
-        raise Nameless(value)
+        raise Uncacheable(value)
     return (
         "thing",
         type(value).__module__,
         type(value).__qualname__,
-        plain(told(value) if "app" in held else held),
+        describe(story_attributes(value) if "app" in held else held),
     )
 
 
-def told(story: Any) -> dict[str, Any]:
+def story_attributes(story: Any) -> dict[str, Any]:
     """Return a story's public attributes, without its application and clock."""
     return {k: v for k, v in vars(story).items() if k not in ("app", "clock") and not k.startswith("_")}
 
 
-def patched(patches: pytest.MonkeyPatch) -> list[Any]:
+def describe_patches(patches: pytest.MonkeyPatch) -> list[Any]:
     """Describe the attributes and items that a test has patched so far, with their values."""
-    attributes = [(plain(on), name, plain(getattr(on, name, None))) for on, name, _ in patches._setattr]
-    items = [(plain(key), plain(on.get(key))) for on, key, _ in patches._setitem]
+    attributes = [(describe(on), name, describe(getattr(on, name, None))) for on, name, _ in patches._setattr]
+    items = [(describe(key), describe(on.get(key))) for on, key, _ in patches._setitem]
     return [attributes, items]
 
 
-def source(maker: Callable[..., Any]) -> str:
+def source_hash(maker: Callable[..., Any]) -> str:
     """Return a hash of the maker's source file and all test helpers, so that editing any invalidates the cache."""
     file = Path(inspect.unwrap(maker).__code__.co_filename)
-    return _source(file, file.stat().st_mtime_ns)
+    return _hash_with_helpers(file, file.stat().st_mtime_ns)
 
 
 @lru_cache
-def _source(file: Path, changed: int) -> str:
+def _hash_with_helpers(file: Path, changed: int) -> str:
     """Hash a file together with the test helpers; `changed` only keys the cache."""
     files = [file, *sorted((TESTS / "makers").glob("*.py")), *sorted((TESTS / "support").glob("*.py"))]
     return hashlib.sha256(b"".join(path.read_bytes() for path in files)).hexdigest()

@@ -23,7 +23,7 @@ _NEW_NETWORK = 0x40000000
 
 
 @cache
-def possible() -> bool:
+def can_create_namespaces() -> bool:
     """Return whether this user can create network namespaces here."""
     asked = ["unshare", "--net", "ip", "link", "add", "lan", "type", "bridge"]
     there = all(map(shutil.which, ("ip", "unshare")))
@@ -65,14 +65,14 @@ class Network:
                     far = self._outside.submit(socket.create_connection, ("127.0.0.1", port)).result()
                     self._end.enter_context(far)
                     for ends in ((near, far), (far, near)):
-                        threading.Thread(target=_carry, args=ends, daemon=True).start()
+                        threading.Thread(target=_relay, args=ends, daemon=True).start()
 
         threading.Thread(target=accept, daemon=True).start()
         return f"{FRONT}:{listening.getsockname()[1]}"
 
 
 @contextmanager
-def own() -> Iterator[Network]:
+def isolated_network() -> Iterator[Network]:
     """Move this thread into a new isolated network for the duration of the block."""
     libc = ctypes.CDLL(None)
     with (
@@ -96,7 +96,7 @@ def _ip(*commands: str) -> None:
         subprocess.run(["ip", *command.split()], check=True)
 
 
-def _carry(source: socket.socket, target: socket.socket) -> None:
+def _relay(source: socket.socket, target: socket.socket) -> None:
     """Copy data from one socket to another until the source closes."""
     with suppress(OSError):
         while data := source.recv(65536):

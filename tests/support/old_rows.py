@@ -32,11 +32,13 @@ class OldRows:
     def put(self, table_name: str, /, **said: Any) -> None:
         """Insert one row, filling omitted required columns with placeholder values."""
         table = self.tables.tables[table_name]
-        values = {c.name: _anything(c) for c in table.columns if not c.nullable and c.name != "id"} | said
+        values = {
+            c.name: _placeholder_value(c) for c in table.columns if not c.nullable and c.name != "id"
+        } | said
         self.connection.execute(sa.insert(table).values(**values))
 
 
-def _anything(column: Any) -> Any:
+def _placeholder_value(column: Any) -> Any:
     """Return a placeholder value for the column's type."""
     return next(value for kind, value in OF_KIND.items() if isinstance(column.type, kind))
 
@@ -61,11 +63,11 @@ def old_rows(engine: Engine) -> Iterator[OldRows]:
             yield rows
             for table in rows.tables.tables.values():
                 if "id" in table.columns and isinstance(table.columns["id"].type, sa.Integer):
-                    _catch_up(connection, table.name)
+                    _advance_id_sequence(connection, table.name)
         connection.commit()
 
 
-def _catch_up(connection: Connection, table: str) -> None:
+def _advance_id_sequence(connection: Connection, table: str) -> None:
     """Advance a PostgreSQL table's id sequence past its highest id."""
     connection.execute(
         sa.text(

@@ -18,7 +18,7 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
     return database_url
 
 
-def opened(folder: Path, made: str) -> datetime:
+def opened_at(folder: Path, made: str) -> datetime:
     """Return the time at which the template's round opened."""
     return datetime.fromisoformat((_home(folder, made) / "opened").read_text())
 
@@ -34,8 +34,8 @@ def _fill(folder: Path, database_url: str) -> None:
     from micro_projects.extensions import db
     from micro_projects.kernel.clock import ManualClock
     from micro_projects.web.transactions import begin_write
-    from support.boards import HANG
-    from support.voting import Story
+    from support.boards import AUTO_POSTING
+    from support.voting import VotingScenario
 
     home = _home(folder, database_url)
     environment = {
@@ -45,12 +45,12 @@ def _fill(folder: Path, database_url: str) -> None:
     }
     clock = ManualClock(START)
     app = create_app(from_environment(environment), clock)
-    HANG.register()
+    AUTO_POSTING.register()
     password = hash_password(PASSWORD)
     with app.app_context():
         with begin_write() as now:
             district = found(now, password)
-        story = Story(app, clock, district)
+        story = VotingScenario(app, clock, district)
         story.open_cycle()
         story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
         story.freeze()

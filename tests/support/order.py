@@ -18,17 +18,17 @@ PLAYED = {"support.ballot", "support.seed", "support.stations", "support.year"}
 def rank(item: pytest.Item) -> int:
     """Return a test's sort rank: slow tests first, and among equals those that do not need the simulated year."""
     slow = item.get_closest_marker("slow") is not None
-    return 2 * (not slow) + waits(item)
+    return 2 * (not slow) + needs_simulated_year(item)
 
 
-def waits(item: pytest.Item) -> bool:
+def needs_simulated_year(item: pytest.Item) -> bool:
     """Return whether a test depends on the simulated year or part of it."""
     used = vars(getattr(item, "module", None) or object).values()
     marked = item.get_closest_marker("played") or item.get_closest_marker("seeded")
     return marked is not None or any(type(value) is ModuleType and value.__name__ in PLAYED for value in used)
 
 
-def arranged(items: Sequence[pytest.Item]) -> list[pytest.Item]:
+def sort_tests(items: Sequence[pytest.Item]) -> list[pytest.Item]:
     """Sort tests by the best rank in their file, with one test that builds the simulated year first."""
     ranks: dict[object, int] = {}
     for item in items:
@@ -37,7 +37,7 @@ def arranged(items: Sequence[pytest.Item]) -> list[pytest.Item]:
     return sorted(items, key=lambda item: (item is not first, ranks[item.path]))
 
 
-def grouped(items: Iterable[pytest.Item]) -> None:
+def group_by_file(items: Iterable[pytest.Item]) -> None:
     """Assign each file's tests to one xdist worker, so that its cached states are built once."""
     for item in items:
         if item.get_closest_marker("xdist_group") is None:

@@ -17,20 +17,22 @@ def job_of(name: str) -> Job:
     return next(job for job in scheduler.jobs() if job.name == name)
 
 
-def carry_out(app: Flask, job: Job, found: list[Due]) -> int:
+def run_job_items(app: Flask, job: Job, found: list[Due]) -> int:
     """Run the given items of a scheduled job and return how many were completed."""
-    with scheduler._set(scheduler._going, scheduler._Going(app, lambda: None, scheduler.PACE)):
-        done = sum(scheduler._do(job, due) for due in found)
+    with scheduler._set_context_var(
+        scheduler._current_tick, scheduler._TickState(app, lambda: None, scheduler.PACE)
+    ):
+        done = sum(scheduler._run_item(job, due) for due in found)
     db.session.rollback()
     db.session.expire_all()
     return done
 
 
-def overtaken(app: Flask, name: str, other: Callable[[], object]) -> int:
+def run_job_after_change(app: Flask, name: str, other: Callable[[], object]) -> int:
     """Find the due items of job `name`, call `other`, then run the items; return how many were completed."""
     job = job_of(name)
     db.session.rollback()
     found = list(job.due(now()))
     assert found
     other()
-    return carry_out(app, job, found)
+    return run_job_items(app, job, found)

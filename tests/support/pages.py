@@ -88,7 +88,7 @@ class _Page:
             if closes:
                 self._end(tag)
             elif tag:
-                self._start(tag, _values(attributes) if attributes else {})
+                self._start(tag, _parse_attributes(attributes) if attributes else {})
                 if tag in _RAW and (end := _RAW[tag].search(html, at)):
                     self._text(html[at : end.start()])
                     at = end.start()
@@ -183,7 +183,7 @@ class _Page:
             self.text.append(unescape(text))
 
 
-def _values(attributes: str) -> dict[str, str]:
+def _parse_attributes(attributes: str) -> dict[str, str]:
     """Parse a tag's attribute string into a dictionary."""
     return {
         found[1].lower(): unescape(found[2] or found[3] or found[4] or "")

@@ -20,10 +20,10 @@ from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 
-def entry_of(story: Story, login: str) -> RollEntry:
+def entry_of(story: VotingScenario, login: str) -> RollEntry:
     """Return the roll entry of the account `login`."""
     account = people.account(login)
     assert account is not None
@@ -32,7 +32,7 @@ def entry_of(story: Story, login: str) -> RollEntry:
     return entry
 
 
-def print_sheets(story: Story, sheets: int) -> list[str]:
+def print_sheets(story: VotingScenario, sheets: int) -> list[str]:
     """Order, print and count paper ballots; return their serial numbers, which are unrelated to stub order."""
     by, drawn = story.actor("worker1"), list[str]()
     with begin_write() as now:
@@ -49,27 +49,29 @@ def print_sheets(story: Story, sheets: int) -> list[str]:
     return drawn
 
 
-def hand_out(story: Story, first: int, last: int, to: str = "worker1", purpose: str = "counter") -> None:
+def hand_out(
+    story: VotingScenario, first: int, last: int, to: str = "worker1", purpose: str = "counter"
+) -> None:
     """Issue the ballots with stub numbers `first` to `last` to the staff member `to`."""
     stack = (story.actor("worker1"), story.round, first, last, purpose, story.actor(to).id)
     with begin_write() as now:
         paper_actions.hand_out(*stack, now)
 
 
-def hand_in(story: Story, login: str, number: int, press: str = "") -> bool:
+def hand_in(story: VotingScenario, login: str, number: int, press: str = "") -> bool:
     """Register that a resident handed in the paper ballot with stub `number`."""
     entry = entry_of(story, login)
     with begin_write() as now:
         return paper_actions.hand_in(story.actor("worker1"), story.round, entry, number, press, now)
 
 
-def take_back(story: Story, first: int, last: int) -> int:
+def take_back(story: VotingScenario, first: int, last: int) -> int:
     """Return the unused ballots with stub numbers `first` to `last`."""
     with begin_write() as now:
         return paper_actions.take_back(story.actor("worker1"), story.round, first, last, now)
 
 
-def handed_in(story: Story, logins: Sequence[str], spare: int = 2) -> list[str]:
+def handed_in(story: VotingScenario, logins: Sequence[str], spare: int = 2) -> list[str]:
     """Print and issue ballots and register one from each login; return the serials of all printed ballots."""
     serials = print_sheets(story, len(logins) + spare)
     hand_out(story, 1, len(logins) + spare)
@@ -78,7 +80,7 @@ def handed_in(story: Story, logins: Sequence[str], spare: int = 2) -> list[str]:
     return serials
 
 
-def enter(story: Story, login: str, serial: str, typed: str) -> None:
+def enter(story: VotingScenario, login: str, serial: str, typed: str) -> None:
     """Enter the marks `typed` for one paper ballot as the worker `login`."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
@@ -86,7 +88,7 @@ def enter(story: Story, login: str, serial: str, typed: str) -> None:
         paper_entry_actions.enter(story.actor(login), round_, serial, marks, now)
 
 
-def read_by(story: Story, login: str, ballots: Mapping[str, str]) -> None:
+def enter_full_pass(story: VotingScenario, login: str, ballots: Mapping[str, str]) -> None:
     """Enter all `ballots` (serial to marks) as one worker and finish that pass."""
     for serial, typed in ballots.items():
         enter(story, login, serial, typed)
@@ -94,7 +96,7 @@ def read_by(story: Story, login: str, ballots: Mapping[str, str]) -> None:
         paper_entry_actions.finish_pass(story.actor(login), story.round, now)
 
 
-def settle(story: Story, login: str, serial: str, typed: str) -> None:
+def settle(story: VotingScenario, login: str, serial: str, typed: str) -> None:
     """Resolve a difference between the two entries of a ballot, as a third worker."""
     round_ = story.round
     marks = paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
@@ -102,20 +104,20 @@ def settle(story: Story, login: str, serial: str, typed: str) -> None:
         paper_entry_actions.settle(story.actor(login), round_, serial, marks, now)
 
 
-def finish(story: Story, in_box: int, because: str = "", login: str = "worker1") -> None:
+def finish(story: VotingScenario, in_box: int, because: str = "", login: str = "worker1") -> None:
     """Finish paper ballot entry, stating how many ballots were in the box."""
     with begin_write() as now:
         paper_entry_actions.finish(story.actor(login), story.round, in_box, because, now)
 
 
-def to_entering(story: Story) -> None:
+def to_entering(story: VotingScenario) -> None:
     """Advance to the round's close, when paper entry begins."""
     story.to(story.round.closes_at)
     db.session.expire_all()
     assert story.round.state == "entering", story.round.state
 
 
-def leave_office(story: Story, login: str, role: str) -> None:
+def leave_office(story: VotingScenario, login: str, role: str) -> None:
     """End a person's role today and advance two days."""
     query = select(RoleHolding).filter_by(person_id=story.actor(login).id, role=role)
     with begin_write() as now:

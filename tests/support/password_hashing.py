@@ -13,4 +13,4 @@ REAL = people._HASHER
 def use_lowest_cost() -> None:
     """Switch password hashing to the lowest cost."""
     people._HASHER = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
-    people._NOBODY = people._HASHER.hash("nobody")
+    people._DUMMY_HASH = people._HASHER.hash("nobody")

@@ -10,14 +10,14 @@ import zxingcpp
 from PIL import Image, ImageDraw
 
 
-def rendered(pdf: bytes, page: int = -1, dpi: int = 150) -> Image.Image:
+def render_pdf_page(pdf: bytes, page: int = -1, dpi: int = 150) -> Image.Image:
     """Render one PDF page, the last by default, as a greyscale image."""
     document = pypdfium2.PdfDocument(pdf)
     number = page if page >= 0 else len(document) + page
     return document[number].render(scale=dpi / 72).to_pil().convert("L")
 
 
-def drawn(svg: str) -> Image.Image:
+def rasterise_qr_svg(svg: str) -> Image.Image:
     """Rasterise the SVG of a QR code."""
     size = int(re.findall(r'viewBox="0 0 (\d+)', svg)[0])
     picture = Image.new("L", (size * 8, size * 8), 255)

@@ -57,7 +57,7 @@ def excluded(rule: Rule, name: str, found: Sequence[str]) -> bool:
     return any(name in group and group & set(found) for group in rule.exclusive.values())
 
 
-def plainly(data: RoundData, rule: Rule, ties: Ties) -> list[str]:
+def reference_winners(data: RoundData, rule: Rule, ties: Ties) -> list[str]:
     """Return the winners under one of `RULES`, in funding order. ``add1`` tries every budget step."""
     cost = {p.id: p.cost for p in data.projects}
     ranked = list(count(data, Rule("greedy"), ties).standing.ranked())
@@ -119,7 +119,7 @@ def chance_round(
     return data, Rule("mes", None, groups, over, step), Ties(r.choice(["file", "cost", "id"]))
 
 
-def close_round(seed: int) -> RoundData:
+def near_tie_round(seed: int) -> RoundData:
     """Return a random round with near-ties that floating-point arithmetic gets wrong.
 
     Two groups of up to 10⁹ voters have equal costs, or costs that differ by one part in 10¹² to 10¹⁷.

@@ -19,7 +19,7 @@ def sql(statement: str, **values: object) -> None:
         db.session.rollback()
 
 
-def refused(guard: str, statement: str, **values: object) -> None:
+def assert_sql_rejected(guard: str, statement: str, **values: object) -> None:
     """Assert that the statement fails with a database error matching `guard`."""
     with pytest.raises(DBAPIError, match=guard):
         sql(statement, **values)

@@ -63,11 +63,11 @@ def as_user() -> dict[str, Any]:
 
 def start(folder: Path) -> Path:
     """Start the run's PostgreSQL cluster if it is not running, and return its socket folder."""
-    with rundir.turn(folder, "postgres"):
+    with rundir.file_lock(folder, "postgres"):
         home = folder / "postgres"
         note = folder / "postgres.json"
         if not note.exists():
-            _make(home)
+            _init_cluster(home)
             note.write_text(json.dumps({"pid": _serve(home)}))
         return home
 
@@ -75,7 +75,7 @@ def start(folder: Path) -> Path:
 def standby(folder: Path) -> Path:
     """Start a read-only standby cluster with no primary, and return its socket folder."""
     home = folder / "postgres"
-    _make(home)
+    _init_cluster(home)
     (home / "data" / "standby.signal").touch()
     (folder / "postgres.json").write_text(
         json.dumps({"pid": _serve(home, max_wal_senders="10", wal_level="replica")})
@@ -83,13 +83,13 @@ def standby(folder: Path) -> Path:
     return home
 
 
-def again(folder: Path) -> None:
+def restart(folder: Path) -> None:
     """Restart a stopped cluster with its existing data."""
     pid = _serve(folder / "postgres")
     (folder / "postgres.json").write_text(json.dumps({"pid": pid}))
 
 
-def _make(home: Path) -> None:
+def _init_cluster(home: Path) -> None:
     """Initialise a new cluster in `home` with initdb."""
     user = as_user()
     home.mkdir()
@@ -98,7 +98,11 @@ def _make(home: Path) -> None:
     initdb = [_program("initdb"), "-D", home / "data", "-U", OWNER, "--auth=trust", "--no-sync"]
     with (home.parent / "postgres.log").open("wb") as log:
         result = subprocess.run(
-            [*initdb, "--encoding=UTF8", "--locale=C"], stdout=log, stderr=log, check=False, **_quiet(home)
+            [*initdb, "--encoding=UTF8", "--locale=C"],
+            stdout=log,
+            stderr=log,
+            check=False,
+            **_subprocess_options(home),
         )
     if result.returncode:
         raise RuntimeError("initdb failed:\n" + (home.parent / "postgres.log").read_text())
@@ -113,7 +117,7 @@ def _serve(home: Path, **other: str) -> int:
             stdout=log,
             stderr=log,
             start_new_session=True,  # keep Ctrl-C from reaching the server
-            **_quiet(home),
+            **_subprocess_options(home),
         )
     _wait(home, server)
     return server.pid
@@ -126,7 +130,7 @@ def _program(name: str) -> Path:
     return folder / name
 
 
-def _quiet(home: Path) -> dict[str, Any]:
+def _subprocess_options(home: Path) -> dict[str, Any]:
     """Return `subprocess` arguments for PostgreSQL programs: minimal environment, no input, unprivileged user."""
     env = {"PATH": str(binaries()), "LC_ALL": "C", "TZ": "UTC", "HOME": str(home)}
     if (more := home.parent / "environment.json").exists():  # set by a test with its own cluster

@@ -11,9 +11,9 @@ from hypothesis import currently_in_test_context
 from micro_projects.app import create_app
 from micro_projects.settings import from_environment
 from micro_projects.web.transactions import ACTED
-from support.sent_again import ONLY_LOOKS
+from support.sent_again import READ_ONLY_POSTS
 
-WRITE_NOTHING = f"""{ONLY_LOOKS}
+WRITE_NOTHING = f"""{READ_ONLY_POSTS}
 front.preferences neighbourhood.follow_post neighbourhood.leave people.find_on_roll people.sign_out voting.tablet_step
 people.register_password people.request_sms_code api_v1.upload_photo
 counter.brought founding.open_start people.activate voting.code_typed voting.tablet_typed
@@ -25,7 +25,7 @@ def watch(folder: Path) -> None:
     """Record this process's audited actions and successful form posts, except inside Hypothesis tests."""
     from micro_projects.community.journal import actions as journal
 
-    make, noted = journal._row, set[str]()
+    make, noted = journal._build_entry_values, set[str]()
 
     def note(what: str) -> None:
         """Append `what` to the run's record of exercised items, once."""
@@ -45,11 +45,11 @@ def watch(folder: Path) -> None:
         if request.method == "POST" and (looked or ACTED in request.environ):
             note(f"the form {request.endpoint}")
 
-    journal._row = row
+    journal._build_entry_values = row
     request_finished.connect(answered, weak=False)
 
 
-def never_done(folder: Path) -> set[str]:
+def find_unexercised(folder: Path) -> set[str]:
     """Return the audited actions and forms that no test in this run exercised."""
     from micro_projects.supervision.audits.acts.words import WORDS
 

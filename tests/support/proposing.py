@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from support.databases import Databases
-from support.staging import staged
+from support.staging import new_stage
 
 BASE = "/c/FT-LH/2026"
 
@@ -20,7 +20,7 @@ def url(databases: Databases, folder: Path, home: Path) -> str:
     return database_url
 
 
-def reached(folder: Path) -> datetime:
+def current_time(folder: Path) -> datetime:
     """Return the template's current time, within the proposal period."""
     return datetime.fromisoformat((folder / "proposing-reached").read_text())
 
@@ -31,7 +31,7 @@ def fill(folder: Path, url: str) -> None:
 
     from micro_projects.demo.year import Year
 
-    with staged(_home(folder), url, START) as stage:
+    with new_stage(_home(folder), url, START) as stage:
         year = Year(stage, START.year)
         year.open_cycle()
         stage.go(year.planned + timedelta(days=17))

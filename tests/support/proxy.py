@@ -65,7 +65,10 @@ class Proxy:
             ("listen 443 ", f"listen 127.0.0.1:{https} "),
             ("/etc/micro-projects/", f"{self.folder}/"),
             ("/var/log/nginx/", f"{self.folder}/site-"),
-            ("server 127.0.0.1:8000 fail_timeout=2s;", _servers([_whole(server) for server in upstream])),
+            (
+                "server 127.0.0.1:8000 fail_timeout=2s;",
+                _servers([_host_and_port(server) for server in upstream]),
+            ),
         ):
             assert there in site, there
             site = site.replace(there, here)
@@ -94,12 +97,12 @@ def _servers(addresses: list[str]) -> str:
     return " ".join(f"server {address} {line}" for line in lines for address in addresses)
 
 
-def _whole(upstream: int | str) -> str:
+def _host_and_port(upstream: int | str) -> str:
     """Expand a port number to a loopback ``host:port``; return a string unchanged."""
     return f"127.0.0.1:{upstream}" if isinstance(upstream, int) else upstream
 
 
-def certified(folder: Path) -> tuple[Path, Path]:
+def create_certificate(folder: Path) -> tuple[Path, Path]:
     """Create a self-signed certificate for the loopback address; return (key path, certificate path)."""
     key, certificate = folder / "certificate.key", folder / "certificate.pem"
     private, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
@@ -125,7 +128,7 @@ def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     if program is None:
         report_missing("nginx is not installed (Debian: nginx-light)")
     nginx = Proxy(folder, *upstream)
-    certified(folder)
+    create_certificate(folder)
     subprocess.run(
         [program, "-e", f"{folder}/error.log", "-c", f"{folder}/nginx.conf"], check=True, timeout=30
     )

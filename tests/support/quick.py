@@ -12,7 +12,7 @@ T = TypeVar("T")
 _TESTS = itertools.count(1)
 
 
-def templates(folder: Path) -> None:
+def share_template_bytecode(folder: Path) -> None:
     """Share compiled Jinja templates between all applications of the run through `folder`."""
     from flask import Flask
     from jinja2 import FileSystemBytecodeCache
@@ -21,14 +21,14 @@ def templates(folder: Path) -> None:
     Flask.jinja_options = {"bytecode_cache": FileSystemBytecodeCache(str(folder))}
 
 
-def little_garbage() -> None:
+def reduce_garbage_collection() -> None:
     """Freeze existing objects and enable garbage collection at a high threshold."""
     gc.freeze()
     gc.enable()
     gc.set_threshold(100_000, 10, 100)
 
 
-def sweep() -> None:
+def collect_garbage_occasionally() -> None:
     """Run a full garbage collection on every 200th call."""
     if next(_TESTS) % 200 == 0:
         gc.collect()

@@ -5,7 +5,7 @@ import pytest
 from micro_projects.kernel.hooks import Binding
 
 
-def beside(monkeypatch: pytest.MonkeyPatch, *bindings: Binding) -> None:
+def register_for_test(monkeypatch: pytest.MonkeyPatch, *bindings: Binding) -> None:
     """Register the bindings until the test is over. A hook that a package already implements refuses them."""
     for binding in bindings:
         monkeypatch.setattr(binding.hook, "functions", dict(binding.hook.functions))

@@ -10,11 +10,11 @@ from flask import Flask
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock
 from support.databases import Databases
-from support.kept import Stand
+from support.kept import StateCache
 
 
 @dataclass
-class Moment:
+class DatabaseSnapshot:
     """A snapshot of the database and clock, taken on creation. Files such as keys are not included."""
 
     app: Flask
@@ -25,8 +25,8 @@ class Moment:
     kept: str = field(init=False)
 
     def __post_init__(self) -> None:
-        if Stand.current is not None:
-            Stand.current.stand()  # restore any pending cached state first
+        if StateCache.current is not None:
+            StateCache.current.stand()  # restore any pending cached state first
         self._leave()
         self.at, self.kept = self.clock.now(), self.databases.keep(self.url)
 

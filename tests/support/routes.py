@@ -96,7 +96,7 @@ _OTHERS = {
     "picture": "SELECT 'paper-vote'",
     "ending": "SELECT 'csv'",
 }
-_ASKED = {
+_QUERY_STRINGS = {
     "audits.show_flag": "?place=FT-LH",
     "neighbourhood.report": "?about=FT-LH-2026-001",
     "notices.inclusion": "?index=1&size=9",
@@ -120,10 +120,10 @@ def addresses(app: Flask, method: str = "GET") -> Iterator[Address]:
 
         for rule in sorted(app.url_map.iter_rules(), key=lambda r: r.endpoint):
             if method in (rule.methods or ()) and rule.endpoint != "static":
-                yield Address(rule.endpoint, _filled(rule, ask))
+                yield Address(rule.endpoint, _fill_route_arguments(rule, ask))
 
 
-def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
+def _fill_route_arguments(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
     """Return a route's path with its arguments filled in through `ask`, or None if a value is missing."""
     path = re.sub(r"<any\((\w+)[^>]*>", r"\1", rule.rule)  # the first of its choices
     for name in (argument for argument in rule.arguments if f"{argument}>" in path):
@@ -132,7 +132,7 @@ def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
             return None
         for converter in ("", "int:", "cycle:", "path:"):
             path = path.replace(f"<{converter}{name}>", value)
-    return path + _ASKED.get(rule.endpoint, "")
+    return path + _QUERY_STRINGS.get(rule.endpoint, "")
 
 
 def _statement(endpoint: str, name: str) -> str:

@@ -14,16 +14,16 @@ from pathlib import Path
 
 PREFIX = "micro-projects-tests-"
 MEMORY = Path("/dev/shm")
-ROOMY = 3 * 1024**3
+MIN_FREE_BYTES = 3 * 1024**3
 """Free bytes of memory that a whole run may need."""
 
 
 def make(*, on_disk: bool = False) -> Path:
     """Create a run folder, first removing those of dead runs. `on_disk` avoids the memory file system."""
-    fits = not on_disk and os.access(MEMORY, os.W_OK) and room(MEMORY) > ROOMY
+    fits = not on_disk and os.access(MEMORY, os.W_OK) and free_bytes(MEMORY) > MIN_FREE_BYTES
     root = MEMORY if fits else Path(tempfile.gettempdir())
     for old in root.glob(f"{PREFIX}*"):
-        if _dead(old):
+        if _is_owner_gone(old):
             remove(old)
     folder = Path(tempfile.mkdtemp(prefix=PREFIX, dir=root))
     folder.chmod(0o755)  # PostgreSQL's user needs access
@@ -31,7 +31,7 @@ def make(*, on_disk: bool = False) -> Path:
     return folder
 
 
-def room(folder: Path) -> int:
+def free_bytes(folder: Path) -> int:
     """Return the free bytes for a folder, capped by available memory if it is under `MEMORY`."""
     free, meminfo = shutil.disk_usage(folder).free, Path("/proc/meminfo")
     if folder.is_relative_to(MEMORY) and (left := re.search(r"MemAvailable: +(\d+) kB", meminfo.read_text())):
@@ -54,14 +54,14 @@ def remove(folder: Path) -> None:
 
 
 @contextmanager
-def turn(folder: Path, name: str) -> Iterator[None]:
+def file_lock(folder: Path, name: str) -> Iterator[None]:
     """Hold the cross-process file lock `name` during the block."""
     with (folder / f"{name}.lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
-def _dead(folder: Path) -> bool:
+def _is_owner_gone(folder: Path) -> bool:
     """Return whether the process that created a run folder no longer exists."""
     try:
         os.kill(int((folder / "owner").read_text()), 0)

@@ -21,7 +21,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from support import year
 from support.databases import Databases
-from support.staging import continued
+from support.staging import resume_stage
 
 NAME = "seeded"
 NEXT_YEAR_BEGAN = datetime.fromisoformat("2027-01-11T09:00+08:00")
@@ -34,7 +34,7 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
     return seeded if kind == "sqlite" else databases.fresh(kind, NAME, partial(year.copy, seeded))
 
 
-def left(folder: Path) -> datetime:
+def current_time(folder: Path) -> datetime:
     """Return the seeded database's current time."""
     return datetime.fromisoformat((folder / "seed-left").read_text())
 
@@ -43,13 +43,13 @@ def fill(databases: Databases, folder: Path, url: str) -> None:
     """Fill the database at `url` with the simulated year and the start of the next."""
     played = year.url(databases, "sqlite", folder, _home(folder))
     shutil.copyfile(played.removeprefix("sqlite:///"), url.removeprefix("sqlite:///"))
-    at = go_on(url, _home(folder), year.ended(folder))
+    at = simulate_next_year(url, _home(folder), year.ended_at(folder))
     (folder / "seed-left").write_text(at.isoformat())
 
 
-def go_on(url: str, home: Path, at: datetime) -> datetime:
+def simulate_next_year(url: str, home: Path, at: datetime) -> datetime:
     """Simulate the next year up to deliberation in the database at `url`, and return the time reached."""
-    with continued(home, url, at) as stage:
+    with resume_stage(home, url, at) as stage:
         stage.go(NEXT_YEAR_BEGAN, timedelta(days=90))
         following = Year(stage, NEXT_YEAR_BEGAN.year)
         following.open_cycle()
@@ -57,11 +57,11 @@ def go_on(url: str, home: Path, at: datetime) -> datetime:
         _screen_with_an_objection(stage, following)
         stage.go(stage.clock.at + timedelta(days=20))
         with stage.app.test_request_context():
-            _what_a_smooth_year_lacks(stage, following.in_state("deliberating"))
-            neighbours.exchanged()
-            neighbours.confided()
+            _add_pending_items(stage, following.in_state("deliberating"))
+            neighbours.create_partner_and_need()
+            neighbours.create_confidential_cases()
             ledgers.import_rows(CLOCK_ACTOR, ledgers.FINISHED, ledgers.RUNNING)
-        _raise(stage)
+        _raise_finding(stage)
         return stage.clock.at
 
 
@@ -77,7 +77,7 @@ def _screen_with_an_objection(stage: Stage, following: Year) -> None:
     proposing.see_through(stage, notice)
 
 
-def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
+def _add_pending_items(stage: Stage, going: list[str]) -> None:
     """Add a draft, an open question, a merge offer and a name change request."""
     from micro_projects.community.people import queries as people
     from micro_projects.community.people.requests import actions as asking
@@ -104,10 +104,10 @@ def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
         assert author is not None
         text_actions.offer_merge(author, first, [other], text, when)
     with begin_write() as when:
-        asking.ask(resident, places.community(COMMUNITY), "name", {"name": "王小明"}, when)
+        asking.file_request(resident, places.community(COMMUNITY), "name", {"name": "王小明"}, when)
 
 
-def _raise(stage: Stage) -> None:
+def _raise_finding(stage: Stage) -> None:
     """Record an auditor's finding on a completed project."""
     code = f"{COMMUNITY}-{year.BEGAN.year}-001"
     stage.by("auditor").submit(f"/findings/new/project/{code}", severity="defect", text="扶手有毛刺。")

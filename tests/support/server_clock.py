@@ -7,7 +7,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 
-def settable(cluster: Path) -> Callable[[str], None] | None:
+def make_clock_setter(cluster: Path) -> Callable[[str], None] | None:
     """Return a function that sets the cluster's clock offset, or None without libfaketime.
 
     Call it before the cluster starts.

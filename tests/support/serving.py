@@ -15,15 +15,15 @@ from pathlib import Path
 import httpx
 
 from support.code import ROOT
-from support.forked import Forked, command
+from support.forked import Forked, run_cli
 
-PATIENCE = 300
+TIMEOUT = 300
 """Timeout in seconds, generous enough for a busy host."""
 COMMAND = "from micro_projects.cli.main import attach; attach()()"
 """Code for `python -c` that runs the CLI in a new process."""
 
 
-class Served:
+class ServerProcess:
     """A `serve` process group on a free port, with the settings `environment` and its clock near `at`."""
 
     command: tuple[str, ...] = ()
@@ -55,11 +55,11 @@ class Served:
     def start(self) -> None:
         """Start the server and wait until it responds."""
         self._process = self._anew() if self.command else self._forked()
-        if not self.answers(PATIENCE):
+        if not self.answers(TIMEOUT):
             raise RuntimeError("serve did not start:\n" + self.log.read_text()[-4000:])
 
     def _anew(self) -> subprocess.Popen[bytes]:
-        """Start the server as a new process with `command`."""
+        """Start the server as a new process with `run_cli`."""
         with self.log.open("ab") as log:
             return subprocess.Popen(
                 [*self.command, "serve"],
@@ -73,7 +73,7 @@ class Served:
 
     def _forked(self) -> Forked:
         """Start the server by forking this process."""
-        return Forked(partial(command, "serve"), self.environment, log=self.log, leads=True)
+        return Forked(partial(run_cli, "serve"), self.environment, log=self.log, leads=True)
 
     def answers(self, seconds: float) -> bool:
         """Return whether the health check succeeds within `seconds`."""
@@ -106,4 +106,4 @@ class Served:
         if process.poll() is None:
             # the leader is not reaped yet, so the group's number is still ours
             (os.kill if only_first else os.killpg)(process.pid, how)
-        return process.wait(PATIENCE)
+        return process.wait(TIMEOUT)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 @contextmanager
-def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
+def new_stage(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     """Set up the demo district in the empty database at `url` and yield a `Stage` at time `at`."""
     from micro_projects.community.people.actions import hash_password
     from micro_projects.demo.founding import found
@@ -24,7 +24,7 @@ def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     from micro_projects.web.transactions import begin_write
 
     password = hash_password(PASSWORD)
-    with continued(home, url, at) as stage:
+    with resume_stage(home, url, at) as stage:
         with stage.app.app_context():
             with begin_write() as now:
                 found(now, password)
@@ -33,7 +33,7 @@ def staged(home: Path, url: str, at: datetime) -> Iterator[Stage]:
 
 
 @contextmanager
-def continued(home: Path, url: str, at: datetime) -> Iterator[Stage]:
+def resume_stage(home: Path, url: str, at: datetime) -> Iterator[Stage]:
     """Yield a `Stage` at time `at` for the existing database at `url`."""
     from micro_projects.app import create_app
     from micro_projects.demo.filling import browser

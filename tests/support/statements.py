@@ -16,7 +16,7 @@ _FREE = ("BEGIN", "COMMIT", "ROLLBACK", "PRAGMA", "SAVEPOINT", "RELEASE")
 
 
 @contextmanager
-def counted() -> Iterator[list[str]]:
+def record_statements() -> Iterator[list[str]]:
     """Yield a list that collects the SQL statements executed during the block."""
     statements: list[str] = []
 

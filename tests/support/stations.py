@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 
 from support import ballot, engines, rundir, year
 from support.databases import Databases
-from support.staging import continued
+from support.staging import resume_stage
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -38,13 +38,13 @@ STATIONS = {
 """Snapshot names, by the path passed to `Stage.stand`."""
 
 
-def keeping(run: Path, url: str, stage: Stage) -> Callable[[str], object]:
+def make_snapshot_callback(run: Path, url: str, stage: Stage) -> Callable[[str], object]:
     """Return a `Stage.stand` callback that snapshots the data folder and database at each stage."""
     shutil.rmtree(run / "stations", ignore_errors=True)  # half made by a worker that failed
-    return partial(_keep, run, url, stage)
+    return partial(_save_snapshot, run, url, stage)
 
 
-def _keep(run: Path, url: str, stage: Stage, path: str) -> None:
+def _save_snapshot(run: Path, url: str, stage: Stage, path: str) -> None:
     """Snapshot the data folder, database and time if `path` marks a stage not yet saved."""
     snapshot = run / "stations" / STATIONS.get(path, "")
     if path not in STATIONS or snapshot.exists():
@@ -62,7 +62,11 @@ def served(run: Path, name: str, copy: Path) -> Iterator[str]:
     from werkzeug.serving import make_server
 
     databases = Databases(run)
-    app = _over(run, databases, copy) if name == "over" else _at(run, databases, name, copy)
+    app = (
+        _app_at_year_end(run, databases, copy)
+        if name == "over"
+        else _app_at_snapshot(run, databases, name, copy)
+    )
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     server = make_server("127.0.0.1", 0, app, threaded=True)
     server.daemon_threads, server.block_on_close = True, False
@@ -72,26 +76,26 @@ def served(run: Path, name: str, copy: Path) -> Iterator[str]:
     server.shutdown()
     thread.join(5)
     server.server_close()
-    _let_go(app)
+    _close_connections(app)
     databases.drop_all()
 
 
-def _over(run: Path, databases: Databases, copy: Path) -> Flask:
+def _app_at_year_end(run: Path, databases: Databases, copy: Path) -> Flask:
     """Return an application on a copy of the complete year."""
     copy.mkdir(parents=True)
     url = year.url(databases, "sqlite", run, copy)
-    return _app(copy, url, year.ended(run))
+    return _app(copy, url, year.ended_at(run))
 
 
-def _at(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
+def _app_at_snapshot(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
     """Return an application on a copy of the snapshot `name`, applying its extra steps on first use."""
     snapshot = run / "stations" / name
-    ballot.opening(databases, run)
-    with rundir.turn(run, "stations"):
+    ballot.opening_database_url(databases, run)
+    with rundir.file_lock(run, "stations"):
         note, done = snapshot.with_suffix(".at"), snapshot.with_suffix(".done")
         at = datetime.fromisoformat(note.read_text())
         if name in FINISHED and not done.exists():
-            with continued(snapshot, f"sqlite:///{snapshot / DATABASE}", at) as stage:
+            with resume_stage(snapshot, f"sqlite:///{snapshot / DATABASE}", at) as stage:
                 FINISHED[name](stage)
                 at = stage.clock.at
             note.write_text(at.isoformat())
@@ -119,7 +123,7 @@ def _app(home: Path, url: str, at: datetime) -> Flask:
     return app
 
 
-def _let_go(app: Flask) -> None:
+def _close_connections(app: Flask) -> None:
     """Close the application's database session and connections."""
     from micro_projects.extensions import db
 
@@ -129,7 +133,7 @@ def _let_go(app: Flask) -> None:
             engine.dispose()
 
 
-def _some_say_yes(stage: Stage) -> None:
+def _record_yes_votes(stage: Stage) -> None:
     """Record six yes votes on the motion being voted on."""
     from micro_projects.demo import meeting
 
@@ -142,7 +146,7 @@ def _some_say_yes(stage: Stage) -> None:
     moderator.send(page, recording, member=waiting[:6], choice="yes")
 
 
-def _some_vote(stage: Stage) -> None:
+def _cast_ballots(stage: Stage) -> None:
     """Advance ten hours and cast twenty ballots."""
     from micro_projects.demo import resolving
 
@@ -153,5 +157,5 @@ def _some_vote(stage: Stage) -> None:
         resolving.cast(stage, code, login, choices[:2])
 
 
-FINISHED = {"session": _some_say_yes, "voting": _some_vote}
+FINISHED = {"session": _record_yes_votes, "voting": _cast_ballots}
 """Extra steps applied to a stage's snapshot only."""

@@ -18,7 +18,7 @@ class _Errors(logging.Handler):
 
 
 @contextmanager
-def nothing() -> Iterator[None]:
+def expect_none() -> Iterator[None]:
     """Fail at the end of the block if the application logged an error in this process."""
     errors, ours = _Errors(), logging.getLogger("micro_projects")
     ours.addHandler(errors)

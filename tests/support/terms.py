@@ -11,7 +11,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 
 
-def leaves(founded, login: str, role: str, in_days: int = 0) -> None:
+def end_staff_role(founded, login: str, role: str, in_days: int = 0) -> None:
     """End the role of `login` in `in_days` days."""
     with begin_write() as now:
         for held in queries.holdings(founded.actor(login, now).id, now):

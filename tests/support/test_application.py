@@ -9,7 +9,7 @@ from support import application
 
 def test_an_application_is_reused_with_other_message_channels(app, settings, clock):
     with_sms = replace(settings, sms_url="http://127.0.0.1/sms")
-    assert application.moved(with_sms, clock) is app
+    assert application.reuse_app(with_sms, clock) is app
     assert app.extensions["settings"] is with_sms
 
 

@@ -25,7 +25,7 @@ from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.transactions import begin_write
 from support import kept, naming, rundir
 from support.databases import Databases
-from support.kept import Stand
+from support.kept import StateCache
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -40,7 +40,7 @@ class Story:
         self.app, self.clock, self.founded = app, clock, founded
         self.code = ""
 
-    @kept.kept
+    @kept.cached_state
     def begin(self, code: str) -> SubjectRow:
         Story.made.append(code)
         Story.fell = secrets.token_hex(8)
@@ -67,8 +67,12 @@ def again(
     monkeypatch: pytest.MonkeyPatch,
 ) -> Again:
     """A story on the founded district, as the next test would begin it."""
-    monkeypatch.setattr(kept, "WORTH", dict.fromkeys(kept.WORTH, -1.0))  # however little work it was
-    monkeypatch.setattr(kept, "ROOMY", dict.fromkeys(kept.ROOMY, 0))  # however much the run has kept
+    monkeypatch.setattr(
+        kept, "MIN_BUILD_SECONDS", dict.fromkeys(kept.MIN_BUILD_SECONDS, -1.0)
+    )  # however little work it was
+    monkeypatch.setattr(
+        kept, "MIN_FREE_BYTES", dict.fromkeys(kept.MIN_FREE_BYTES, 0)
+    )  # however much the run has kept
     Story.made.clear()
     began = clock.now()
 
@@ -85,14 +89,14 @@ def again(
         databases.bring_back(database_url, untouched)
         (home / "photo").unlink(missing_ok=True)
         clock.at = began
-        Stand.current = Stand(inside, clock, databases, monkeypatch)
+        StateCache.current = StateCache(inside, clock, databases, monkeypatch)
         return Story(inside, clock, founded)
 
     return begin
 
 
 @pytest.mark.each_database
-def test_made_once_and_copied_whole(again, clock, home):
+def test_state_is_built_once_and_restored_with_clock_and_files(again, clock, home):
     first = again().begin("once").id
     at = clock.now()
     story = again()
@@ -103,34 +107,34 @@ def test_made_once_and_copied_whole(again, clock, home):
     assert (home / "photo").read_text() == "once"
 
 
-def test_nothing_is_kept_where_memory_is_short(again, monkeypatch):
-    monkeypatch.setattr(kept, "ROOMY", dict.fromkeys(kept.ROOMY, 2**60))
-    monkeypatch.setattr(kept, "UNUSED", 2**60)  # the run's own states stay
+def test_state_is_not_cached_when_memory_is_short(again, monkeypatch):
+    monkeypatch.setattr(kept, "MIN_FREE_BYTES", dict.fromkeys(kept.MIN_FREE_BYTES, 2**60))
+    monkeypatch.setattr(kept, "EVICT_AFTER_SECONDS", 2**60)  # the run's own states stay
     again().begin("no room")
     again().begin("no room")
     assert Story.made == ["no room"] * 2
 
 
-def test_what_nobody_asked_for_gives_way(tmp_path):
+def test_unused_cached_states_are_evicted(tmp_path):
     for name, minutes in (("old", 16), ("lately", 14)):
         (tmp_path / "kept" / name).mkdir(parents=True)
         (tmp_path / f"kept_{name}.sqlite3").touch()
         (result_file := tmp_path / "kept" / name / "told").touch()
         os.utime(result_file, (result_file.stat().st_mtime - minutes * 60,) * 2)
-    assert [kept.forget_unused(Databases(tmp_path)) for _ in range(2)] == [True, False]
+    assert [kept.evict_unused(Databases(tmp_path)) for _ in range(2)] == [True, False]
     assert [path.name for path in (tmp_path / "kept").iterdir()] == ["lately"]
     assert [path.name for path in tmp_path.glob("*.sqlite3")] == ["kept_lately.sqlite3"]
 
 
 @pytest.mark.each_database
-def test_a_state_stays_while_it_is_asked_for_and_is_made_again_once_it_went(again, databases):
+def test_cached_state_is_refreshed_on_use_and_rebuilt_after_eviction(again, databases):
     again().begin("asked")
-    (folder,) = Stand.current.way
+    (folder,) = StateCache.current.way
     earlier = (folder / "told").stat().st_mtime - 60
     os.utime(folder / "told", (earlier, earlier))
     again().begin("asked")
     assert (folder / "told").stat().st_mtime >= earlier + 60
-    with rundir.turn(databases.folder, "kept"):
+    with rundir.file_lock(databases.folder, "kept"):
         shutil.rmtree(folder)
         databases.forget(f"kept_{folder.name}")
     again().begin("asked")
@@ -139,14 +143,14 @@ def test_a_state_stays_while_it_is_asked_for_and_is_made_again_once_it_went(agai
 
 
 @pytest.mark.skipif(not rundir.MEMORY.is_dir(), reason="no folder in memory")
-def test_what_processes_hold_is_no_room():
+def test_free_space_excludes_memory_used_by_processes():
     total = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     own = int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
-    assert 0 < rundir.room(rundir.MEMORY) < total - own
+    assert 0 < rundir.free_bytes(rundir.MEMORY) < total - own
 
 
-def test_what_is_made_again_falls_the_same_way(again, monkeypatch):
-    monkeypatch.setattr(kept, "WORTH", dict.fromkeys(kept.WORTH, 99.0))
+def test_rebuilt_state_gets_same_random_values(again, monkeypatch):
+    monkeypatch.setattr(kept, "MIN_BUILD_SECONDS", dict.fromkeys(kept.MIN_BUILD_SECONDS, 99.0))
     again().begin("lot")
     fell = Story.fell
     again().begin("lot")
@@ -155,7 +159,7 @@ def test_what_is_made_again_falls_the_same_way(again, monkeypatch):
 
 
 @pytest.mark.each_database
-def test_who_wrote_before_gets_it_made(again):
+def test_earlier_database_write_bypasses_state_cache(again):
     again().begin("before")
     story = again()
     place = story.founded.place()
@@ -167,7 +171,7 @@ def test_who_wrote_before_gets_it_made(again):
     assert {"before", "after", "written"} <= set(db.session.scalars(db.select(SubjectRow.code)))
 
 
-def test_a_write_past_the_application_counts_too(again, database_url):
+def test_direct_sqlite_write_bypasses_state_cache(again, database_url):
     again().begin("past")
     story = again()
     with sqlite3.connect(database_url.removeprefix("sqlite:///")) as past:
@@ -178,7 +182,7 @@ def test_a_write_past_the_application_counts_too(again, database_url):
 
 
 @pytest.mark.each_database
-def test_another_process_may_have_written(again, inside):
+def test_write_by_another_process_bypasses_state_cache(again, inside):
     again().begin("process")
     story = again()
 
@@ -197,7 +201,7 @@ def test_another_process_may_have_written(again, inside):
     assert "elsewhere" in set(db.session.scalars(db.select(SubjectRow.code)))
 
 
-def test_a_changed_file_counts_too(again, home):
+def test_changed_data_file_bypasses_state_cache(again, home):
     again().begin("file")
     story = again()
     (home / "letter").write_text("from the test")
@@ -206,7 +210,7 @@ def test_a_changed_file_counts_too(again, home):
     assert (home / "letter").exists()
 
 
-def test_another_way_is_another_state(again, clock, monkeypatch):
+def test_cache_key_depends_on_arguments_clock_and_patches(again, clock, monkeypatch):
     again().begin("one")
     again().begin("other")
     assert Story.made == ["one", "other"]
@@ -220,7 +224,7 @@ def test_another_way_is_another_state(again, clock, monkeypatch):
     assert len(Story.made) == 4
 
 
-def test_a_changed_maker_makes_it_anew(tmp_path: Path):
+def test_editing_builder_source_changes_cache_key(tmp_path: Path):
     def written(text: str) -> ModuleType:
         file = tmp_path / "maker.py"
         file.write_text(text)
@@ -231,10 +235,10 @@ def test_a_changed_maker_makes_it_anew(tmp_path: Path):
         spec.loader.exec_module(module)
         return module
 
-    before = naming.source(written("def make(): return 1").make)
-    assert naming.source(written("def make(): return 1\n").make) != before
+    before = naming.source_hash(written("def make(): return 1").make)
+    assert naming.source_hash(written("def make(): return 1\n").make) != before
 
 
-def test_what_cannot_be_told_apart_has_no_name():
-    with pytest.raises(naming.Nameless):
-        naming.plain(iter([1]))
+def test_iterator_cannot_be_part_of_cache_key():
+    with pytest.raises(naming.Uncacheable):
+        naming.describe(iter([1]))

@@ -11,25 +11,25 @@ import pytest
 from support import order
 
 
-def one(file: str, *marks: str) -> Any:
+def fake_item(file: str, *marks: str) -> Any:
     return SimpleNamespace(path=file, get_closest_marker=lambda name: name if name in marks else None)
 
 
 TESTS = [
-    one("pages", "seeded", "slow"),
-    one("pages", "seeded", "slow"),
-    one("long", "slow"),
-    one("long"),
-    one("short"),
-    one("short"),
-    one("year", "played"),
+    fake_item("pages", "seeded", "slow"),
+    fake_item("pages", "seeded", "slow"),
+    fake_item("long", "slow"),
+    fake_item("long"),
+    fake_item("short"),
+    fake_item("short"),
+    fake_item("year", "played"),
 ]
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_the_year_is_made_while_long_tests_run(seed):
+def test_order_starts_with_year_simulation_then_slow_tests(seed):
     shuffled = Random(seed).sample(TESTS, len(TESTS))
-    arranged = order.arranged(shuffled)
+    arranged = order.sort_tests(shuffled)
     assert [item.path for item in arranged] == ["pages", "long", "long", "pages", "short", "short", "year"]
     assert sorted(map(id, arranged)) == sorted(map(id, TESTS))
     shorts = [item for item in shuffled if item.path == "short"]

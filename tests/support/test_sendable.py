@@ -16,5 +16,5 @@ FILE, WORDS = '<label><input type="file" name="photo"></label>', '<label><input 
         ('<form method="post"><form method="post"></form></form>', ["a form within a form"]),
     ],
 )
-def test_what_a_browser_would_not_send(html: str, found: list[str]) -> None:
+def test_page_check_reports_forms_a_browser_could_not_submit(html: str, found: list[str]) -> None:
     assert faults(html, {}) == found

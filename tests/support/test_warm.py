@@ -11,7 +11,7 @@ from micro_projects.db.engine import create_engine
 NAMES = "SELECT public_name FROM person"
 
 
-def connected(url: str, many: int = 1) -> tuple[list[object], list[list[str]]]:
+def connect_and_read(url: str, many: int = 1) -> tuple[list[object], list[list[str]]]:
     """So many connections at once: which they were, and whom each of them read."""
     engine = create_engine(url)
     every = [engine.connect() for _ in range(many)]
@@ -23,7 +23,7 @@ def connected(url: str, many: int = 1) -> tuple[list[object], list[list[str]]]:
     return own, read
 
 
-def written(url: str, *statements: str) -> object:
+def execute_on_connection(url: str, *statements: str) -> object:
     engine = create_engine(url)
     with engine.connect() as connection:
         own = connection.connection.driver_connection
@@ -34,34 +34,36 @@ def written(url: str, *statements: str) -> object:
 
 
 @pytest.mark.founded
-def test_each_connection_that_waited_reads_the_next_database(databases, database_url) -> None:
+def test_reused_connections_read_the_restored_database(databases, database_url) -> None:
     founded = databases.keep(database_url)
     url = databases.fresh("sqlite")
     empty = databases.keep(url)
-    connected(url, 3)  # those that an earlier test left may have read another version of the tables, and end
-    first, read = connected(url, 3)
+    connect_and_read(
+        url, 3
+    )  # those that an earlier test left may have read another version of the tables, and end
+    first, read = connect_and_read(url, 3)
     assert read == [[]] * 3
     databases.bring_back(url, founded)
-    again, read = connected(url, 3)
+    again, read = connect_and_read(url, 3)
     assert set(again) == set(first)
-    assert read == connected(database_url)[1] * 3 != [[]] * 3
+    assert read == connect_and_read(database_url)[1] * 3 != [[]] * 3
     databases.bring_back(url, empty)
-    assert connected(url, 3)[1] == [[]] * 3
+    assert connect_and_read(url, 3)[1] == [[]] * 3
 
 
 @pytest.mark.parametrize("change", ["PRAGMA foreign_keys = OFF", "DROP TRIGGER journal_no_delete"])
-def test_one_that_a_test_changed_is_not_given_again(databases, change: str) -> None:
+def test_connection_modified_by_a_test_is_not_reused(databases, change: str) -> None:
     url = databases.fresh("sqlite")
-    changed = written(url, change)
-    assert connected(url)[0] != [changed]
+    changed = execute_on_connection(url, change)
+    assert connect_and_read(url)[0] != [changed]
     with pytest.raises(sqlite3.ProgrammingError, match="closed"):
         changed.execute(NAMES)
 
 
 @pytest.mark.founded
-def test_what_another_process_writes_is_read(database_url) -> None:
-    connected(database_url)
+def test_reused_connection_sees_writes_of_another_process(database_url) -> None:
+    connect_and_read(database_url)
     rename = "import sqlite3, sys; sqlite3.connect(sys.argv[1], isolation_level=None).execute(sys.argv[2])"
     file = database_url.removeprefix("sqlite:///")
     subprocess.run([sys.executable, "-c", rename, file, "UPDATE person SET public_name = '某'"], check=True)
-    assert set(connected(database_url)[1][0]) == {"某"}
+    assert set(connect_and_read(database_url)[1][0]) == {"某"}

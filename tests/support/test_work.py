@@ -5,13 +5,13 @@ import re
 import pytest
 
 from support.code import files
-from support.work import at_most
+from support.work import line_budget
 
 
-def test_more_lines_than_allowed_fail() -> None:
-    with at_most(2_000):
+def test_exceeding_executed_line_budget_fails() -> None:
+    with line_budget(2_000):
         sum(n for n in range(1_000))
-    with pytest.raises(AssertionError, match="lines"), at_most(2_000):
+    with pytest.raises(AssertionError, match="lines"), line_budget(2_000):
         sum(n for n in range(3_000))
 
 

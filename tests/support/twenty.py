@@ -1,6 +1,6 @@
 """A template database of twenty project scenarios, simulated through the pages once per run.
 
-It uses a migrated PostgreSQL database. Each scenario is a `Life`; all take each step together, so time passes once.
+It uses a migrated PostgreSQL database. Each scenario is a `Scenario`; all take each step together, so time passes once.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from sqlalchemy import NullPool
 
 from micro_projects.db.engine import create_engine
 from support.databases import Databases
-from support.staging import staged
+from support.staging import new_stage
 
 if TYPE_CHECKING:
     from micro_projects.demo.stage import Stage
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 BEGAN = datetime.fromisoformat("2026-01-12T09:00+08:00")
 
 
-class Money(NamedTuple):
+class ExpectedAmounts(NamedTuple):
     """A project's expected amounts at the end of its cycle, in yuan, calculated by hand."""
 
     public: int
@@ -38,7 +38,7 @@ class Money(NamedTuple):
     back: int
 
 
-class Life(NamedTuple):
+class Scenario(NamedTuple):
     """One project scenario: its amounts in yuan, its incidents and its final state."""
 
     title: str
@@ -52,7 +52,7 @@ class Life(NamedTuple):
     befalls: str
     """Space-separated incident keywords, some as ``keyword:amount``."""
     ends: str
-    money: Money
+    money: ExpectedAmounts
 
     def has(self, *words: str) -> bool:
         """Return whether the scenario includes any of these incident keywords."""
@@ -69,10 +69,10 @@ class Life(NamedTuple):
 
 
 @dataclass(slots=True)
-class Played:
+class SimulatedProject:
     """A scenario with the state of its project during the simulation."""
 
-    life: Life
+    life: Scenario
     code: str
     contractor: str = "contractor1"
     supervisors: Sequence[str] = ()
@@ -84,11 +84,11 @@ class Played:
         return f"/projects/{self.code}"
 
 
-Cast = list[Played]
-Scene = Callable[["Stage", Cast], None]
+SimulatedProjects = list[SimulatedProject]
+Scene = Callable[["Stage", SimulatedProjects], None]
 
 
-def among(cast: Cast, *words: str) -> Cast:
+def with_incident(cast: SimulatedProjects, *words: str) -> SimulatedProjects:
     """Return the projects whose scenario includes any of these incident keywords."""
     return [project for project in cast if project.life.has(*words)]
 
@@ -100,30 +100,30 @@ def scenes() -> Sequence[Scene]:
     return (*twenty_buying.SCENES, *twenty_building.SCENES, *twenty_ending.SCENES)
 
 
-def url(databases: Databases, lives: Sequence[Life], folder: Path, home: Path) -> str:
+def url(databases: Databases, lives: Sequence[Scenario], folder: Path, home: Path) -> str:
     """Return the URL of a fresh database with `lives` simulated, copying its keys and files into `home`."""
     played = databases.fresh("postgres", "twenty", partial(_play, lives, folder))
     shutil.copytree(folder / "twenty-home", home, dirs_exist_ok=True)
     return played
 
 
-def ended(folder: Path) -> datetime:
+def ended_at(folder: Path) -> datetime:
     """Return the time at which the simulation ended."""
     return datetime.fromisoformat((folder / "twenty-ended").read_text())
 
 
-def _play(scenarios: Sequence[Life], folder: Path, url: str) -> None:
+def _play(scenarios: Sequence[Scenario], folder: Path, url: str) -> None:
     """Migrate the database at `url` and simulate all scenarios while checking the ledger."""
     from micro_projects.ops import migrations
     from support import twenty_approving
-    from support.ledger_watch import watched
+    from support.ledger_watch import checking_ledger
 
     engine = create_engine(url, poolclass=NullPool)
     migrations.clear(engine)
     migrations.upgrade(engine)
     engine.dispose()
-    with staged(folder / "twenty-home", url, BEGAN) as stage, watched(stage.app):
-        cast = twenty_approving.approved(stage, scenarios)
+    with new_stage(folder / "twenty-home", url, BEGAN) as stage, checking_ledger(stage.app):
+        cast = twenty_approving.simulate_to_approval(stage, scenarios)
         for scene in scenes():
             scene(stage, cast)
         (folder / "twenty-ended").write_text(stage.clock.now().isoformat())

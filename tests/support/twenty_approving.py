@@ -25,7 +25,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.twenty import Cast, Life, Played
+from support.twenty import Scenario, SimulatedProject, SimulatedProjects
 
 if TYPE_CHECKING:
     from micro_projects.demo.stage import Stage
@@ -37,7 +37,7 @@ PHASES = {
     "voting_from": 44,
     "executing_from": 56,
 }
-PACK = {
+RULESET = {
     "procedure": "standard",
     "by_kind": "",
     "pool": "800000",
@@ -53,18 +53,18 @@ VOTERS = 16
 """The minimum turnout."""
 
 
-def approved(stage: Stage, lives: Sequence[Life]) -> Cast:
+def simulate_to_approval(stage: Stage, lives: Sequence[Scenario]) -> SimulatedProjects:
     """Simulate the cycle up to the approval or refusal of every scenario, and return the projects."""
-    _open(stage)
-    cast = _proposed(stage, lives)
-    _until(stage, cast, "deliberating")
-    _each(stage, cast, _price)
+    _open_cycle(stage)
+    cast = _submit_proposals(stage, lives)
+    _advance_to_state(stage, cast, "deliberating")
+    _apply_to_proposals(stage, cast, _price)
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 1))
-    _until(stage, cast, "advanced")
-    _each(stage, cast, _meet_conditions)
+    _advance_to_state(stage, cast, "advanced")
+    _apply_to_proposals(stage, cast, _meet_conditions)
     _vote(stage, f"{COMMUNITY}-2026-R1", [project.code for project in cast])
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 1))
-    stage.until(lambda: all(_released(stage, project) for project in cast), 20, "D3 lets go")
+    stage.until(lambda: all(_is_released(stage, project) for project in cast), 20, "D3 lets go")
     for number, project in enumerate(cast, 1):
         refused = project.life.has("refused")
         resolving.approve(
@@ -77,13 +77,13 @@ def approved(stage: Stage, lives: Sequence[Life]) -> Cast:
     return cast
 
 
-def _open(stage: Stage) -> None:
+def _open_cycle(stage: Stage) -> None:
     """Plan and open the cycle (C1) and advance to its proposal period."""
     begins = [_day(stage.clock.at, days) for days in PHASES.values()]
     dates = {name: f"{day:%Y-%m-%d}" for name, day in zip(PHASES, begins, strict=True)}
     moderator = stage.by("moderator")
     page = moderator.submit(
-        f"/c/{COMMUNITY}/cycles/new", year="2026", channels=["web"], preview="1", **PACK, **dates
+        f"/c/{COMMUNITY}/cycles/new", year="2026", channels=["web"], preview="1", **RULESET, **dates
     )
     moderator.send(page, confirm="1")
     meeting.hold(stage, COMMUNITY, lambda text: (14, 1, 1))
@@ -96,7 +96,7 @@ def _day(begun: datetime, days: int) -> datetime:
     return datetime.combine((begun + timedelta(days=days)).astimezone(ZONE).date(), time(10), ZONE)
 
 
-def _proposed(stage: Stage, scenarios: Sequence[Life]) -> Cast:
+def _submit_proposals(stage: Stage, scenarios: Sequence[Scenario]) -> SimulatedProjects:
     """Submit, second and screen one proposal per scenario, and return them."""
     cast = []
     with stage.app.app_context():
@@ -106,7 +106,7 @@ def _proposed(stage: Stage, scenarios: Sequence[Life]) -> Cast:
             proposal = story.seconded(text, f"resident{n:02d}", by=n + 1)
             with begin_write() as now:
                 screening_actions.screen(story.as_("officer"), proposal, True, None, "形式要件齐备。", now)
-            cast.append(Played(scenario, proposal.code))
+            cast.append(SimulatedProject(scenario, proposal.code))
         db.session.remove()
     return cast
 
@@ -116,7 +116,9 @@ def _story(stage: Stage) -> Story:
     return Story(stage.app, stage.clock, again(), cycles.cycle(COMMUNITY, 2026).id)
 
 
-def _each(stage: Stage, cast: Cast, action: Callable[[Actor, Proposal, datetime], None]) -> None:
+def _apply_to_proposals(
+    stage: Stage, cast: SimulatedProjects, action: Callable[[Actor, Proposal, datetime], None]
+) -> None:
     """Call `action` as the officer on each proposal, one transaction each."""
     with stage.app.app_context():
         officer = _story(stage).as_("officer")
@@ -128,7 +130,7 @@ def _each(stage: Stage, cast: Cast, action: Callable[[Actor, Proposal, datetime]
 
 def _price(officer: Actor, proposal: Proposal, now: datetime) -> None:
     """Record the expert opinions on a proposal, priced at its estimate."""
-    conditions.opine(officer, proposal, proposal.estimate, now)
+    conditions.give_opinions(officer, proposal, proposal.estimate, now)
 
 
 def _meet_conditions(officer: Actor, proposal: Proposal, now: datetime) -> None:
@@ -136,7 +138,7 @@ def _meet_conditions(officer: Actor, proposal: Proposal, now: datetime) -> None:
     conditions.meet(officer, proposal, now)
 
 
-def _until(stage: Stage, cast: Cast, state: str) -> None:
+def _advance_to_state(stage: Stage, cast: SimulatedProjects, state: str) -> None:
     """Advance until all proposals are in `state`."""
 
     def is_reached() -> bool:
@@ -147,7 +149,7 @@ def _until(stage: Stage, cast: Cast, state: str) -> None:
     stage.until(is_reached, 40, state)
 
 
-def _released(stage: Stage, project: Played) -> bool:
+def _is_released(stage: Stage, project: SimulatedProject) -> bool:
     """Return whether the result notice (D3) has released the proposal."""
     with stage.app.app_context():
         found = notices.newest(proposals.by_code(project.code).id, "D3")

@@ -15,20 +15,20 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
-from support.twenty import Cast, Life, Played, among
+from support.twenty import Scenario, SimulatedProject, SimulatedProjects, with_incident
 
 if TYPE_CHECKING:
     from micro_projects.demo.stage import Stage
 
-FIRMS = (1, 2, 3, 4)
+CONTRACTORS = (1, 2, 3, 4)
 WEIGHTS = {1: (100,), 2: (40, 60), 3: (30, 30, 40)}
 LASTS, LATE = 80, 30
 """Contract durations in days: normal, and for projects that finish late on day 40 (`twenty_ending`)."""
 
 
-def register_firms(stage: Stage, cast: Cast) -> None:
+def register_contractors(stage: Stage, cast: SimulatedProjects) -> None:
     """Register four unrelated contractors."""
-    for n in FIRMS:
+    for n in CONTRACTORS:
         stage.by(f"contractor{n}").submit(
             "/contractor",
             name=f"青禾{n}号工程有限公司",
@@ -39,13 +39,13 @@ def register_firms(stage: Stage, cast: Cast) -> None:
         )
 
 
-def invite(stage: Stage, cast: Cast) -> None:
+def invite(stage: Stage, cast: SimulatedProjects) -> None:
     """Drop refused projects, add volunteers and contributions, invite bids and submit them."""
     cast[:] = [project for project in cast if not project.life.has("refused")]
     for n, project in enumerate(cast):
         for k in (21 + 2 * n, 22 + 2 * n):
             stage.by(f"resident{k:02d}").submit(f"{project.path}/supervise", "/supervise", declared="y")
-    for project in among(cast, "contributed"):
+    for project in with_incident(cast, "contributed"):
         base = f"{project.path}/sources"
         terms = {"party": "organisation", "name": "莲花药店", "amount": "10000", "document": "莲社出资1号"}
         stage.by("worker1").submit(f"{base}/new", **terms)
@@ -57,20 +57,22 @@ def invite(stage: Stage, cast: Cast) -> None:
     stage.go(opens + timedelta(minutes=5))
 
 
-def _opening(stage: Stage, cast: Cast) -> datetime:
+def _opening(stage: Stage, cast: SimulatedProjects) -> datetime:
     """Return a bid opening time late enough for all bidding and volunteering periods."""
     with stage.app.app_context():
-        last = max(procurement_actions.earliest(projects.project(o.code), stage.clock.at) for o in cast)
+        last = max(
+            procurement_actions.get_earliest_opening(projects.project(o.code), stage.clock.at) for o in cast
+        )
     return max(last, stage.clock.at + timedelta(days=5)) + timedelta(hours=10)
 
 
-def _invite(stage: Stage, project: Played, path: str, opens: datetime) -> None:
+def _invite(stage: Stage, project: SimulatedProject, path: str, opens: datetime) -> None:
     """Submit the invitation to bid at `path` as the officer."""
     text = f"{project.life.title}：按立项文本报价，含材料、人工和一年质保。金额较小的只向一家询价。"
     stage.by("officer").submit(path, text=text, opens_at=f"{opens.astimezone(ZONE):%Y-%m-%dT%H:%M}")
 
 
-def _quotes(project: Played) -> dict[int, int]:
+def _quotes(project: SimulatedProject) -> dict[int, int]:
     """Return a scenario's bids as contractor number to price."""
     price, scenario = project.life.contract, project.life
     if scenario.has("nobody_quotes"):
@@ -81,15 +83,15 @@ def _quotes(project: Played) -> dict[int, int]:
         return {1: price + 500, 2: price}
     if scenario.has("several"):
         return {1: price + 2_000, 2: price, 3: price + 1_000}
-    return {usual_firm(scenario): price}
+    return {default_contractor(scenario): price}
 
 
-def usual_firm(life: Life) -> int:
+def default_contractor(life: Scenario) -> int:
     """Return the number of the contractor used for a single-bid scenario."""
     return 4 if life.has("given_up") else len(life.title) % 3 + 1
 
 
-def _quote(stage: Stage, project: Played, quotes: dict[int, int]) -> None:
+def _quote(stage: Stage, project: SimulatedProject, quotes: dict[int, int]) -> None:
     """Submit each contractor's bid for a project."""
     for contractor, amount in quotes.items():
         stage.by(f"contractor{contractor}").submit(
@@ -97,7 +99,7 @@ def _quote(stage: Stage, project: Played, quotes: dict[int, int]) -> None:
         )
 
 
-def award(stage: Stage, cast: Cast) -> None:
+def award(stage: Stage, cast: SimulatedProjects) -> None:
     """Open the bids and award the projects, inviting again where there are too few."""
     for project in cast:
         stage.by("worker1").submit(f"{project.path}/procurement", "/procurement/open")
@@ -107,33 +109,33 @@ def award(stage: Stage, cast: Cast) -> None:
             )
             assert "规定至少3份" in page.text, page.text
         elif not project.life.has("nobody_quotes"):
-            choose(stage, project)
-    few = among(cast, "too_few")
+            award_to_bid(stage, project)
+    few = with_incident(cast, "too_few")
     opens = _opening(stage, few)
     for project in few:
         invite_again(stage, project, {2: project.life.contract}, opens)
 
 
-def invite_again(stage: Stage, one: Played, quotes: dict[int, int], opens: datetime) -> None:
+def invite_again(stage: Stage, one: SimulatedProject, quotes: dict[int, int], opens: datetime) -> None:
     """Invite bids again for a project and submit `quotes`."""
     _invite(stage, one, f"{one.path}/reinvite", opens)
     _quote(stage, one, quotes)
 
 
-def _choices(stage: Stage, project: Played) -> list[str]:
+def _choices(stage: Stage, project: SimulatedProject) -> list[str]:
     """Return the bidder choices on a project's award form."""
     page = stage.by("officer").get(f"{project.path}/award")
     return page.form("/award", frozenset({"contractor"})).choices["contractor"]
 
 
-def choose(stage: Stage, one: Played, which: int = 0) -> Page:
+def award_to_bid(stage: Stage, one: SimulatedProject, which: int = 0) -> Page:
     """Award the project to the bid at index `which` in price order."""
     return stage.by("officer").submit(
         f"{one.path}/award", "/award", contractor=_choices(stage, one)[which], reason="符合要求，价格合理。"
     )
 
 
-def draw_supervisors(stage: Stage, cast: Cast) -> None:
+def draw_supervisors(stage: Stage, cast: SimulatedProjects) -> None:
     """Draw every project's supervisors with one public number (X2)."""
     due = stage.clock.at + timedelta(days=1)
     draws = [
@@ -154,9 +156,9 @@ def draw_supervisors(stage: Stage, cast: Cast) -> None:
             project.supervisors = [db.session.get_one(Account, person).login for person in drawn]
 
 
-def object_to_awards(stage: Stage, cast: Cast) -> None:
+def object_to_awards(stage: Stage, cast: SimulatedProjects) -> None:
     """Uphold an objection to an award and choose the next bid; then award the re-invited projects."""
-    for project in among(cast, "award_falls"):
+    for project in with_incident(cast, "award_falls"):
         page = stage.by("contractor3").submit(
             f"/notices/{project.code}-E1/object",
             "/object",
@@ -167,20 +169,22 @@ def object_to_awards(stage: Stage, cast: Cast) -> None:
         stage.by("officer2").submit(
             page.path, "/decide", outcome="substance", answer="核对属实：报价不含质保，不能中选。"
         )
-        choose(stage, project, 1)
-    few = among(cast, "too_few")
+        award_to_bid(stage, project, 1)
+    few = with_incident(cast, "too_few")
     with stage.app.app_context():
         opens = [projects.procurement(projects.project(project.code).id) for project in few]
     stage.go(max(procurement.opens_at for procurement in opens if procurement) + timedelta(minutes=5))
     for project in few:
         stage.by("worker1").submit(f"{project.path}/procurement", "/procurement/open")
-        choose(stage, project)
+        award_to_bid(stage, project)
 
 
-def sign(stage: Stage, cast: Cast) -> None:
+def sign(stage: Stage, cast: SimulatedProjects) -> None:
     """Wait for the award notices, sign the contracts and start work the next day (X4)."""
     signing = [project for project in cast if not project.life.has("nobody_quotes")]
-    stage.until(lambda: all(let_go(stage, project, "E1") for project in signing), 20, "E1 lets go")
+    stage.until(
+        lambda: all(is_released_by_notice(stage, project, "E1") for project in signing), 20, "E1 lets go"
+    )
     for project in signing:
         contract(stage, project, project.life.contract, project.life.advance, project.life.parts)
     stage.pass_days(1)
@@ -188,14 +192,14 @@ def sign(stage: Stage, cast: Cast) -> None:
         stage.by("worker1").submit(f"{project.path}/start")
 
 
-def let_go(stage: Stage, one: Played, kind: str) -> bool:
+def is_released_by_notice(stage: Stage, one: SimulatedProject, kind: str) -> bool:
     """Return whether the newest notice of `kind` has released the project."""
     with stage.app.app_context():
         found = notices.newest(projects.project(one.code).id, kind)
         return found is not None and found[1].released_at is not None
 
 
-def contract(stage: Stage, one: Played, amount: int, advance: int, parts: tuple[int, ...]) -> None:
+def contract(stage: Stage, one: SimulatedProject, amount: int, advance: int, parts: tuple[int, ...]) -> None:
     """Record a project's contract with its milestones, and remember the contractor's login."""
     today = stage.clock.at.astimezone(ZONE).date()
     ends = today + timedelta(days=LATE if one.life.has("late") else LASTS)
@@ -226,4 +230,4 @@ def contract(stage: Stage, one: Played, amount: int, advance: int, parts: tuple[
         one.contractor = db.session.get_one(Account, contractor.person_id).login
 
 
-SCENES = (register_firms, invite, award, draw_supervisors, object_to_awards, sign)
+SCENES = (register_contractors, invite, award, draw_supervisors, object_to_awards, sign)

@@ -13,9 +13,9 @@ from micro_projects.demo.pictures import picture
 from micro_projects.execution.project import queries as projects
 from micro_projects.supervision.evaluations import queries as evaluations
 from micro_projects.web.formatting import ZONE
-from support.twenty import Cast, Played, among
-from support.twenty_building import NEXT_CONTRACT, pay, remaining
-from support.twenty_buying import usual_firm
+from support.twenty import SimulatedProject, SimulatedProjects, with_incident
+from support.twenty_building import NEXT_CONTRACT, pay, remaining_milestones
+from support.twenty_buying import default_contractor
 
 if TYPE_CHECKING:
     from micro_projects.demo.stage import Stage
@@ -27,18 +27,18 @@ ANSWERS = 10
 """The minimum number of responses for a published result."""
 
 
-def accept(stage: Stage, cast: Cast) -> None:
+def accept(stage: Stage, cast: SimulatedProjects) -> None:
     """Accept the projects, `DAYS_LATE` days after the late ones were due, and make the last payments (X8)."""
     going = _finishing(cast)
     with stage.app.app_context():
-        signed = projects.contract(projects.project(among(cast, "late")[0].code).id)
+        signed = projects.contract(projects.project(with_incident(cast, "late")[0].code).id)
         assert signed is not None
     stage.go(datetime.combine(signed.ends_on + timedelta(days=DAYS_LATE), time(10), ZONE))
     for project in going:
         stage.by(project.contractor).submit(
             f"{project.path}/acceptance/request", text="全部完成，现场已清理。"
         )
-        _look(stage, project, 2 if project.life.has("fails_acceptance") else 0)
+        _inspect_acceptance_items(stage, project, 2 if project.life.has("fails_acceptance") else 0)
     for project in going:
         today = f"{stage.clock.at.astimezone(ZONE):%Y-%m-%d}"
         stage.by("officer").submit(
@@ -48,15 +48,15 @@ def accept(stage: Stage, cast: Cast) -> None:
             signed_on=today,
             in_use_on=today,
         )
-        pay(stage, project, f"milestone:{remaining(project)[-1]}", _last_payment(project))
+        pay(stage, project, f"milestone:{remaining_milestones(project)[-1]}", _last_payment(project))
 
 
-def _finishing(cast: Cast) -> Cast:
+def _finishing(cast: SimulatedProjects) -> SimulatedProjects:
     """Return the projects that are completed rather than terminated."""
     return [project for project in cast if not project.life.has("given_up", "nobody_quotes")]
 
 
-def _last_payment(project: Played) -> str:
+def _last_payment(project: SimulatedProject) -> str:
     """Return a project's last payment in yuan, allowing for replacement, variations and penalties."""
     if project.life.has("replaced"):
         return str(NEXT_CONTRACT)
@@ -64,7 +64,7 @@ def _last_payment(project: Played) -> str:
     return LAST_PAID.get(project.life.title, str(project.life.parts[-1] + varied))
 
 
-def _look(stage: Stage, project: Played, faults: int) -> None:
+def _inspect_acceptance_items(stage: Stage, project: SimulatedProject, faults: int) -> None:
     """Inspect all acceptance items, failing and rectifying `faults` of them, the first twice."""
     supervisor, path = stage.by(project.supervisors[0]), f"{project.path}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
@@ -72,17 +72,17 @@ def _look(stage: Stage, project: Played, faults: int) -> None:
     wrong = items[:faults]
     supervisor.send(listed, "/cosign", **{name: "failed" if name in wrong else "passed" for name in items})
     for name in wrong:
-        _fail(stage, project, f"{path}/items/{name.removeprefix('item')}", "/fail")
+        _fail_item(stage, project, f"{path}/items/{name.removeprefix('item')}", "/fail")
     for again, name in enumerate(wrong):
         item = f"{path}/items/{name.removeprefix('item')}"
-        _mend(stage, project, item)
+        _rectify_item(stage, project, item)
         if not again:
-            _fail(stage, project, item, "/again", passed="no")
-            _mend(stage, project, item)
+            _fail_item(stage, project, item, "/again", passed="no")
+            _rectify_item(stage, project, item)
         supervisor.submit(f"{item}/again", "/again", passed="yes")
 
 
-def _fail(stage: Stage, project: Played, item: str, how: str, **more: str) -> None:
+def _fail_item(stage: Stage, project: SimulatedProject, item: str, how: str, **more: str) -> None:
     """Fail an acceptance item with a photo, through the form ending in `how`."""
     photo = {"photo": ("fault.jpg", picture(project.code, 3), "image/jpeg")}
     stage.by(project.supervisors[0]).submit(
@@ -90,7 +90,7 @@ def _fail(stage: Stage, project: Played, item: str, how: str, **more: str) -> No
     )
 
 
-def _mend(stage: Stage, project: Played, item: str) -> None:
+def _rectify_item(stage: Stage, project: SimulatedProject, item: str) -> None:
     """Report an acceptance item as rectified, with a photo."""
     photo = {"photo": ("mended.jpg", picture(project.code, 7), "image/jpeg")}
     stage.by(project.contractor).submit(
@@ -98,7 +98,7 @@ def _mend(stage: Stage, project: Played, item: str) -> None:
     )
 
 
-def settle(stage: Stage, cast: Cast) -> None:
+def settle(stage: Stage, cast: SimulatedProjects) -> None:
     """Settle the final accounts, including one with a silent contractor and one disputed (X9)."""
     going = _finishing(cast)
     stage.until(
@@ -113,17 +113,17 @@ def settle(stage: Stage, cast: Cast) -> None:
         if not project.life.has("silent_firm"):
             stage.by("finance").submit(f"{project.path}/settle", text="按合同和核实的工作决算。")
     stage.pass_days(16)  # wait out the contractor's time to respond
-    for project in among(going, "silent_firm"):
+    for project in with_incident(going, "silent_firm"):
         stage.by("finance").submit(f"{project.path}/settle", text="承接单位逾期没有回复，照草案决算。")
 
 
-def _state(stage: Stage, project: Played) -> str:
+def _state(stage: Stage, project: SimulatedProject) -> str:
     """Return the project's current state."""
     with stage.app.app_context():
         return projects.project(project.code).state
 
 
-def _dispute(stage: Stage, project: Played) -> None:
+def _dispute(stage: Stage, project: SimulatedProject) -> None:
     """Dispute a ¥135 delay penalty, have the district reduce it to ¥100 and pay the difference."""
     path, contractor = f"{project.path}/account", stage.by(project.contractor)
     contractor.submit(f"{path}/dispute", "/dispute", delay="有三天是等住户腾地方。")
@@ -132,10 +132,10 @@ def _dispute(stage: Stage, project: Played) -> None:
     stage.by("district").submit(
         f"{path}/decide", "/decide", how="decision", text="两天半属实，相应减少违约金。", penalty="100"
     )
-    pay(stage, project, f"milestone:{remaining(project)[-1]}", "35")
+    pay(stage, project, f"milestone:{remaining_milestones(project)[-1]}", "35")
 
 
-def judge(stage: Stage, cast: Cast) -> None:
+def evaluate_and_end_cycle(stage: Stage, cast: SimulatedProjects) -> None:
     """Evaluate the projects, including one unsolved and one with too few responses, and end the cycle (X10)."""
     going = _finishing(cast)
     evaluating.draw(stage, going)  # type: ignore[arg-type]  # it asks for their codes
@@ -149,18 +149,18 @@ def judge(stage: Stage, cast: Cast) -> None:
         for n, slip in enumerate(_slips(stage, project)[:few]):
             solved = "no" if project.life.has("not_solved") and n < 5 else "yes"
             page = worker.send(page, "/enter", who=slip, solved=solved, satisfaction="4")
-    for project in among(cast, "defect"):
+    for project in with_incident(cast, "defect"):
         neighbours.mend(stage, project.code, project.contractor)
     stage.until(lambda: _is_ended(stage), 60, "the year ends")
     batches.close_year(stage, f"/c/{COMMUNITY}/2026")
 
 
-def _slips(stage: Stage, project: Played) -> Sequence[str]:
+def _slips(stage: Stage, project: SimulatedProject) -> Sequence[str]:
     """Return the questionnaire numbers of drawn residents who have not evaluated the project."""
     with stage.app.app_context():
         evaluation = evaluations.newest(projects.project(project.code).id)
         assert evaluation is not None
-        return [line.asked.slip for line in evaluations.silent(evaluation.id)]
+        return [line.asked.slip for line in evaluations.list_pending_invitees(evaluation.id)]
 
 
 def _is_ended(stage: Stage) -> bool:
@@ -169,9 +169,9 @@ def _is_ended(stage: Stage) -> bool:
         return cycles.cycle(COMMUNITY, 2026).state == "ended"
 
 
-def a_year_later(stage: Stage, cast: Cast) -> None:
+def pay_retentions(stage: Stage, cast: SimulatedProjects) -> None:
     """Advance past the warranties and pay each retention to the contractor that earned it (X11)."""
-    waiting = among(cast, "retention_back")
+    waiting = with_incident(cast, "retention_back")
     with stage.app.app_context():
         until = max(projects.project(project.code).retention_until for project in waiting)  # type: ignore[type-var]
     assert until is not None
@@ -182,10 +182,10 @@ def a_year_later(stage: Stage, cast: Cast) -> None:
                 f"{project.path}/payments/new", what="retention", amount="954", number="ALL"
             )
             assert "质保金账上只有¥570.00" in page.text, page.text  # ¥384 of it are the first firm's
-            pay(stage, project, "retention", "384", by=f"contractor{usual_firm(project.life)}")
+            pay(stage, project, "retention", "384", by=f"contractor{default_contractor(project.life)}")
             pay(stage, project, "retention", "570")
         else:
             pay(stage, project, "retention", str(project.life.money.kept))
 
 
-SCENES = (accept, settle, judge, a_year_later)
+SCENES = (accept, settle, evaluate_and_end_cycle, pay_retentions)

@@ -15,17 +15,17 @@ from micro_projects.voting import hooks
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 
-def void(story: Story, ground: str = "channel") -> None:
+def void(story: VotingScenario, ground: str = "channel") -> None:
     """Void the story's round through a carried council motion."""
     with begin_write() as now:
         result_actions.ask_void(story.actor("council01"), story.round, ground, "有问题。", now)
         hooks.void_decided(story.round.id, "carry", story.actor("moderator"), now)
 
 
-def adopted(story: Story, ballots: list[list[str]]) -> Notice:
+def adopted(story: VotingScenario, ballots: list[list[str]]) -> Notice:
     """Cast `ballots` in the newest round, count and adopt it, and return its result notice (D3)."""
     story.to(max(story.round.opens_at, story.clock.now()))
     story.cast_many(ballots)
@@ -35,20 +35,20 @@ def adopted(story: Story, ballots: list[list[str]]) -> Notice:
     return notice
 
 
-def object_to(story: Story, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
+def object_to(story: VotingScenario, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
     """File and return an objection against the proposal `code`, or against the procedure if it is empty."""
-    content = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
+    content = objections.ObjectionInput(proposals.by_code(code).ref if code else None, "不合规定")
     with begin_write() as now:
         return objections.file_objection(story.actor(who), notice, content, now)
 
 
-def _handler(story: Story, objection: Objection) -> Actor:
+def _handler(story: VotingScenario, objection: Objection) -> Actor:
     """Return the actor assigned to handle an objection."""
     officers = map(story.actor, ("officer", "officer2", "district"))
     return next(officer for officer in officers if officer.id == objection.handler_id)
 
 
-def take_up_last(story: Story, made: Objection) -> None:
+def acknowledge_at_deadline(story: VotingScenario, made: Objection) -> None:
     """Acknowledge an objection in its last hour, so that it stays open as long as possible."""
     assert made.due_at is not None
     story.to(made.due_at - timedelta(hours=1))
@@ -56,7 +56,7 @@ def take_up_last(story: Story, made: Objection) -> None:
         deciding.acknowledge(_handler(story, made), made, now)
 
 
-def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
+def uphold(story: VotingScenario, made: Objection, outcome: str = "procedure") -> None:
     """Uphold an objection, acknowledging it first if needed, without running the scheduler."""
     by = _handler(story, made)
     with begin_write() as now:
@@ -65,7 +65,7 @@ def uphold(story: Story, made: Objection, outcome: str = "procedure") -> None:
         deciding.decide(by, made, outcome, "属实。", now)
 
 
-def approve(story: Story, code: str) -> None:
+def approve(story: VotingScenario, code: str) -> None:
     """Approve the selected proposal `code` as the officer and run the scheduler."""
     with begin_write() as now:
         ruling = decision_actions.Ruling(True, "街办〔2026〕1号", now.date(), "同意")

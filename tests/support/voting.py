@@ -15,7 +15,7 @@ from makers import conditions as condition_makers
 from micro_projects.community.journal import actions as journal
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.disclosure.log import queries as notice_queries
 from micro_projects.disclosure.log.models import Notice
@@ -34,26 +34,26 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 CONDITIONS = ("risk", "legality", "consent", "maintainer")
 
 
 @dataclass
-class Story:
+class VotingScenario:
     """Drives a cycle in the demo district by calling actions directly."""
 
     app: Flask
     clock: ManualClock
     founded: Founded
-    pack: Pack = field(default_factory=Pack)
+    pack: Ruleset = field(default_factory=Ruleset)
     year: int = 2026
 
     def actor(self, login: str) -> Actor:
         """Return the actor for `login` at the current time."""
         return self.founded.actor(login, self.clock.now())
 
-    @kept
+    @cached_state
     def to(self, at: datetime) -> None:
         """Advance the clock to `at`, run scheduled jobs and sign the log."""
         self.clock.move_to(at)
@@ -62,7 +62,7 @@ class Story:
         db.session.rollback()
         db.session.expire_all()
 
-    @kept
+    @cached_state
     def pass_days(self, days: int) -> None:
         """Advance one day at a time, running scheduled jobs after each."""
         for _ in range(days):
@@ -77,7 +77,7 @@ class Story:
 
         return cycle_queries.cycle("FT-LH", self.year)
 
-    @kept
+    @cached_state
     def open_cycle(self, **pack: Any) -> Cycle:
         """Plan and open the cycle with the rule overrides `pack`, and return it while its notice (C1) is running."""
         self.pack = replace(self.pack, **pack)
@@ -92,7 +92,7 @@ class Story:
             cycle = cycles.plan(
                 self.actor("moderator"), self.founded.place(), self.year, self.pack, dates, now
             )
-            cycles.decided(cycle.id, True, CLOCK_ACTOR, now)
+            cycles.apply_council_decision(cycle.id, True, CLOCK_ACTOR, now)
             cycles.open_cycle(self.actor("officer"), cycle, now)
         return self.cycle
 
@@ -101,7 +101,7 @@ class Story:
         opens = notice_queries.newest(self.cycle.id, "C1")[0].gate_unconfirmed_at
         self.to(opens.astimezone(ZONE).replace(hour=9, minute=1) + timedelta(days=1))
 
-    @kept
+    @cached_state
     def propose(self, title: str, yuan: int, who: str = "resident01") -> Proposal:
         """Insert and return a proposal that has passed screening."""
         cycle, author = self.cycle, self.actor(who)
@@ -147,7 +147,7 @@ class Story:
                 journal.apply_transition(proposal, MACHINE, step, by=author, at=now)
         return proposal
 
-    @kept
+    @cached_state
     def deliberate(self, proposals: Sequence[Proposal]) -> None:
         """Post the D1 notice for the proposals, wait for its release and start deliberation."""
         self.disclose("D1", proposals)
@@ -157,7 +157,7 @@ class Story:
                 if proposal.state == "screened_in":
                     journal.apply_transition(proposal, MACHINE, "begin", by=CLOCK_ACTOR, at=now)
 
-    @kept
+    @cached_state
     def advance(self, proposals: Mapping[str, int], conditions: Sequence[str] = CONDITIONS) -> list[Proposal]:
         """Create proposals from title to yuan, advance them with `conditions` met, post D2 and return them."""
         created = [self.propose(title, yuan) for title, yuan in proposals.items()]
@@ -169,7 +169,7 @@ class Story:
         self.disclose("D2", created)
         return created
 
-    @kept
+    @cached_state
     def disclose(self, kind: str, proposals: Sequence[Proposal]) -> Notice:
         """Post and return a notice of `kind` about the proposals."""
         refs = [p.ref for p in proposals]
@@ -192,7 +192,7 @@ class Story:
         for proposal in proposals:
             condition_makers.meet(self.actor("officer"), proposal, now, conditions)
 
-    @kept
+    @cached_state
     def freeze(self) -> Round:
         """Advance past the D2 notice until a round is frozen, and return it."""
         notice = notice_queries.of_cycle(self.cycle.id)[0]
@@ -216,26 +216,26 @@ class Story:
         """The proposal codes on the newest round's ballot."""
         return list(queries.terms(self.round).costs)
 
-    @kept
+    @cached_state
     def cast(self, login: str, *codes: str) -> None:
         """Cast a ballot for `codes` as `login`."""
         by, round_ = self.actor(login), self.round
         with begin_write(shared=True) as now:
             actions.cast(by, round_, Ballot(tuple(codes)), "", now)
 
-    @kept
+    @cached_state
     def cast_many(self, ballots: Sequence[Sequence[str]], first: int = 1) -> None:
         """Cast the ballots as consecutive residents, starting with number `first`."""
         for n, codes in enumerate(ballots, start=first):
             self.cast(f"resident{n:02d}", *codes)
 
-    @kept
+    @cached_state
     def close(self) -> Round:
         """Advance to the round's close, which also counts it, and return the round."""
         self.to(self.round.closes_at)
         return self.round
 
-    @kept
+    @cached_state
     def adopt(self) -> Round:
         """Adopt the round's result by council motion, let the scheduler post D3 and return the round."""
         from micro_projects.voting.hooks import result_decided

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 import httpx
 
 
-class _Apart(httpx.WSGITransport):
+class _IsolatedTransport(httpx.WSGITransport):
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         """Run one request in an empty context."""
         return Context().run(super().handle_request, request)
@@ -77,11 +77,13 @@ class Page:
         return next((f for f in self.forms if f.action.endswith(end) and names <= f.names), None)
 
 
-class Walker:
+class FormClient:
     """One user's in-process HTTP client."""
 
     def __init__(self, app: Any, base_url: str) -> None:
-        self.client = httpx.Client(transport=_Apart(app=app), base_url=base_url, follow_redirects=True)
+        self.client = httpx.Client(
+            transport=_IsolatedTransport(app=app), base_url=base_url, follow_redirects=True
+        )
 
     def get(self, path: str) -> Page:
         """Fetch a page and assert that its status is 200."""

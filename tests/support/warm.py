@@ -17,21 +17,21 @@ from typing import IO, Any
 from micro_projects.db.sqlite import PRAGMAS
 
 FILE = "db.sqlite3"
-_AS_TOLD = (
+_SETTINGS_QUERY = (
     "SELECT * FROM pragma_schema_version, pragma_foreign_keys, pragma_ignore_check_constraints, pragma_query_only,"
     " pragma_max_page_count, pragma_busy_timeout, pragma_synchronous, pragma_secure_delete, pragma_journal_mode"
 )
-_TOLD = frozenset(f"PRAGMA {pragma}" for pragma in PRAGMAS)
+_SETUP_PRAGMAS = frozenset(f"PRAGMA {pragma}" for pragma in PRAGMAS)
 _WAL_HEADER = 96
 """Size of the ``-shm`` header; zeroing it makes connections drop their page cache."""
 _LOCKS = (("", 510, 0x40000002), ("-shm", 1, 128))
 """The locks an open connection holds (https://sqlite.org/walformat.html): file suffix, length, offset."""
 
 _SLOTS: dict[str, Slot] = {}
-_TURN = threading.RLock()
+_LOCK = threading.RLock()
 
 
-class Warm(sqlite3.Connection):
+class ReusableConnection(sqlite3.Connection):
     """A reusable connection that skips repeated setup, which would clear its statement cache."""
 
     slot: Slot
@@ -41,13 +41,13 @@ class Warm(sqlite3.Connection):
 
     def execute(self, sql: str, *values: Any) -> sqlite3.Cursor:
         """Execute a statement, skipping the setup pragmas if they were already applied."""
-        if sql not in _TOLD:
+        if sql not in _SETUP_PRAGMAS:
             return super().execute(sql, *values)
         if self.as_told:
             return self.cursor()
         done = super().execute(sql)
         if sql.endswith(PRAGMAS[-1]):
-            self.as_told = super().execute(_AS_TOLD).fetchall()
+            self.as_told = super().execute(_SETTINGS_QUERY).fetchall()
         return done
 
     def create_function(self, *given: Any, **named: Any) -> None:
@@ -57,7 +57,7 @@ class Warm(sqlite3.Connection):
 
     def close(self) -> None:
         """Return the connection to its slot, which pools or closes it."""
-        with _TURN:
+        with _LOCK:
             if self in self.slot.busy:
                 self.slot.busy.remove(self)
                 self.slot.take_back(self)
@@ -66,7 +66,7 @@ class Warm(sqlite3.Connection):
         """Roll back, checkpoint if last in use, and return whether the connection is as good as new."""
         try:
             self.rollback()
-            if self.execute(_AS_TOLD).fetchall() != self.as_told:
+            if self.execute(_SETTINGS_QUERY).fetchall() != self.as_told:
                 return False
             return bool(self.slot.busy) or not self.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]
         except sqlite3.Error:
@@ -79,8 +79,8 @@ class Slot:
     def __init__(self, folder: Path) -> None:
         folder.mkdir()
         self.folder, self.file = folder, folder / FILE
-        self.idle: list[Warm] = []
-        self.busy: set[Warm] = set()
+        self.idle: list[ReusableConnection] = []
+        self.busy: set[ReusableConnection] = set()
         self.shared = False
         """Whether another process may be using the database."""
         self.tables = b""
@@ -92,7 +92,7 @@ class Slot:
         """Overwrite the database with `source`, keeping pooled connections if the schema version `tables` is
         unchanged.
         """
-        with _TURN:
+        with _LOCK:
             if self.left != self._stands() or not tables or tables != self.tables:
                 self.end_idle()
             if not self.idle:
@@ -107,21 +107,23 @@ class Slot:
             self.tables = tables
             self._leave()
 
-    def connect(self, **named: Any) -> Warm:
+    def connect(self, **named: Any) -> ReusableConnection:
         """Return a pooled connection, or a new one."""
-        with _TURN:
+        with _LOCK:
             if not self.busy and self.idle and self.left != self._stands():
                 self.end_idle()
                 self.tables = b""
             if self.idle:
                 connection = self.idle.pop()
             else:
-                connection = sqlite3.connect(self.file, factory=Warm, **named | {"cached_statements": 4000})
+                connection = sqlite3.connect(
+                    self.file, factory=ReusableConnection, **named | {"cached_statements": 4000}
+                )
                 connection.slot = self
             self.busy.add(connection)
             return connection
 
-    def take_back(self, connection: Warm) -> None:
+    def take_back(self, connection: ReusableConnection) -> None:
         """Pool a released connection if it is reusable; otherwise close it and all pooled ones."""
         if self.tables and not self.shared and connection.is_as_new():
             connection.execute("PRAGMA shrink_memory")  # drop its cached pages
@@ -151,7 +153,7 @@ class Slot:
 
     def emptied(self) -> bool:
         """Clean the slot and return True if the next test can reuse it; otherwise delete it and return False."""
-        with _TURN:
+        with _LOCK:
             if self.idle and not (self.busy or self.shared):
                 for beside in self.folder.iterdir():
                     if beside.name not in (FILE, f"{FILE}-wal", f"{FILE}-shm"):
@@ -181,7 +183,7 @@ class Slot:
         return [(stat.st_ino, stat.st_mode, stat.st_size, stat.st_mtime_ns) for stat in found]
 
 
-def of(database: str) -> Slot | None:
+def find_slot(database: str) -> Slot | None:
     """Return the slot that holds this database file, or None."""
     folder, name = os.path.split(os.path.realpath(database))
     return _SLOTS.get(folder) if name == FILE else None
@@ -189,6 +191,6 @@ def of(database: str) -> Slot | None:
 
 def share_all() -> None:
     """Prepare every slot for a child process, since SQLite connections must not cross a fork."""
-    with _TURN:
+    with _LOCK:
         for slot in _SLOTS.values():
             slot.share()

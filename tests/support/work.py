@@ -10,7 +10,7 @@ from types import CodeType
 
 
 @contextmanager
-def at_most(lines: int) -> Iterator[None]:
+def line_budget(lines: int) -> Iterator[None]:
     """Fail if the block executes more than `lines` lines of Python in this thread, libraries included."""
     run, before = 0, sys.gettrace()
 
@@ -29,7 +29,7 @@ def at_most(lines: int) -> Iterator[None]:
 
 
 @contextmanager
-def called() -> Iterator[Counter[CodeType]]:
+def count_calls() -> Iterator[Counter[CodeType]]:
     """Yield a counter of the calls made in this thread during the block, keyed by code object."""
     seen: Counter[CodeType] = Counter()
     before = sys.getprofile()

@@ -17,7 +17,7 @@ import sqlalchemy as sa
 
 from micro_projects.db.engine import create_engine
 from support.databases import Databases
-from support.staging import continued
+from support.staging import resume_stage
 
 BEGAN = datetime.fromisoformat("2026-01-12T09:00+08:00")
 BATCH = 500
@@ -32,7 +32,7 @@ def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
     return databases.fresh(kind, "year", lambda empty: copy(played, empty))
 
 
-def ended(folder: Path) -> datetime:
+def ended_at(folder: Path) -> datetime:
     """Return the time at which the simulated year ended."""
     return datetime.fromisoformat((folder / "year-ended").read_text())
 
@@ -43,8 +43,8 @@ def play(folder: Path, url: str) -> None:
     from micro_projects.demo.year import Year
     from support import ballot
 
-    at = ballot.take(folder, url, _home(folder))
-    with continued(_home(folder), url, at) as stage:
+    at = ballot.copy_opening_state(folder, url, _home(folder))
+    with resume_stage(_home(folder), url, at) as stage:
         played = Year(stage, BEGAN.year)
         played.planned = BEGAN
         played.codes = {f"{played.code}-{n:03d}": idea for n, idea in enumerate(LAST_YEAR, 1)}

@@ -56,7 +56,7 @@ HEADINGS = "名称,单位,数量,单价,合价"
         ("名称,单位,数量,单价/千元,合价/千元", 2000),
     ],
 )
-def test_an_amount_is_in_the_nearest_unit_said_above_it(above: str, yuan: int) -> None:
+def test_amount_uses_nearest_unit_stated_above_it(above: str, yuan: int) -> None:
     found = read_prices(pasted(f"{above}\n凉亭,座,3,2,6\n"))
     assert ([row.cells["unit_price"] for row in found.rows], found.faults) == ([Money.yuan(yuan)], [])
 
@@ -80,7 +80,7 @@ def test_an_amount_in_any_other_unit_or_currency_is_refused(above: str) -> None:
 
 
 @pytest.mark.parametrize("above", UNIT_SAID)
-def test_a_bank_s_figures_in_any_other_unit_or_currency_are_not_in_yuan(above: str) -> None:
+def test_only_yuan_unit_labels_mark_bank_column_as_yuan(above: str) -> None:
     for unit in ("元", *OTHER_UNITS):
         sheet = Sheet("", tuple(tuple(line.split(",")) for line in above.format(unit).splitlines()))
         row = next(at for at, cells in enumerate(sheet.rows) if cells[0] == "名称")
@@ -99,19 +99,19 @@ def test_a_bank_s_figures_in_any_other_unit_or_currency_are_not_in_yuan(above: s
         "制表人：王一,审核人：李禾,2026年3月",
     ],
 )
-def test_a_foot_is_no_place(foot: str) -> None:
+def test_footer_row_is_not_read_as_an_area(foot: str) -> None:
     found = read(pasted(f"街道,社区,户数\n福田街道,莲花社区,900\n{foot}\n"), PLACES)
     assert [row.line for row in found.rows] == [2]
     assert [(note.why, note.facts) for note in found.notes] == [(PASSED, {"rows": "3"})]
 
 
-def test_communities_below_a_subtotal_are_of_the_subdistrict_beside_it() -> None:
+def test_communities_below_subtotal_inherit_its_subdistrict() -> None:
     lines = "福田街道,小计,900\n,莲花社区,900\n南园街道,小计,70\n,柳荫社区,30\n,青禾社区,40\n"
     found = read(pasted(f"街道,社区,户数\n{lines}"), PLACES)
     assert [row.cells["subdistrict"] for row in found.rows] == ["福田街道", "南园街道", ""]
 
 
-def test_a_total_is_no_resident() -> None:
+def test_total_row_is_not_read_as_a_resident() -> None:
     found = read(pasted("姓名,证件号码,户号\n计小禾,,1-101\n合计,,1户\n"), ROLL)
     assert [row.cells["name"] for row in found.rows] == ["计小禾"]
 
@@ -123,7 +123,7 @@ def test_a_total_is_not_added_to_the_price() -> None:
     assert [row.cells["item"] for row in found.rows] == ["累计流量表", "说明：铜牌"]
 
 
-def test_a_row_that_only_resembles_a_foot_is_read() -> None:
+def test_row_that_only_resembles_a_footer_is_read() -> None:
     prices = read_prices(pasted("名称,单位,数量,单价,备注\n说明：铜牌,块,1,40,注意防锈\n"))
     assert [row.cells["item"] for row in prices.rows] == ["说明：铜牌"]
     roll = read(pasted("网格,姓名,证件号码,户号\n共01,张莲,,1-101\n"), ROLL)
@@ -142,13 +142,13 @@ OWN, OTHER = "张莲,999999195603050121,13800000001", "李禾,A1234567,138000000
         f"{{}},,,,本人,,\n姓名,证件号码,电话,户号,姓名,身份证号,手机\n{OTHER},1-101,{OWN}",
     ],
 )
-def test_what_stands_under_another_person_is_not_the_residents(lines: str, whose: str) -> None:
+def test_columns_of_another_person_are_not_read_as_the_residents(lines: str, whose: str) -> None:
     found = read(pasted(lines.format(whose)), ROLL)
     assert [",".join(row.cells.values()) for row in found.rows] == [f"{OWN},1-101"]
     assert (found.faults, found.unread) == ([], [f"{whose}姓名", f"{whose}证件号码", f"{whose}电话"])
 
 
-def test_a_contacts_telephone_is_taken_only_when_told() -> None:
+def test_contact_phone_column_is_read_only_when_mapped() -> None:
     book = pasted("姓名,证件号码,户号,联系人,\n,,,关系,电话\n张莲,,1-101,女儿,13800000002\n")
     assert "phone" not in read(book, ROLL).rows[0].cells
     assert read(book, ROLL, {"联系人电话": "phone"}).rows[0].cells["phone"] == "13800000002"
@@ -163,7 +163,7 @@ def test_a_contacts_telephone_is_taken_only_when_told() -> None:
         "莲花社区,联系人,李禾,\n姓名,身份证号,手机,户号",
     ],
 )
-def test_heads_of_households_alone_and_who_sent_the_list_take_no_column_away(above: str) -> None:
+def test_household_head_and_sender_labels_do_not_hide_resident_columns(above: str) -> None:
     found = read(pasted(f"{above}\n{OWN},1-101\n"), ROLL)
     assert [",".join(row.cells.values()) for row in found.rows] == [f"{OWN},1-101"]
 
@@ -175,13 +175,13 @@ def test_another_persons_columns_end_with_the_merged_cell_over_them() -> None:
     assert [row.cells["phone"] for row in found.rows] == ["13800000001"]
 
 
-def test_a_contacts_one_column_among_headings_of_two_lines_is_not_the_residents() -> None:
+def test_contact_phone_under_two_line_heading_is_not_the_residents() -> None:
     book = pasted("姓名,证件号码,联系人,住址,\n,,电话,楼栋,户号\n张莲,,13800000002,1,1-101\n")
     assert "phone" not in read(book, ROLL).rows[0].cells
 
 
 @pytest.mark.parametrize("beside", ["户主", "与户主关系", "联系人"])
-def test_a_plain_column_of_another_person_leaves_the_telephone_beside_it(beside: str) -> None:
+def test_phone_column_next_to_another_persons_single_column_is_read(beside: str) -> None:
     found = read(pasted(f"姓名,证件号码,户号,{beside},电话\n张莲,,1-101,户主,13800000001\n"), ROLL)
     assert ([row.cells["phone"] for row in found.rows], found.unread) == (["13800000001"], [beside])
 
@@ -189,6 +189,6 @@ def test_a_plain_column_of_another_person_leaves_the_telephone_beside_it(beside:
 @pytest.mark.parametrize(
     ("beside", "below"), [("联系人", "关系"), ("配偶", "年龄"), ("家庭住址", "楼栋"), ("其他信息", "备注")]
 )
-def test_a_contacts_column_beside_another_group_is_not_the_residents(beside: str, below: str) -> None:
+def test_contact_phone_next_to_another_column_group_is_not_the_residents(beside: str, below: str) -> None:
     book = pasted(f"本人,,,联系人,{beside}\n姓名,证件号码,户号,电话,{below}\n张莲,,1-101,13800000002,\n")
     assert "phone" not in read(book, ROLL).rows[0].cells

@@ -35,7 +35,7 @@ def cells(found) -> list[tuple[str, ...]]:
     return [tuple(row.cells[key] for key in ("name", "number", "phone", "household")) for row in found.rows]
 
 
-def of(text: str | bytes, table: Table = PEOPLE, **mapping):
+def read_data(text: str | bytes, table: Table = PEOPLE, **mapping):
     return read(read_workbook(text if isinstance(text, bytes) else text.encode()), table, mapping)
 
 
@@ -59,15 +59,15 @@ def xlsx(*rows, merge: str = "", title: str = "名册", more=()) -> bytes:
 ROWS = [line.split(",") for line in LINES.splitlines()]
 
 
-def test_what_fills_up_a_cell_to_a_fixed_width_is_no_part_of_it():
+def test_nul_padding_is_stripped_from_cells():
     """NUL, as a workbook writes it: PostgreSQL holds none, and `1-101` would be two households."""
-    assert cells(of(xlsx(*([f"{cell}_x0000__x0000_" for cell in row] for row in ROWS)))) == GOOD
+    assert cells(read_data(xlsx(*([f"{cell}_x0000__x0000_" for cell in row] for row in ROWS)))) == GOOD
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16", "utf-16-le", "utf-16-be"])
 @pytest.mark.parametrize("mark", [",", "\t", ";", "，", "|"])
-def test_any_encoding_and_mark(encoding, mark):
-    found = of(LINES.replace(",", mark).replace("\n", "\r\n").encode(encoding))
+def test_text_table_is_read_in_any_encoding_and_delimiter(encoding, mark):
+    found = read_data(LINES.replace(",", mark).replace("\n", "\r\n").encode(encoding))
     assert cells(found) == GOOD
     assert not found.faults + found.notes
 
@@ -91,31 +91,31 @@ def test_any_encoding_and_mark(encoding, mark):
         ("序号," + LINES.replace("\n张", "\n1,张").replace("\n李", "\n2,李") + "3,,,,\n").encode(),
     ],
 )
-def test_headings_are_found_where_they_stand(data):
-    assert cells(of(data)) == GOOD
+def test_heading_row_is_found_in_any_position(data):
+    assert cells(read_data(data)) == GOOD
 
 
-def test_two_lines_of_headings():
+def test_two_line_headings_are_combined():
     rows = [["姓名", "证件", "", "住址", ""], ["", "类型", "号码", "户号", "电话"]]
-    found = of(xlsx(*rows, ["张莲", "身份证", "999999195603050121", "1-101", "13800000001"]))
+    found = read_data(xlsx(*rows, ["张莲", "身份证", "999999195603050121", "1-101", "13800000001"]))
     assert cells(found) == GOOD[:1]
     assert [note.facts["heading"] for note in found.notes] == ["证件类型"]
 
 
-def test_totals_signatures_and_repeated_headings_are_passed_over_and_named():
-    found = of(LINES + ROWS_AGAIN + "合计,2人,,\n,,制表人：,王一\n")
+def test_totals_signatures_and_repeated_headings_are_skipped_with_note():
+    found = read_data(LINES + ROWS_AGAIN + "合计,2人,,\n,,制表人：,王一\n")
     assert cells(found) == GOOD
     assert [note.facts["rows"] for note in found.notes] == ["4、5、6"]
 
 
-def test_a_total_in_the_column_of_numbers():
-    found = of("序号,姓名,证件号码,户号\n1,张莲,999999195603050121,1-101\n合计,1人,,\n")
+def test_total_in_row_number_column_is_skipped():
+    found = read_data("序号,姓名,证件号码,户号\n1,张莲,999999195603050121,1-101\n合计,1人,,\n")
     assert len(found.rows) == 1
     assert not found.faults
 
 
-def test_a_title_is_no_part_of_the_headings_below_it():
-    found = of(
+def test_title_row_is_not_merged_into_headings():
+    found = read_data(
         "莲花社区名册,,,,\n" + LINES.replace("户号\n", "户号,备注\n").replace("1-102\n", "1-102,搬走了\n")
     )
     assert [note.facts["heading"] for note in found.notes] == ["备注"]
@@ -124,69 +124,69 @@ def test_a_title_is_no_part_of_the_headings_below_it():
 ROWS_AGAIN = LINES.splitlines()[0] + "\n"
 
 
-def test_a_merged_cell_holds_for_each_of_its_rows():
+def test_merged_cell_applies_to_each_of_its_rows():
     rows = [*ROWS[:2], ["李禾", "999999198807210215", "", None]]
-    found = of(xlsx(*rows, merge="D2:D3"))
+    found = read_data(xlsx(*rows, merge="D2:D3"))
     assert [row.cells["household"] for row in found.rows] == ["1-101", "1-101"]
     assert [note.facts["heading"] for note in found.notes] == ["户号"]
-    found = of(LINES.replace("1-102", ""))
+    found = read_data(LINES.replace("1-102", ""))
     assert "取消合并" in found.faults[0].why
 
 
-def test_rows_are_counted_as_the_spreadsheet_shows_them():
-    found = of('姓名,证件号码,"电\n话",户号\n\n张莲,999999195603050121,,1-101\n李禾,x,,1-102\n')
+def test_reported_row_numbers_match_spreadsheet():
+    found = read_data('姓名,证件号码,"电\n话",户号\n\n张莲,999999195603050121,,1-101\n李禾,x,,1-102\n')
     assert [row.line for row in found.rows] == [3]
     assert [fault.line for fault in found.faults] == [4]
 
 
-def test_nothing_is_dropped_in_silence():
+def test_unread_columns_and_extra_cells_are_reported():
     text = LINES.replace("户号\n", "户号,备注\n").replace("1-102\n", "1-102,搬走了\n")
-    assert [note.facts["heading"] for note in of(text).notes] == ["备注"]
-    assert not of(text, 备注="").notes
+    assert [note.facts["heading"] for note in read_data(text).notes] == ["备注"]
+    assert not read_data(text, 备注="").notes
     strict = Table(PEOPLE.columns, strict=True)
     with pytest.raises(Refused) as refused:
-        of(text, strict)
+        read_data(text, strict)
     assert refused.value.facts["heading"] == "备注"
-    beyond = of(LINES.replace("13800000001", "13800000001,13900000001"))
+    beyond = read_data(LINES.replace("13800000001", "13800000001,13900000001"))
     assert [fault.line for fault in beyond.faults] == [2]
     assert "逗号" in beyond.faults[0].why
-    bare = of(xlsx(ROWS[0], [*ROWS[1], "搬走了"]))
+    bare = read_data(xlsx(ROWS[0], [*ROWS[1], "搬走了"]))
     assert bare.faults[0].facts["cell"] == "E2"
 
 
-def test_a_column_told_by_hand():
+def test_unknown_heading_can_be_mapped_manually():
     text = LINES.replace("户号", "门牌")
     with pytest.raises(Refused) as refused:
-        of(text)
+        read_data(text)
     assert refused.value.facts["missing"] == "户号"
     assert "门牌" in refused.value.facts["there"]
-    assert cells(of(text, 门牌="household")) == GOOD
+    assert cells(read_data(text, 门牌="household")) == GOOD
 
 
-def test_a_heading_that_stands_twice():
+def test_duplicate_heading_is_refused_unless_values_agree():
     text = "姓名,证件号码,户号,户号\n张莲,999999195603050121,1-101,1-102\n"
     with pytest.raises(Refused) as refused:
-        of(text)
+        read_data(text)
     assert refused.value.refusal.code == "column_twice"
-    assert not of(text.replace("1-102", "1-101")).faults
+    assert not read_data(text.replace("1-102", "1-101")).faults
 
 
-def test_which_sheet():
+def test_sheet_is_chosen_by_content_or_name_and_ambiguity_is_refused():
     other = [["说明"], ["请填写名册"]]
-    assert cells(of(xlsx(*ROWS, more=[("说明", other), ("空表", ROWS[:1])]))) == GOOD
+    assert cells(read_data(xlsx(*ROWS, more=[("说明", other), ("空表", ROWS[:1])]))) == GOOD
     twice = xlsx(*ROWS, more=[("去年", ROWS)])
     with pytest.raises(Refused) as refused:
-        of(twice)
+        read_data(twice)
     assert refused.value.facts["sheets"] == "名册、去年"
-    assert cells(of(twice, Table(PEOPLE.columns, sheets=("名册",)))) == GOOD
+    assert cells(read_data(twice, Table(PEOPLE.columns, sheets=("名册",)))) == GOOD
 
 
-def test_ods_and_old_excel():
-    assert cells(of(ods(ROWS))) == GOOD
-    assert cells(of((Path(__file__).parent / "roll.xls").read_bytes())) == GOOD
+def test_ods_and_xls_files_are_read():
+    assert cells(read_data(ods(ROWS))) == GOOD
+    assert cells(read_data((Path(__file__).parent / "roll.xls").read_bytes())) == GOOD
 
 
-def test_pasted_rows():
+def test_pasted_tab_separated_rows_are_read():
     assert cells(read(pasted(LINES.replace(",", "\t")), PEOPLE)) == GOOD
 
 
@@ -223,7 +223,7 @@ def test_pasted_rows():
         (kinds.YES_NO, "0.0", False),
     ],
 )
-def test_cells_by_kind(kind, cell, value):
+def test_cells_are_parsed_by_column_type(kind, cell, value):
     assert kind.read(cell, kinds.ColumnFormat("")) == value
 
 
@@ -250,15 +250,15 @@ def test_cells_by_kind(kind, cell, value):
         (kinds.ACCOUNT, "7.559E+17", kinds.LOST),
     ],
 )
-def test_what_a_spreadsheet_spoilt_is_named(kind, cell, why):
+def test_cells_mangled_by_spreadsheet_give_specific_errors(kind, cell, why):
     with pytest.raises(kinds.CellError) as wrong:
         kind.read(cell, kinds.ColumnFormat(""))
     assert wrong.value.why == why
 
 
-def test_ten_thousands_where_the_heading_says_so():
+def test_amount_is_scaled_when_heading_says_ten_thousand_yuan():
     text = LINES.replace("户号\n", "户号,金额（万元）\n").replace("1-101\n", "1-101,0.4\n")
-    assert of(text).rows[0].cells["paid"] == Money.yuan(4000)
+    assert read_data(text).rows[0].cells["paid"] == Money.yuan(4000)
 
 
 CONTENT = """<?xml version="1.0" encoding="UTF-8"?><office:document-content
@@ -288,7 +288,7 @@ def ods(rows, times: int = 1) -> bytes:
     return kept.getvalue()
 
 
-def lying() -> bytes:
+def xlsx_with_wrong_size() -> bytes:
     """A sheet that declares one byte less than it unpacks to."""
     good = xlsx(*ROWS)
     packed = zipfile.ZipFile(io.BytesIO(good)).getinfo("xl/worksheets/sheet1.xml")
@@ -296,7 +296,7 @@ def lying() -> bytes:
     return good.replace(size, (packed.file_size - 1).to_bytes(4, "little"))
 
 
-def far_away() -> bytes:
+def xlsx_with_distant_cell() -> bytes:
     book = openpyxl.Workbook()
     book.active["A1"], book.active["XFD1048576"] = "姓名", "x"
     kept = io.BytesIO()
@@ -311,8 +311,8 @@ def far_away() -> bytes:
         (b"%PDF-1.7", "not_a_table"),
         (b"\xd0\xcf\x11\xe0" + bytes(508), "not_a_table"),
         (b"PK\x03\x04" + bytes(100), "not_a_table"),
-        (lying(), "not_a_table"),
-        (far_away(), "table_too_big"),
+        (xlsx_with_wrong_size(), "not_a_table"),
+        (xlsx_with_distant_cell(), "table_too_big"),
         (ods(ROWS, 900_000), "table_too_big"),
         (b"\x00\x01\x02\xff\xfe" * 20, "not_csv"),
         (('姓名,证件号码,户号\n"张莲,1,2\n' + "李禾,1,2\n" * 9).encode(), "open_quote"),
@@ -320,35 +320,35 @@ def far_away() -> bytes:
         ("一,二\n1,2\n".encode(), "no_column"),
     ],
 )
-def test_what_cannot_be_read_is_refused_with_the_cause(data, code):
+def test_unreadable_file_is_refused_with_cause(data, code):
     with pytest.raises(Refused) as refused:
-        of(data)
+        read_data(data)
     assert refused.value.refusal.code == code
 
 
-def test_a_formula_without_its_result_matters_only_where_it_is_read():
+def test_formula_without_cached_value_is_an_error_only_in_used_cells():
     total = ["合计", "", "", "=COUNTA(D2:D3)"]
-    assert cells(of(xlsx(*ROWS, total))) == GOOD
+    assert cells(read_data(xlsx(*ROWS, total))) == GOOD
     sheet = ("辖区", [["社区", "户数"], ["柳荫社区", "=SUM(A1:A2)"]])
-    assert cells(of(xlsx(*ROWS, more=[sheet]))) == GOOD
-    found = of(xlsx(*ROWS, ["张莲", "=B2", "", "1"]))
+    assert cells(read_data(xlsx(*ROWS, more=[sheet]))) == GOOD
+    found = read_data(xlsx(*ROWS, ["张莲", "=B2", "", "1"]))
     assert [(fault.line, "公式" in fault.why) for fault in found.faults] == [(4, True)]
 
 
-def test_more_rows_than_a_table_may_have():
+def test_table_over_row_limit_is_refused():
     with pytest.raises(Refused) as refused:
-        of(LINES, Table(PEOPLE.columns, most=1))
+        read_data(LINES, Table(PEOPLE.columns, most=1))
     assert refused.value.facts == {"rows": 2, "most": 1}
 
 
-def test_a_cell_filled_up_with_nothing_is_no_other_encoding() -> None:
+def test_nul_padding_is_not_mistaken_for_utf16() -> None:
     text = "姓名,户号\n" + "".join(f"张一{n},1-{n}\n" for n in range(40))
     assert decoded(text.encode().replace("张一1,".encode(), "张一1\0,".encode())) == text
     for encoding in ("utf-16-le", "utf-16-be"):  # 一 has a zero byte too
         assert decoded(text.encode(encoding)) == text
 
 
-def test_hidden_and_struck_rows_in_ods_html_and_rich_text():
+def test_hidden_and_struck_rows_are_skipped_in_ods_html_and_rich_text():
     book = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(ods(ROWS))) as plain, zipfile.ZipFile(book, "w") as hiding:
         for name in plain.namelist():
@@ -361,10 +361,10 @@ def test_hidden_and_struck_rows_in_ods_html_and_rich_text():
         html.replace("李禾", "<s>李禾</s>"),
         xlsx(*ROWS[:2], [struck, *ROWS[2][1:]]),
     ):
-        found = of(data)
+        found = read_data(data)
         assert (cells(found), found.notes[0].facts["rows"]) == (GOOD[:1], "3")
 
 
-def test_trailing_commas_and_rows_without_headings():
-    assert cells(of(LINES.replace("1-101", "1-101,,") + "合计,2人,\n")) == GOOD
-    assert cells(of(LINES.partition("\n")[2], **{"@D": "household"})) == GOOD
+def test_trailing_commas_and_missing_headings_are_tolerated():
+    assert cells(read_data(LINES.replace("1-101", "1-101,,") + "合计,2人,\n")) == GOOD
+    assert cells(read_data(LINES.partition("\n")[2], **{"@D": "household"})) == GOOD

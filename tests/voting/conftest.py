@@ -12,19 +12,19 @@ from micro_projects.community.people.actions import hash_password
 from micro_projects.demo.founding import Founded, found
 from micro_projects.kernel.clock import ManualClock
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
-from support.voting import Story
+from support.kept import cached_state
+from support.voting import VotingScenario
 
 PASSWORD = "a password for tests only"
 
 
 @pytest.fixture
-def story(inside: Flask, clock: ManualClock) -> Story:
+def story(inside: Flask, clock: ManualClock) -> VotingScenario:
     """The district, founded; nothing else has happened."""
-    return Story(inside, clock, _founded())
+    return VotingScenario(inside, clock, _founded())
 
 
-@kept
+@cached_state
 def _founded() -> Founded:
     with begin_write() as now:
         return found(now, hash_password(PASSWORD))
@@ -56,8 +56,8 @@ def sees(client, sign_in) -> Callable[[str, str], str]:  # type: ignore[no-untyp
 
 
 @pytest.fixture
-@kept
-def frozen(story: Story) -> Story:
+@cached_state
+def frozen(story: VotingScenario) -> VotingScenario:
     """Three proposals on the ballot of a frozen round."""
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -66,8 +66,8 @@ def frozen(story: Story) -> Story:
 
 
 @pytest.fixture
-@kept
-def voting(frozen: Story) -> Story:
+@cached_state
+def voting(frozen: VotingScenario) -> VotingScenario:
     """The round is open."""
     frozen.to(frozen.round.opens_at)
     assert frozen.round.state == "open"

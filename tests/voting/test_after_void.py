@@ -16,21 +16,23 @@ from micro_projects.voting.groups import actions as groups
 from micro_projects.voting.results import actions as results
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 CYCLE, FIRST = "/c/FT-LH/2026", "/rounds/FT-LH-2026-R1"
 
 
-def refuse(story: Story, code: str, who: str) -> None:
+def refuse(story: VotingScenario, code: str, who: str) -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
     with begin_write() as now:
         ruling = decision_actions.Ruling(False, "〔2026〕2号", now.date(), "权属", ground="title")
         decide(story.actor(who), proposals.by_code(code), ruling, now)
 
 
-def five_thousand_left(story: Story, third: int = 15_000, *, with_district: bool = False) -> list[str]:
+def void_round_with_5000_left(
+    story: VotingScenario, third: int = 15_000, *, with_district: bool = False
+) -> list[str]:
     """Of ¥90,000 the first is approved, the second too or with the district; the third lost, and the round is void."""
     caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
     story.open_cycle(pool=100_000_00, caps=caps, overshoot=400)
@@ -38,21 +40,23 @@ def five_thousand_left(story: Story, third: int = 15_000, *, with_district: bool
     story.freeze()
     a, b, c = codes = story.codes
     notice = voids.adopted(story, [[a, b]] * 17)
-    voids.take_up_last(story, objection := voids.object_to(story, notice, c))
+    voids.acknowledge_at_deadline(story, objection := voids.object_to(story, notice, c))
     story.to(notice.gate_unconfirmed_at)
     voids.approve(story, a)
     if with_district:
         refuse(story, b, "officer")
         with begin_write() as now:
-            decision_actions.asked(proposals.by_code(b).id, True, story.actor("moderator"), now)
+            decision_actions.record_referral_vote(
+                proposals.by_code(b).id, True, story.actor("moderator"), now
+            )
     else:
         voids.approve(story, b)
     voids.uphold(story, objection)
     return codes
 
 
-def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) -> None:
-    *_, c = five_thousand_left(story)
+def test_no_repeat_round_when_remaining_budget_covers_no_proposal(story: VotingScenario, sees) -> None:
+    *_, c = void_round_with_5000_left(story)
     assert "会重新投票" not in sees("resident01", FIRST)
     story.pass_days(1)
     assert (story.round.number, proposals.by_code(c).state) == (1, "not_funded")
@@ -66,17 +70,17 @@ def test_no_round_is_held_over_less_than_any_proposal_costs(story: Story, sees) 
 
 
 @pytest.mark.parametrize("cost", [5_000, 5_200], ids=["to the fen", "with the allowance"])
-def test_one_is_held_for_what_can_just_be_paid(story: Story, cost: int) -> None:
-    *_, c = five_thousand_left(story, cost)
+def test_repeat_round_is_held_when_a_proposal_just_fits_remaining_budget(
+    story: VotingScenario, cost: int
+) -> None:
+    *_, c = void_round_with_5000_left(story, cost)
     story.pass_days(1)
     voids.adopted(story, [[c]] * 20)
     assert (story.round.number, proposals.by_code(c).state) == (2, "selected")
 
 
-def test_a_silent_district_sees_what_it_holds_and_holds_it_no_longer_than_thirty_days(
-    story: Story, sees
-) -> None:
-    _, b, c = five_thousand_left(story, with_district=True)
+def test_pending_district_review_delays_repeat_round_at_most_thirty_days(story: VotingScenario, sees) -> None:
+    _, b, c = void_round_with_5000_left(story, with_district=True)
     story.pass_days(1)
     assert "FT-LH-2026-R1已经作废，能不能重新表决在等区里复议" in sees("district", "/desk")
     for address in (FIRST, f"/proposals/{c}"):
@@ -96,7 +100,7 @@ def test_a_silent_district_sees_what_it_holds_and_holds_it_no_longer_than_thirty
     assert (story.round.number, funds.balance(story.cycle.id, "pool")) == (1, Money.yuan(40_000))
 
 
-def test_what_is_not_ready_does_not_put_the_next_round_off_beyond_thirty_days(story: Story) -> None:
+def test_unready_proposal_does_not_delay_repeat_round_beyond_thirty_days(story: VotingScenario) -> None:
     story.open_cycle(freeze_days=90)
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -107,9 +111,7 @@ def test_what_is_not_ready_does_not_put_the_next_round_off_beyond_thirty_days(st
     assert (story.round.number, story.round.opens_at <= latest) == (2, True)
 
 
-def test_a_round_that_the_council_voided_promises_a_vote_only_while_one_is_to_come(
-    voting: Story, sees
-) -> None:
+def test_void_round_page_announces_repeat_vote_only_until_it_is_held(voting: VotingScenario, sees) -> None:
     voids.void(voting)
     assert "会重新投票" in sees("resident02", FIRST)
     voting.pass_days(1)
@@ -117,7 +119,9 @@ def test_a_round_that_the_council_voided_promises_a_vote_only_while_one_is_to_co
     assert "会重新投票" not in sees("resident02", FIRST)
 
 
-def test_nor_where_the_council_resolves(story: Story, sees) -> None:
+def test_void_council_round_page_announces_new_council_decision_not_ballot(
+    story: VotingScenario, sees
+) -> None:
     story.open_cycle(resolve_by="council")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -126,14 +130,14 @@ def test_nor_where_the_council_resolves(story: Story, sees) -> None:
     assert ("会重新投票" in page, "会重新交付表决" in page) == (False, True)
 
 
-def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees) -> None:
-    *_, c = five_thousand_left(story, with_district=True)
+def test_proposal_timeline_does_not_mention_repeat_vote_never_held(story: VotingScenario, sees) -> None:
+    *_, c = void_round_with_5000_left(story, with_district=True)
     story.to(story.clock.now() + timedelta(days=30))
     page = sees("resident02", f"/proposals/{c}")
     assert (page.count("居民投票未入选"), page.count("没有重新表决，这一批不办")) == (1, 1)
 
 
-def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
+def test_proposal_excluded_by_group_shows_that_reason_not_lack_of_money(story: VotingScenario, sees) -> None:
     story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
     a, b, c = (
         proposal.code for proposal in story.advance({"花园凉亭": 85_000, "花园座椅": 3_000, "健身角": 15_000})
@@ -142,7 +146,7 @@ def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story,
         groups.make(story.actor("moderator"), story.cycle, "同一个花园", [a, b], now)
     story.freeze()
     notice = voids.adopted(story, [[a]] * 17)
-    voids.take_up_last(story, objection := voids.object_to(story, notice, c))
+    voids.acknowledge_at_deadline(story, objection := voids.object_to(story, notice, c))
     story.to(notice.gate_unconfirmed_at)
     voids.approve(story, a)
     voids.uphold(story, objection)
@@ -152,8 +156,8 @@ def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story,
 
 
 @pytest.mark.parametrize(("who", "again"), [("residents", "内重新投票"), ("council", "内重新表决")])
-def test_a_motion_to_void_and_the_log_promise_what_is_repeated(
-    story: Story, sees, who: str, again: str
+def test_void_motion_and_log_name_the_kind_of_vote_to_be_repeated(
+    story: VotingScenario, sees, who: str, again: str
 ) -> None:
     story.open_cycle(resolve_by=who)
     story.advance({"长者饭堂": 60_000})

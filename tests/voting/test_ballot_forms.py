@@ -14,7 +14,7 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, record_content
 from micro_projects.voting.rounds.ballot_rules import Terms
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -25,7 +25,7 @@ def terms(form: str) -> Terms:
     return Terms(form, COSTS, most=2, points=5, budget=80)
 
 
-def code_of(form: str, ballot: Ballot) -> str:
+def refusal_code(form: str, ballot: Ballot) -> str:
     with pytest.raises(Refused) as caught:
         ballot_rules.require_ballot(terms(form), ballot)
     return caught.value.refusal.code
@@ -40,7 +40,7 @@ def code_of(form: str, ballot: Ballot) -> str:
         ("points", Ballot(("c", "a", "b"), (1, 0, 4)), Ballot(("b", "c"), (4, 1))),
     ],
 )
-def test_a_ballot_has_one_form(form: str, given: Ballot, kept: Ballot) -> None:
+def test_valid_ballot_is_normalised(form: str, given: Ballot, kept: Ballot) -> None:
     assert ballot_rules.require_ballot(terms(form), given) == kept
 
 
@@ -59,11 +59,11 @@ def test_a_ballot_has_one_form(form: str, given: Ballot, kept: Ballot) -> None:
         *((form, Ballot(()), "nothing_chosen") for form in ballot_rules.FORMS),
     ],
 )
-def test_what_a_form_refuses(form: str, ballot: Ballot, code: str) -> None:
-    assert code_of(form, ballot) == code
+def test_invalid_ballot_is_refused_with_specific_code(form: str, ballot: Ballot, code: str) -> None:
+    assert refusal_code(form, ballot) == code
 
 
-def test_places_and_points_as_people_type_them() -> None:
+def test_typed_ranks_and_points_are_parsed_or_refused() -> None:
     assert ballot_rules.ranked_as_typed({"a": " 3", "b": "", "c": "１"}) == Ballot(("c", "a"))
     assert ballot_rules.points_as_typed({"a": "2 ", "b": "", "c": "0"}) == Ballot(("a", "c"), (2, 0))
     for typed in ("first", "-1", "1.5", "0", "9" * 5000, "1_0"):
@@ -84,7 +84,7 @@ def test_places_and_points_as_people_type_them() -> None:
     st.sampled_from(sorted(ballot_rules.FORMS)),
     st.dictionaries(st.sampled_from("abcz"), st.text("012a -", max_size=3)),
 )
-def test_whatever_is_typed_is_a_ballot_in_its_form_or_refused(form: str, typed: dict[str, str]) -> None:
+def test_any_typed_input_gives_normalised_ballot_or_refusal(form: str, typed: dict[str, str]) -> None:
     read = ballot_rules.points_as_typed if form == "points" else ballot_rules.ranked_as_typed
     try:
         ballot = ballot_rules.require_ballot(terms(form), read(typed))
@@ -104,8 +104,8 @@ VOTES: dict[str, tuple[dict[str, object], Callable[[str, str, str], dict[str, ob
 
 
 @pytest.mark.parametrize("form", sorted(VOTES))
-def test_from_the_pack_to_the_result(
-    story: Story, client: Client, sign_in: Callable[[str], None], form: str
+def test_each_ballot_form_is_cast_on_web_and_scored(
+    story: VotingScenario, client: Client, sign_in: Callable[[str], None], form: str
 ) -> None:
     ruleset, posted, scores = VOTES[form]
     story.open_cycle(ballot_form=form, rule="greedy", **ruleset)

@@ -8,12 +8,12 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects.community.journal.models import JournalEntry
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.compat.legacy import voting
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import ContentPart, LogEntry, Lot
+from micro_projects.disclosure.log.models import ContentPart, LogEntry, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
@@ -26,28 +26,28 @@ from micro_projects.voting.samples.models import MarkSample
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
 from support.terms import takes_office
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
 @pytest.fixture
-def closed(voting: Story) -> Story:
+def closed(voting: VotingScenario) -> VotingScenario:
     """Twenty ballots; closed and counted."""
     voting.cast_many([[voting.codes[0]]] * 20)
     voting.close()
     return voting
 
 
-def drawn(story: Story, size: int) -> MarkSample:
+def draw_sample(story: VotingScenario, size: int) -> MarkSample:
     """A sample whose lot was drawn."""
     with begin_write() as now:
         sample = sample_actions.draw(story.actor("auditor"), story.round, size, now)
-    draw = db.session.get_one(Lot, sample.lot_id)
+    draw = db.session.get_one(RandomDraw, sample.lot_id)
     story.to(draw.number_due_at)
     for login in ("moderator", "affairs"):
         with begin_write() as now:
-            lots.enter_number(story.actor(login), db.session.get_one(Lot, sample.lot_id), "4711", now)
+            lots.enter_number(story.actor(login), db.session.get_one(RandomDraw, sample.lot_id), "4711", now)
     return sample
 
 
@@ -62,8 +62,8 @@ def facts(kind: str) -> dict[str, Any]:
     return dict(value)
 
 
-def test_the_population_is_every_mark_that_the_root_of_closing_names(closed: Story) -> None:
-    sample = drawn(closed, 5)
+def test_sample_population_matches_voter_marks_committed_at_closing(closed: VotingScenario) -> None:
+    sample = draw_sample(closed, 5)
     prepared = facts("lot.prepared")
     assert len(prepared["codes"]) == sample.population == 20
     leaves = (merkle.leaf_hash(bytes.fromhex(code)) for code in sorted(prepared["codes"]))
@@ -72,13 +72,13 @@ def test_the_population_is_every_mark_that_the_root_of_closing_names(closed: Sto
     order = facts("lot.drawn")["order"]
     marks = sample_queries.fingerprints(closed.round.id)
     assert [row.entry_id for row in asked] == [marks[code] for code in order[:5]]
-    sent = db.session.scalars(select(Letter).where(Letter.url.endswith("/asked"))).all()
+    sent = db.session.scalars(select(Notification).where(Notification.url.endswith("/asked"))).all()
     assert [notification.weight for notification in sent] == [DEADLINE] * 5
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_a_sample_may_be_of_all_who_voted_in_the_largest_community(voting: Story) -> None:
+def test_voter_lookup_handles_ninety_thousand_ids(voting: VotingScenario) -> None:
     """No database takes so many values in one statement."""
     first, last = sorted(
         (papers.entry_of(voting, f"resident0{n}") for n in (1, 2)), key=lambda entry: entry.id
@@ -87,8 +87,8 @@ def test_a_sample_may_be_of_all_who_voted_in_the_largest_community(voting: Story
     assert households.people_of(voting.round.id, chosen) == [first.person_id, last.person_id]
 
 
-def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story) -> None:
-    sample = drawn(closed, 4)
+def test_sampled_voter_answers_once_and_only_totals_are_published(closed: VotingScenario) -> None:
+    sample = draw_sample(closed, 4)
     people = list(
         voting.samples_person_of([row.entry_id for row in sample_queries.asked(sample.id)]).values()
     )
@@ -120,14 +120,14 @@ def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story
     assert figures == {"population": 20, "asked": 4, "confirmed": 2, "denied": 1, "unreached": 1}
     finding = db.session.execute(text("SELECT about_code, severity, raised_as FROM finding")).one()
     assert tuple(finding) == (closed.round.code, "serious", "auditor")
-    rows = db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "sample.answer")).all()
+    rows = db.session.scalars(select(AuditEntry.facts).where(AuditEntry.act == "sample.answer")).all()
     assert rows
     assert not any("yes" in row or '"no"' in row for row in rows)
     with pytest.raises(Refused, match="sample_reported"), begin_write() as now:
         sample_actions.report(auditor, closed.round, sample.number, now)
 
 
-def test_nobody_but_an_auditor_draws_and_nothing_while_people_vote(voting: Story) -> None:
+def test_only_auditor_can_draw_sample_and_only_after_closing(voting: VotingScenario) -> None:
     voting.cast("resident01", voting.codes[0])
     with pytest.raises(Refused, match="marks_still_change"), begin_write() as now:
         sample_actions.draw(voting.actor("auditor"), voting.round, 1, now)
@@ -141,8 +141,8 @@ def test_nobody_but_an_auditor_draws_and_nothing_while_people_vote(voting: Story
             sample_actions.draw(voting.actor("auditor"), voting.round, size, now)
 
 
-def test_the_database_keeps_a_sample_as_drawn(closed: Story) -> None:
-    sample = drawn(closed, 2)
+def test_database_rejects_changes_to_drawn_sample(closed: VotingScenario) -> None:
+    sample = draw_sample(closed, 2)
     with begin_write() as now:
         sample_actions.record(closed.actor("auditor"), closed.round, sample.number, 1, "yes", now)
     insert = "INSERT INTO mark_asked (sample_id, rank, entry_id) SELECT sample_id, 3, {entry} FROM mark_asked WHERE rank = 1"
@@ -160,8 +160,8 @@ def test_the_database_keeps_a_sample_as_drawn(closed: Story) -> None:
             plain.execute(text(statement))
 
 
-def test_pages_show_figures_to_all_and_the_drawn_to_the_auditor_only(
-    closed: Story, client: Any, sign_in: Any
+def test_sample_totals_are_public_and_sampled_voters_visible_only_to_auditor(
+    closed: VotingScenario, client: Any, sign_in: Any
 ) -> None:
     address = f"/rounds/{closed.round.code}/samples"
     assert "还没有抽查过" in client.get(address).get_data(as_text=True)
@@ -170,10 +170,10 @@ def test_pages_show_figures_to_all_and_the_drawn_to_the_auditor_only(
     assert client.post(address, data={"size": "3"}).status_code == 303
     sample = db.session.scalars(select(MarkSample)).one()
     assert "还没有抽签" in client.get(f"{address}/1").get_data(as_text=True)
-    closed.to(db.session.get_one(Lot, sample.lot_id).number_due_at)
+    closed.to(db.session.get_one(RandomDraw, sample.lot_id).number_due_at)
     for login in ("moderator", "affairs"):
         with begin_write() as now:
-            lots.enter_number(closed.actor(login), db.session.get_one(Lot, sample.lot_id), "4711", now)
+            lots.enter_number(closed.actor(login), db.session.get_one(RandomDraw, sample.lot_id), "4711", now)
     sign_in("auditor")  # the session is a day old
     for rank, given in ((1, "yes"), (2, "no"), (3, "unreached")):
         assert client.post(f"{address}/1/{rank}/{given}").status_code == 303
@@ -190,8 +190,8 @@ def test_pages_show_figures_to_all_and_the_drawn_to_the_auditor_only(
     assert client.get(f"/rounds/{closed.round.code}/asked").status_code == 200
 
 
-def test_doctor_sees_marks_that_were_left_out_of_the_draw(closed: Story) -> None:
-    drawn(closed, 3)
+def test_doctor_reports_voters_left_out_of_sample_draw(closed: VotingScenario) -> None:
+    draw_sample(closed, 3)
     assert list(keeper_checks.samples()) == []
     with db.engine.begin() as plain:  # somebody who owns the database took its guard away
         plain.execute(text("DROP TRIGGER lot_place_no_delete"))
@@ -203,8 +203,8 @@ def test_doctor_sees_marks_that_were_left_out_of_the_draw(closed: Story) -> None
     assert any("others are asked" in what for what in messages)
 
 
-def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client: Any, sign_in: Any) -> None:
-    samples = [drawn(closed, 20) for _ in range(3)]
+def test_one_answer_applies_to_all_pending_samples(closed: VotingScenario, client: Any, sign_in: Any) -> None:
+    samples = [draw_sample(closed, 20) for _ in range(3)]
     entry = closed.actor("resident01").roll_entry(closed.founded.community)
     rows = [
         next(row for row in sample_queries.asked(sample.id) if row.entry_id == entry) for sample in samples
@@ -221,8 +221,8 @@ def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client:
     assert client.post(here, data={"answer": "yes"}).status_code == 409
 
 
-def test_a_sample_is_still_found_and_finished_after_a_void(closed: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
-    drawn(closed, 1)
+def test_sample_can_be_completed_after_round_is_voided(closed: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+    draw_sample(closed, 1)
     own = f"/rounds/{closed.round.code}"
     voids.void(closed, "roll")
     assert f'href="{own}/samples"' in client.get(own).text
@@ -234,10 +234,10 @@ def test_a_sample_is_still_found_and_finished_after_a_void(closed: Story, client
     assert client.post(f"{own}/samples/1/report").status_code == 303
 
 
-def test_an_auditor_who_works_in_the_community_has_no_hand_in_its_sample(
-    closed: Story, client: Any, sign_in: Any
+def test_auditor_on_community_staff_cannot_work_on_its_sample(
+    closed: VotingScenario, client: Any, sign_in: Any
 ) -> None:
-    drawn(closed, 2)
+    draw_sample(closed, 2)
     takes_office(closed.founded, "worker1", "auditor", "FT-LH")
     at = f"/rounds/{closed.round.code}/samples"
     sign_in("worker1")

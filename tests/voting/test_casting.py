@@ -16,25 +16,25 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from micro_projects.web.transactions import begin_write
-from support.crowd import PATIENCE
-from support.voting import Story
+from support.crowd import TIMEOUT
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.database_specific
 
 
-def refused(story: Story, login: str, *codes: str) -> str:
+def refusal_code(story: VotingScenario, login: str, *codes: str) -> str:
     with pytest.raises(Refused) as caught:
         story.cast(login, *codes)
     return caught.value.refusal.code
 
 
-def put(row: RollMark | SealedBallot) -> None:
+def insert_row(row: RollMark | SealedBallot) -> None:
     with begin_write():
         db.session.add(row)
         db.session.flush()
 
 
-def test_one_voter_one_ballot_and_the_last_counts(voting: Story) -> None:
+def test_voting_again_replaces_earlier_ballot(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     voting.cast("resident01", a)
     first = queries.sealed(voting.round.id)
@@ -49,52 +49,52 @@ def test_one_voter_one_ballot_and_the_last_counts(voting: Story) -> None:
     assert votes == {a: 20, b: 1, c: 1}
 
 
-def test_in_time_is_before_the_closing_instant(voting: Story) -> None:
+def test_ballot_is_accepted_until_just_before_closing_time(voting: VotingScenario) -> None:
     a = voting.codes[0]
     closes = voting.round.closes_at
     voting.clock.move_to(closes - timedelta(microseconds=1))
     voting.cast("resident01", a)
     voting.clock.move_to(closes)
     assert voting.round.state == "open"  # the clock has not come by yet
-    assert refused(voting, "resident02", a) == "round_closed"
-    assert refused(voting, "resident01", a) == "round_closed"
+    assert refusal_code(voting, "resident02", a) == "round_closed"
+    assert refusal_code(voting, "resident01", a) == "round_closed"
 
 
-def test_not_before_the_opening_instant(frozen: Story) -> None:
-    assert refused(frozen, "resident01", frozen.codes[0]) == "round_not_open"
+def test_ballot_before_opening_is_refused(frozen: VotingScenario) -> None:
+    assert refusal_code(frozen, "resident01", frozen.codes[0]) == "round_not_open"
 
 
-def test_what_a_ballot_may_say(voting: Story) -> None:
+def test_empty_ballot_and_unknown_project_are_refused(voting: VotingScenario) -> None:
     a, b, c = voting.codes
-    assert refused(voting, "resident01") == "nothing_chosen"
-    assert refused(voting, "resident01", a, "FT-LH-2020-001") == "not_on_ballot"
+    assert refusal_code(voting, "resident01") == "nothing_chosen"
+    assert refusal_code(voting, "resident01", a, "FT-LH-2020-001") == "not_on_ballot"
     voting.cast("resident01", a, b, c, a)  # the same twice is once
-    assert not queries.mine_of(voting.round.id, None).voter
+    assert not queries.get_voter_status(voting.round.id, None).voter
 
 
-def test_more_than_allowed(story: Story) -> None:
+def test_ballot_with_too_many_choices_is_refused(story: VotingScenario) -> None:
     story.open_cycle(ballot_choices=2)
     story.advance({"一": 10_000, "二": 20_000, "三": 30_000})
     story.freeze()
     story.to(story.round.opens_at)
-    assert refused(story, "resident01", *story.codes) == "too_many"
+    assert refusal_code(story, "resident01", *story.codes) == "too_many"
     assert not queries.turnout(story.round.id)
 
 
-def test_only_who_stood_on_the_roll_when_it_was_frozen(voting: Story) -> None:
+def test_only_residents_on_frozen_roll_can_vote(voting: VotingScenario) -> None:
     a = voting.codes[0]
-    assert refused(voting, "neighbour01", a) == "not_voter"
-    assert refused(voting, "officer", a) == "not_voter"
+    assert refusal_code(voting, "neighbour01", a) == "not_voter"
+    assert refusal_code(voting, "officer", a) == "not_voter"
     with begin_write() as now:
         person = voting.actor("worker1")
         entry = RollEntry(
             code="late", place_id=voting.founded.community, person_id=person.id, household="", added_at=now
         )
         db.session.add(entry)
-    assert refused(voting, "worker1", a) == "not_voter"
+    assert refusal_code(voting, "worker1", a) == "not_voter"
 
 
-def test_who_was_taken_off_the_roll_since_still_votes(voting: Story) -> None:
+def test_resident_removed_from_roll_after_freezing_can_still_vote(voting: VotingScenario) -> None:
     with begin_write() as now:
         entry = db.session.get_one(RollEntry, voting.actor("resident01").rolls[0].entry_id)
         entry.removed_at = now
@@ -103,7 +103,7 @@ def test_who_was_taken_off_the_roll_since_still_votes(voting: Story) -> None:
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
-def test_the_database_itself_refuses(voting: Story) -> None:
+def test_database_rejects_invalid_ballot_rows_and_round_changes(voting: VotingScenario) -> None:
     round_ = voting.round
     voting.cast("resident01", voting.codes[0])
     entry = voting.actor("resident01").roll_entry(round_.place_id)
@@ -113,7 +113,7 @@ def test_the_database_itself_refuses(voting: Story) -> None:
     unmarked = SealedBallot(round_id=round_.id, entry_id=entry + 5, sealed=b"", salt=b"")
     for row in (twice, unlisted, unmarked):
         with pytest.raises(IntegrityError):
-            put(row)
+            insert_row(row)
         db.session.expunge_all()
     for statement in (
         "DELETE FROM roll_mark",
@@ -127,15 +127,15 @@ def test_the_database_itself_refuses(voting: Story) -> None:
             db.session.execute(text(statement))
 
 
-def test_nothing_is_cast_after_closing_even_by_hand(voting: Story) -> None:
+def test_database_rejects_voter_mark_after_closing(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     round_ = voting.close()
     entry = voting.actor("resident20").roll_entry(round_.place_id)
     with pytest.raises(IntegrityError, match="roll_mark_cast"):
-        put(RollMark(round_id=round_.id, entry_id=entry, channel="web", salt=b""))
+        insert_row(RollMark(round_id=round_.id, entry_id=entry, channel="web", salt=b""))
 
 
-def test_casting_takes_few_statements(voting: Story) -> None:
+def test_casting_needs_at_most_eight_queries(voting: VotingScenario) -> None:
     by, round_, codes = voting.actor("resident01"), voting.round, voting.codes
     statements: list[str] = []
     event.listen(db.engine, "before_cursor_execute", lambda *a: statements.append(a[2]))
@@ -145,7 +145,7 @@ def test_casting_takes_few_statements(voting: Story) -> None:
 
 
 @pytest.mark.each_database
-def test_many_presses_at_once_make_one_ballot(voting: Story) -> None:
+def test_concurrent_submissions_by_one_voter_store_one_ballot(voting: VotingScenario) -> None:
     by, code, codes, app = voting.actor("resident01"), voting.round.code, voting.codes, voting.app
     barrier, faults = threading.Barrier(8), []
 
@@ -153,7 +153,7 @@ def test_many_presses_at_once_make_one_ballot(voting: Story) -> None:
         with app.app_context():
             try:
                 round_ = queries.round_or_404(code)
-                barrier.wait(PATIENCE)
+                barrier.wait(TIMEOUT)
                 with begin_write(shared=True) as now:
                     actions.cast(by, round_, Ballot((codes[n % 3],)), "", now)
             except Exception as fault:
@@ -163,7 +163,7 @@ def test_many_presses_at_once_make_one_ballot(voting: Story) -> None:
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(PATIENCE)
+        thread.join(TIMEOUT)
     db.session.rollback()
     assert not faults
     assert queries.turnout(voting.round.id) == {"web": 1}

@@ -12,13 +12,13 @@ from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 SignIn = Callable[[str], None]
 
 
-def test_before_voting_opens_letters_are_printed_and_wait(
-    client: Client, frozen: Story, sign_in: SignIn
+def test_voting_letter_cannot_be_used_before_opening_or_printed_after_closing(
+    client: Client, frozen: VotingScenario, sign_in: SignIn
 ) -> None:
     entry = frozen.actor("resident01").roll_entry(frozen.founded.community)
     assert entry is not None
@@ -32,10 +32,12 @@ def test_before_voting_opens_letters_are_printed_and_wait(
     wanted = db.session.execute(text("SELECT code FROM roll_entry WHERE id = :id"), {"id": entry}).scalar()
     late = client.post(f"/rounds/{frozen.round.code}/letters/one", data={"entry": wanted})
     assert (late.status_code, late.mimetype) == (409, "text/html")
-    assert code_queries.account(frozen.round.id).letters_issued == 1
+    assert code_queries.count_codes(frozen.round.id).letters_issued == 1
 
 
-def test_a_round_without_letters(client: Client, story: Story, sign_in: SignIn) -> None:
+def test_letter_and_booth_pages_are_refused_when_channels_are_off(
+    client: Client, story: VotingScenario, sign_in: SignIn
+) -> None:
     story.open_cycle(channels="web paper")
     story.advance({"一": 10_000})
     story.freeze()

@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from micro_projects.voting.counting import Ballot, Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.rules import RULES
 from micro_projects.voting.counting.why.could_change import Assignment, Verdict, could_change
-from micro_projects.voting.counting.why.score_reach import Allowed
+from micro_projects.voting.counting.why.score_reach import BallotLimits
 
 pytestmark = pytest.mark.integration
 
@@ -33,7 +33,7 @@ class Case:
     data: RoundData
     rule: Rule
     ties: Ties
-    allowed: Allowed
+    allowed: BallotLimits
     missing: int
     surplus: int
     floor: int
@@ -69,7 +69,7 @@ class Case:
 
     def any_changes(self) -> bool:
         """Every assignment, tried."""
-        cast, sayings = range(self.data.cast), list(everything(self))
+        cast, sayings = range(self.data.cast), list(all_valid_ballots(self))
         return any(
             self.changes(added, removed)
             for more, fewer in product(range(self.missing + 1), range(min(self.surplus, len(cast)) + 1))
@@ -82,7 +82,7 @@ def one_by_one(data: RoundData) -> list[Ballot]:
     return [ballot for ballot, times in data.ballots for _ in range(times)]
 
 
-def everything(case: Case) -> Iterator[Ballot]:
+def all_valid_ballots(case: Case) -> Iterator[Ballot]:
     """All that a ballot of the form may say."""
     costs = {p.id: p.cost for p in case.data.projects if not p.withdrawn}
     if case.data.form == "points":
@@ -122,18 +122,18 @@ def cases(draw: st.DrawFn, rules: tuple[str, ...], most_missing: int = 2) -> Cas
         data,
         Rule(draw(st.sampled_from(rules)), None, exclusive, overshoot),
         Ties("lot", draw_ranks),
-        Allowed(most, points, form == "budgeted"),
+        BallotLimits(most, points, form == "budgeted"),
         draw(st.integers(0, most_missing)),
         draw(st.integers(0, 2)),
         draw(st.integers(0, 2)),
         draw(st.integers(0, 40)),
     )
-    sayings = list(everything(case))
+    sayings = list(all_valid_ballots(case))
     ballots = draw(st.lists(st.sampled_from(sayings), max_size=7)) if sayings else []
     return replace(case, data=replace(data, ballots=distinct(ballots)))
 
 
-def holds(case: Case, verdict: Verdict) -> None:
+def assert_valid_counterexample(case: Case, verdict: Verdict) -> None:
     """A witness changes a winner, and says how it ends; every `could` that is exact has one."""
     witness = verdict.witness
     assert not verdict.could or not verdict.exact or witness is not None
@@ -141,7 +141,7 @@ def holds(case: Case, verdict: Verdict) -> None:
         return
     assert len(witness.added) <= case.missing
     assert len(witness.removed) <= case.surplus
-    assert set(witness.added) <= set(everything(case))
+    assert set(witness.added) <= set(all_valid_ballots(case))
     ballots = one_by_one(case.data)
     for gone in witness.removed:
         ballots.remove(gone)
@@ -154,10 +154,10 @@ def holds(case: Case, verdict: Verdict) -> None:
 
 @settings(max_examples=100, deadline=None)
 @given(cases(tuple(RULES)))
-def test_every_assignment_says_the_same(case: Case) -> None:
+def test_could_change_verdict_matches_brute_force(case: Case) -> None:
     verdict = case.verdict()
     event(f"{case.rule.name}: {'could' if verdict.could else 'could not'}")
-    holds(case, verdict)
+    assert_valid_counterexample(case, verdict)
     if case.counted(one_by_one(case.data)).needs_lot:
         assert verdict.could == bool(case.missing or case.surplus)
         return
@@ -167,14 +167,14 @@ def test_every_assignment_says_the_same(case: Case) -> None:
 
 @settings(max_examples=100, deadline=None)
 @given(cases(GREEDY, most_missing=60))
-def test_more_than_can_be_tried(case: Case) -> None:
+def test_safe_verdict_survives_random_ballot_changes_in_larger_cases(case: Case) -> None:
     """No assignment drawn at random changes what is said to be safe, and every witness is one."""
     verdict = case.verdict()
     event("could" if verdict.could else "could not")
-    holds(case, verdict)
+    assert_valid_counterexample(case, verdict)
     if verdict.could or not case.missing + case.surplus:
         return
-    chance, sayings = Random(1), list(everything(case))
+    chance, sayings = Random(1), list(all_valid_ballots(case))
     for _ in range(30):
         added = tuple(chance.choices(sayings, k=chance.randint(0, case.missing))) if sayings else ()
         removed = tuple(chance.sample(range(case.data.cast), min(case.surplus, case.data.cast)))
@@ -183,67 +183,67 @@ def test_more_than_can_be_tried(case: Case) -> None:
 
 @settings(max_examples=100, deadline=None)
 @given(cases(("greedy",), most_missing=40))
-def test_missing_approvals_are_never_left_open(case: Case) -> None:
+def test_verdict_is_exact_for_greedy_with_only_missing_ballots(case: Case) -> None:
     """Plain greedy, ballots only missing: either proven, or a witness."""
     case = replace(case, surplus=0, rule=replace(case.rule, overshoot=Fraction(0)))
     if case.counted(one_by_one(case.data)).needs_lot:
         return
     verdict = case.verdict()
     assert verdict.exact
-    holds(case, verdict)
+    assert_valid_counterexample(case, verdict)
 
 
-def big(votes: tuple[int, ...]) -> RoundData:
+def four_project_round(votes: tuple[int, ...]) -> RoundData:
     """Four projects of 40 with a budget for two, and as many ballots for each alone."""
     ballots = [Ballot((code,)) for code, times in zip(CODES, votes, strict=True) for _ in range(times)]
     return RoundData(tuple(Project(code, 40) for code in CODES), distinct(ballots), 100)
 
 
 @pytest.mark.parametrize(("missing", "could"), [(1, False), (99, False), (100, True)])
-def test_a_margin_of_a_hundred(missing: int, could: bool) -> None:
+def test_missing_ballots_matter_only_once_they_reach_vote_margin(missing: int, could: bool) -> None:
     """The third is a hundred votes behind the second, and the cost is the same: at a hundred a lot would be needed."""
-    data = big((900, 600, 500, 100))
-    verdict = could_change(data, Rule("greedy"), Ties("lot"), Allowed(2), missing=missing, surplus=0)
+    data = four_project_round((900, 600, 500, 100))
+    verdict = could_change(data, Rule("greedy"), Ties("lot"), BallotLimits(2), missing=missing, surplus=0)
     assert (verdict.could, verdict.exact) == (could, True)
     if could:
         assert verdict.witness is not None
         assert verdict.witness.undecided
 
 
-def test_surplus_ballots_of_the_one_that_won() -> None:
-    data = big((900, 505, 500, 100))
-    safe = could_change(data, Rule("greedy"), Ties("lot"), Allowed(2), missing=0, surplus=4)
+def test_surplus_ballots_matter_only_once_they_reach_vote_margin() -> None:
+    data = four_project_round((900, 505, 500, 100))
+    safe = could_change(data, Rule("greedy"), Ties("lot"), BallotLimits(2), missing=0, surplus=4)
     assert safe == Verdict(False)
-    verdict = could_change(data, Rule("greedy"), Ties("lot"), Allowed(2), missing=0, surplus=6)
+    verdict = could_change(data, Rule("greedy"), Ties("lot"), BallotLimits(2), missing=0, surplus=6)
     assert verdict.witness == Assignment((), (Ballot(("乙",)),) * 5, ("甲", "丙"), undecided=True)
 
 
-def test_a_threshold_rises_with_the_ballots() -> None:
+def test_one_missing_ballot_can_change_winners_by_raising_threshold() -> None:
     """1 % of 1,000 is 10, of 1,001 it is 11: one ballot for another project takes the fourth below."""
-    data = replace(big((400, 330, 260, 10)), budget=1000)
+    data = replace(four_project_round((400, 330, 260, 10)), budget=1000)
     rule = Rule("greedy_threshold", 10)
     counted = could_change(
-        data, rule, Ties("lot"), Allowed(2), missing=1, surplus=0, least=lambda cast: -(-cast // 100)
+        data, rule, Ties("lot"), BallotLimits(2), missing=1, surplus=0, least=lambda cast: -(-cast // 100)
     )
     assert counted.witness is not None
     assert set(counted.witness.winners) == {"甲", "乙", "丙"}
-    fixed = could_change(data, rule, Ties("lot"), Allowed(2), missing=1, surplus=0)
+    fixed = could_change(data, rule, Ties("lot"), BallotLimits(2), missing=1, surplus=0)
     assert fixed == Verdict(False)
 
 
 @pytest.mark.parametrize("rule", [name for name in RULES if name.startswith("mes")])
-def test_equal_shares_are_never_called_safe_without_trying(rule: str) -> None:
+def test_equal_shares_result_is_not_declared_safe_without_exhaustive_search(rule: str) -> None:
     chance = Random(7)
     codes = [f"p{n}" for n in range(12)]
     ballots = [Ballot(tuple(sorted(chance.sample(codes, 3)))) for _ in range(300)]
     data = RoundData(
         tuple(Project(code, chance.randint(200, 900)) for code in codes), distinct(ballots), 4000
     )
-    verdict = could_change(data, Rule(rule), Ties("lot"), Allowed(3), missing=9, surplus=2)
+    verdict = could_change(data, Rule(rule), Ties("lot"), BallotLimits(3), missing=9, surplus=2)
     assert verdict.could
 
 
-def test_a_large_round_is_judged_at_once() -> None:
+def test_verdict_is_computed_for_round_of_60000_ballots() -> None:
     """60,000 ballots and 200 projects: what is compared grows with pairs, not with assignments."""
     chance = Random(3)
     codes = [f"p{n:03d}" for n in range(200)]
@@ -251,5 +251,5 @@ def test_a_large_round_is_judged_at_once() -> None:
     ballots = [Ballot(tuple(sorted(set(chance.choices(codes, weights, k=5))))) for _ in range(60_000)]
     projects = tuple(Project(code, chance.randint(5, 40)) for code in codes)
     data = RoundData(projects, distinct(ballots), 300)
-    verdict = could_change(data, Rule("greedy"), Ties("lot"), Allowed(5), missing=2, surplus=2)
+    verdict = could_change(data, Rule("greedy"), Ties("lot"), BallotLimits(5), missing=2, surplus=2)
     assert verdict.exact or verdict.could

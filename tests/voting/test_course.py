@@ -11,10 +11,10 @@ from sqlalchemy import event, func, select
 from sqlalchemy.orm import Session
 
 from makers import outages
-from makers.conditions import opine
+from makers.conditions import give_opinions
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
@@ -37,8 +37,8 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import last_minute, moment
 from micro_projects.web.i18n.messages import format_message
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.voting import CONDITIONS, Story
+from support.desks import find_task_lines
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -50,7 +50,7 @@ def states() -> dict[str, str]:
 
 
 @pytest.mark.fast
-def test_what_is_frozen_is_disclosed_and_hashed(frozen: Story) -> None:
+def test_frozen_round_is_disclosed_with_its_hashes(frozen: VotingScenario) -> None:
     round_ = frozen.round
     assert round_.code == "FT-LH-2026-R1"
     assert round_.budget == Money.yuan(1_800_000)
@@ -66,12 +66,12 @@ def test_what_is_frozen_is_disclosed_and_hashed(frozen: Story) -> None:
         assert hooks.resolved_hash(line.proposal_id) is None  # not counted yet
 
 
-def test_the_opinions_price_is_the_cost(story: Story) -> None:
+def test_ballot_cost_is_price_from_professional_opinion(story: VotingScenario) -> None:
     story.open_cycle()
     a, b = both = [story.propose("一", 10_000), story.propose("二", 20_000)]
     story.deliberate(both)
     with begin_write() as now:
-        opine(story.actor("officer"), a, Money.yuan(12_345), now)
+        give_opinions(story.actor("officer"), a, Money.yuan(12_345), now)
         for proposal in both:
             journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet(both, CONDITIONS, now)
@@ -81,7 +81,7 @@ def test_the_opinions_price_is_the_cost(story: Story) -> None:
     assert costs == {a.id: Money.yuan(12_345), b.id: Money.yuan(20_000)}
 
 
-def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
+def test_proposal_with_unmet_condition_delays_freezing_then_is_deferred(story: VotingScenario) -> None:
     story.open_cycle()
     story.advance({"齐备": 10_000, "缺同意": 20_000}, [c for c in CONDITIONS if c != "consent"])
     ready = db.session.scalars(select(Proposal).where(Proposal.title == "齐备")).one()
@@ -92,7 +92,7 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
     story.freeze()
     assert states() == {"齐备": "on_ballot", "缺同意": "deferred"}
     late = db.session.scalars(select(Proposal).where(Proposal.title == "缺同意")).one()
-    sent = db.session.scalars(select(Letter).where(Letter.url == f"/proposals/{late.code}")).all()
+    sent = db.session.scalars(select(Notification).where(Notification.url == f"/proposals/{late.code}")).all()
     assert [
         notification.person_id for notification in sent if notification.msgid == notifications.DEFERRED
     ] == [late.author_id]
@@ -101,8 +101,8 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
 
 
 @pytest.mark.parametrize("seconds", [7.25, 95])
-def test_an_extended_vote_ends_at_midnight_though_the_clock_comes_a_little_late(
-    voting: Story, seconds: float
+def test_extended_vote_ends_at_midnight_when_scheduler_runs_slightly_late(
+    voting: VotingScenario, seconds: float
 ) -> None:
     first = voting.round.closes_at
     voting.to(first + timedelta(seconds=seconds))
@@ -111,7 +111,7 @@ def test_an_extended_vote_ends_at_midnight_though_the_clock_comes_a_little_late(
     assert voting.round.closes_at == first + timedelta(days=5)
 
 
-def test_a_vote_that_is_extended_hours_late_has_all_its_days_from_then(voting: Story) -> None:
+def test_vote_extended_hours_late_gets_full_extension_from_then(voting: VotingScenario) -> None:
     late = voting.round.closes_at + timedelta(hours=9)
     voting.to(late)
     assert voting.round.closes_at == late + timedelta(days=5)
@@ -119,7 +119,9 @@ def test_a_vote_that_is_extended_hours_late_has_all_its_days_from_then(voting: S
 
 @pytest.mark.parametrize("few", [500, 1], ids=["in one act", "by the clock"])
 @pytest.mark.fast
-def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypatch, few: int) -> None:
+def test_low_turnout_extends_vote_once_then_council_decides(
+    voting: VotingScenario, monkeypatch, few: int
+) -> None:
     monkeypatch.setattr(round_actions, "FEW", few)
     monkeypatch.setattr(opening, "AT_ONCE", few)
     first = voting.round.closes_at
@@ -146,15 +148,15 @@ def test_too_few_extends_once_then_the_council_resolves(voting: Story, monkeypat
     assert queries.notice_of(voting.round.id) is not None
 
 
-def test_enough_is_enough_at_the_first_closing(voting: Story) -> None:
+def test_round_with_minimum_turnout_is_counted_without_extension(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 15)  # 5 % of 300
     assert voting.close().state == "counted"
 
 
 @pytest.mark.each_database
-def test_a_ballot_replaced_after_the_roots_were_figured_is_in_them(voting: Story) -> None:
+def test_closing_roots_include_ballot_replaced_after_precomputation(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 15)
-    ahead = roots.figure(voting.round)
+    ahead = roots.compute_roots(voting.round)
     voting.cast("resident03", voting.codes[1])
     voting.clock.move_to(voting.round.closes_at)
     with begin_write() as now:
@@ -163,12 +165,12 @@ def test_a_ballot_replaced_after_the_roots_were_figured_is_in_them(voting: Story
     assert round_.state == "closed"
     assert ahead.ballots != round_.sealed_root
     assert (round_.mark_root, round_.sealed_root) == (
-        roots.figure(round_).marks,
-        roots.figure(round_).ballots,
+        roots.compute_roots(round_).marks,
+        roots.compute_roots(round_).ballots,
     )
 
 
-def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
+def test_council_decides_instead_of_residents_when_ruleset_says_so(story: VotingScenario) -> None:
     story.open_cycle(resolve_by="council", pool=500_000_00)
     story.advance({"一": 300_000, "二": 200_000, "三": 100_000})
     story.freeze()
@@ -189,14 +191,16 @@ def test_the_council_resolves_where_the_pack_says_so(story: Story) -> None:
         hooks.proposal_decided(due[0].subject.id, "carry", story.actor("moderator"), now)
 
 
-def counting(round_: Round) -> str:
+def current_step_text(round_: Round) -> str:
     """What its page says of the step that is going on."""
     with current_app.test_request_context():
-        steps = round_course.course(round_, {}, round_course.waiting(round_), round_.state_since)
+        steps = round_course.build_timeline(
+            round_, {}, round_course.load_pending_state(round_), round_.state_since
+        )
     return next(step.text for step in steps if step.state == "now")
 
 
-def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
+def test_exact_tie_is_decided_by_public_draw(story: VotingScenario) -> None:
     story.open_cycle(pool=500_000_00)  # 450,000 to decide over
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
@@ -209,10 +213,10 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     assert draw is not None
     assert draw.number_source == round_.number_source
     assert not queries.result(round_.id)[0].tally
-    assert "第 3 个，共 5 个" not in counting(round_)
-    with progress.of(round_.code) as tell:
+    assert "第 3 个，共 5 个" not in current_step_text(round_)
+    with progress.track(round_.code) as tell:
         tell(2, 5)
-        assert "第 3 个，共 5 个" in counting(round_)
+        assert "第 3 个，共 5 个" in current_step_text(round_)
     assert progress.read(round_.code) is None
     story.to(draw.number_due_at)
     for login in ("moderator", "affairs"):
@@ -223,7 +227,7 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     round_ = story.round
     assert round_.state == "counted"
     draw = queries.tie_lot(round_.id)
-    places = {place.code: place.member_id for place in notices.lot_places(draw.id)}
+    places = {place.code: place.member_id for place in notices.draw_entrants(draw.id)}
     drawn = draws.draw(places, draw.log_root, "042").order
     first = next(line for line in queries.projects(round_.id) if line.id == places[drawn[0]])
     funded = [li.project.code for li in queries.result(round_.id) if li.allocation and li.allocation.funded]
@@ -231,19 +235,19 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     assert round_.key_destroyed_at is not None
 
 
-def ask_void(story: Story) -> None:
+def ask_void(story: VotingScenario) -> None:
     by, round_ = story.actor("council01"), story.round
     with begin_write() as now:
         result_actions.ask_void(by, round_, "channel", "网站在最后一天下午打不开。", now)
 
 
-def decide_void(story: Story, choice: str = "carry") -> None:
+def decide_void(story: VotingScenario, choice: str = "carry") -> None:
     by, round_ = story.actor("moderator"), story.round
     with begin_write() as now:
         hooks.void_decided(round_.id, choice, by, now)
 
 
-def test_the_lot_of_a_tie_leaves_the_desks_when_the_round_is_void(story: Story) -> None:
+def test_tie_draw_task_disappears_when_round_is_voided(story: VotingScenario) -> None:
     story.open_cycle(pool=500_000_00)
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
@@ -251,13 +255,13 @@ def test_the_lot_of_a_tie_leaves_the_desks_when_the_round_is_void(story: Story) 
     first, second = story.codes
     story.cast_many([[first]] * 10 + [[second]] * 10)
     story.close()
-    assert desk_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
+    assert find_task_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
     ask_void(story)
     decide_void(story)
-    assert not desk_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
+    assert not find_task_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
 
 
-def test_a_voided_round_is_held_again(voting: Story) -> None:
+def test_voided_round_is_repeated_and_second_void_needs_district_consent(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     assert sorted(states().values()) == ["not_funded", "not_funded", "selected"]
@@ -286,7 +290,7 @@ def test_a_voided_round_is_held_again(voting: Story) -> None:
     assert voting.round.state == "void"
 
 
-def test_voiding_an_open_round_opens_nothing(voting: Story) -> None:
+def test_voiding_open_round_destroys_ballots_without_decrypting(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 5)
     ask_void(voting)
     decide_void(voting)
@@ -298,12 +302,12 @@ def test_voiding_an_open_round_opens_nothing(voting: Story) -> None:
     assert not queries.records(first.id)
 
 
-def test_where_many_voted_the_clock_finishes_a_voiding(voting: Story, monkeypatch) -> None:
+def test_scheduler_finishes_voiding_large_round_in_batches(voting: VotingScenario, monkeypatch) -> None:
     """After each act the process may be lost: doctor finds nothing, and no ballot goes before its root is logged."""
     voting.cast_many([[voting.codes[0]]] * 12)
     monkeypatch.setattr(round_actions, "FEW", 5)
     monkeypatch.setattr(opening, "AT_ONCE", 5)
-    round_id, cast, seen = voting.round.id, roots.figure(voting.round), []
+    round_id, cast, seen = voting.round.id, roots.compute_roots(voting.round), []
     ask_void(voting)
 
     def look(session) -> None:
@@ -330,7 +334,7 @@ def test_where_many_voted_the_clock_finishes_a_voiding(voting: Story, monkeypatc
     assert voting.round.code == "FT-LH-2026-R2"
 
 
-def test_a_lost_motion_to_void_leaves_the_result(voting: Story) -> None:
+def test_defeated_void_motion_leaves_result_standing(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     ask_void(voting)
@@ -341,7 +345,7 @@ def test_a_lost_motion_to_void_leaves_the_result(voting: Story) -> None:
     assert voting.round.state == "counted"
 
 
-def test_an_adopted_result_is_not_voided_by_a_motion_that_still_waited(voting: Story) -> None:
+def test_pending_void_motion_cannot_void_adopted_result(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     ask_void(voting)
@@ -353,10 +357,10 @@ def test_an_adopted_result_is_not_voided_by_a_motion_that_still_waited(voting: S
     assert refused.value.refusal.code == "round_over"
     assert voting.round.state == "adopted"
     assert hooks.voids_due(voting.round.place_id, voting.clock.now()) == []
-    assert not [request for _, request in queries.for_desk([voting.round.path]) if request]
+    assert not [request for _, request in queries.list_for_tasks([voting.round.path]) if request]
 
 
-def test_only_a_procedural_ground(voting: Story) -> None:
+def test_void_request_needs_procedural_ground_and_permitted_role(voting: VotingScenario) -> None:
     by, round_ = voting.actor("council01"), voting.round
     with pytest.raises(Refused) as refused, begin_write() as now:
         result_actions.ask_void(by, round_, "dislike", "结果不好。", now)
@@ -367,7 +371,7 @@ def test_only_a_procedural_ground(voting: Story) -> None:
     assert refused.value.refusal.code == "not_allowed"
 
 
-def test_an_objection_of_procedure_against_d3_voids_the_round(voting: Story) -> None:
+def test_upheld_procedural_objection_to_result_notice_voids_round(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     voting.adopt()
@@ -383,7 +387,7 @@ def test_an_objection_of_procedure_against_d3_voids_the_round(voting: Story) -> 
     assert set(states().values()) == {"on_ballot"}
 
 
-def test_a_wrong_fact_in_d3_is_corrected_in_a_supplement(voting: Story) -> None:
+def test_factual_error_in_result_notice_gets_supplementary_notice(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     voting.adopt()
@@ -395,7 +399,7 @@ def test_a_wrong_fact_in_d3_is_corrected_in_a_supplement(voting: Story) -> None:
     assert newest.code == "FT-LH-2026-D3.2"
 
 
-def test_losing_the_motion_to_adopt_changes_nothing(voting: Story) -> None:
+def test_defeated_adoption_motion_leaves_round_counted(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     with begin_write() as now:
@@ -405,7 +409,7 @@ def test_losing_the_motion_to_adopt_changes_nothing(voting: Story) -> None:
     assert journal_hooks.find_interested_people("round", voting.round.id) == set()
 
 
-def test_down_for_forty_days(frozen: Story) -> None:
+def test_round_is_counted_when_scheduler_runs_forty_days_late(frozen: VotingScenario) -> None:
     frozen.to(frozen.round.opens_at)
     frozen.cast_many([[frozen.codes[0]]] * 16)
     frozen.to(frozen.round.closes_at + timedelta(days=40))
@@ -419,51 +423,51 @@ def test_down_for_forty_days(frozen: Story) -> None:
 
 
 @pytest.mark.each_database
-def test_the_days_that_outages_took_are_added_to_the_vote(voting: Story, sees) -> None:
+def test_days_lost_to_outages_extend_the_vote(voting: VotingScenario, sees) -> None:
     first, day = voting.round.closes_at, timedelta(days=1)
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.to(first - 7 * day)
-    outages.down(voting.clock, first + 2 * day, served=False)
+    outages.simulate_outage(voting.clock, first + 2 * day, served=False)
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.closes_at) == ("open", first)
     with pytest.raises(Refused, match="days_owed"):
         voting.cast("resident17", voting.codes[1])
     page = sees("resident17", f"/rounds/{voting.round.code}/vote")
     assert ("已经截止" in page, "耽误的时间还要补上" in page) == (False, True)
-    outages.look(served=True)
+    outages.record_heartbeat(served=True)
     voting.to(voting.clock.now())
     assert (voting.round.closes_at, voting.round.extended_from) == (first + 9 * day, None)
     voting.cast("resident17", voting.codes[1])
     voting.to(first + 8 * day)
-    outages.down(voting.clock, first + 8.5 * day)
+    outages.simulate_outage(voting.clock, first + 8.5 * day)
     assert voting.close().closes_at == first + 10 * day
     round_ = voting.close()
     assert (round_.state, round_.ballots) == ("counted", 17)
     assert list(db.session.scalars(NOW_KINDS)).count("round.extended") == 2
 
 
-def test_a_vote_that_an_outage_took_whole_is_held_whole(frozen: Story) -> None:
+def test_vote_missed_entirely_in_outage_gets_its_full_duration(frozen: VotingScenario) -> None:
     opens, closes = frozen.round.opens_at, frozen.round.closes_at
     back = closes + timedelta(days=3)
-    outages.down(frozen.clock, back)
+    outages.simulate_outage(frozen.clock, back)
     frozen.to(back)
     assert (frozen.round.closes_at - back, frozen.round.extended_from) == (closes - opens, None)
     frozen.to(back + timedelta(hours=10))
-    messages = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
+    messages = select(Notification.msgid).where(Notification.person_id == frozen.actor("resident20").id)
     assert telling.LONGER in db.session.scalars(messages).all()
 
 
-def test_a_back_up_reopens_no_vote_whose_key_is_gone(voting: Story) -> None:
+def test_outage_does_not_extend_vote_whose_key_is_destroyed(voting: VotingScenario) -> None:
     first = voting.round.closes_at
     voting.cast_many([[voting.codes[0]]] * 16)
     keys.destroy(voting.round.code)  # it was counted after the back-up was made
-    outages.down(voting.clock, first + timedelta(days=5))
+    outages.simulate_outage(voting.clock, first + timedelta(days=5))
     with begin_write() as now:
         round_actions.close_round(CLOCK_ACTOR, voting.round, now)
     assert (voting.round.state, voting.round.closes_at) == ("closed", first)
 
 
-def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:
+def test_freeze_disclosure_states_opening_time(frozen: VotingScenario) -> None:
     [entry] = [
         log_entry for log_entry in notices.entries_of(frozen.round.ref) if log_entry.kind == "round.frozen"
     ]
@@ -471,7 +475,7 @@ def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:
     assert f"从{moment(frozen.round.opens_at, lang='zh')}投到" in sentence
 
 
-def test_every_step_is_disclosed_in_order(voting: Story) -> None:
+def test_round_steps_are_disclosed_in_order(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     voting.adopt()
@@ -480,20 +484,20 @@ def test_every_step_is_disclosed_in_order(voting: Story) -> None:
     assert kinds == [f"round.{step}" for step in steps]
 
 
-def test_the_desk(voting: Story) -> None:
+def test_task_list_shows_vote_until_cast_and_result_after_count(voting: VotingScenario) -> None:
     now = voting.clock.now()
-    assert [i.endpoint for i in hooks.desk(voting.actor("resident01"), now)] == ["voting.vote"]
+    assert [i.endpoint for i in hooks.list_tasks(voting.actor("resident01"), now)] == ["voting.vote"]
     voting.cast("resident01", voting.codes[0])
-    assert hooks.desk(voting.actor("resident01"), now) == []
+    assert hooks.list_tasks(voting.actor("resident01"), now) == []
     voting.cast_many([[voting.codes[0]]] * 16, first=2)
-    assert hooks.desk(voting.actor("moderator"), now) == []
+    assert hooks.list_tasks(voting.actor("moderator"), now) == []
     voting.close()
-    assert [i.endpoint for i in hooks.desk(voting.actor("moderator"), voting.clock.now())] == [
+    assert [i.endpoint for i in hooks.list_tasks(voting.actor("moderator"), voting.clock.now())] == [
         "voting.result"
     ]
 
 
-def test_a_proposals_life(voting: Story) -> None:
+def test_proposal_timeline_links_to_round_and_shows_outcome(voting: VotingScenario) -> None:
     proposal = db.session.scalars(select(Proposal).where(Proposal.title == "健身角")).one()
     with voting.app.test_request_context():
         before = hooks.proposal_life(proposal.id)
@@ -507,7 +511,7 @@ def test_a_proposals_life(voting: Story) -> None:
         assert "没有入选" in after["reason"]
 
 
-def test_what_never_came_to_a_vote_lapses_with_the_cycle_a_few_in_each_act(story: Story) -> None:
+def test_unvoted_proposals_lapse_in_batches_when_cycle_ends(story: VotingScenario) -> None:
     story.open_cycle(min_turnout=0)
     left = [story.propose(f"没有上会的{n}", 10_000) for n in range(12)]
     story.advance({"长者饭堂": 60_000})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from voting.without_account.test_booths import cast, check_in, open_booth, typed
+from voting.without_account.test_booths import cast, check_in, enter_code, open_booth
 from voting.without_account.test_letters import SignIn, print_one, public_code
 
 from makers import outages
@@ -15,16 +15,16 @@ from micro_projects.voting.rounds import keys, queries
 from micro_projects.web.formatting import last_minute
 from support import papers, voids
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 HOUR, OWED = timedelta(hours=1), "耽误的时间还要补上"
 
 
-def test_no_channel_takes_a_ballot_or_calls_the_vote_closed(
-    client: Client, voting: Story, sign_in: SignIn
+def test_all_channels_refuse_ballots_as_paused_while_extension_is_pending(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     closes, choice = voting.round.closes_at, voting.codes[0]
     sign_in("worker1")
@@ -32,8 +32,8 @@ def test_no_channel_takes_a_ballot_or_calls_the_vote_closed(
     papers.handed_in(voting, [])
     voting.to(closes - 4 * HOUR)
     shift, tablet = open_booth(voting), voting.app.test_client()
-    outages.down(voting.clock, closes - timedelta(minutes=1))
-    assert typed(tablet, shift, check_in(voting, shift).code)[0] == 303
+    outages.simulate_outage(voting.clock, closes - timedelta(minutes=1))
+    assert enter_code(tablet, shift, check_in(voting, shift).code)[0] == 303
     voting.clock.move_to(closes)
     sign_in("resident02")
     web = client.post(f"/rounds/{voting.round.code}/ballot", data={"choices": [choice]})
@@ -53,11 +53,11 @@ def test_no_channel_takes_a_ballot_or_calls_the_vote_closed(
 
 
 @pytest.mark.parametrize("why", ["brief", "made_up", "extended", "key_lost"])
-def test_a_vote_that_gets_no_days_is_closed(voting: Story, why: str) -> None:
+def test_vote_not_eligible_for_outage_extension_is_closed(voting: VotingScenario, why: str) -> None:
     if why == "extended":
         assert voting.close().extended_from is not None
     voting.to(voting.round.closes_at - (timedelta(minutes=10) if why == "brief" else 4 * HOUR))
-    outages.down(voting.clock, voting.round.closes_at + HOUR)
+    outages.simulate_outage(voting.clock, voting.round.closes_at + HOUR)
     if why == "made_up":
         voting.to(voting.clock.now())
         voting.clock.move_to(voting.round.closes_at)
@@ -67,11 +67,11 @@ def test_a_vote_that_gets_no_days_is_closed(voting: Story, why: str) -> None:
         voting.cast("resident01", voting.codes[0])
 
 
-def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_letters(
-    client: Client, voting: Story, sign_in: SignIn
+def test_pages_show_pending_extension_instead_of_closed(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     voting.to(voting.round.closes_at - HOUR)
-    outages.down(voting.clock, voting.round.closes_at + HOUR)
+    outages.simulate_outage(voting.clock, voting.round.closes_at + HOUR)
     sign_in("worker1")
     letters = f"/rounds/{voting.round.code}/letters"
     for at in ("/", "/c/FT-LH", letters, f"/rounds/{voting.round.code}/booths"):
@@ -85,21 +85,21 @@ def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_lette
     assert (OWED in refusal_page, "已经截止" in refusal_page) == (True, False)
 
 
-def test_a_results_notice_reads_as_over_unless_days_are_owed_and_at_no_cost(voting: Story) -> None:
+def test_result_notice_shows_pending_extension_only_until_it_is_applied(voting: VotingScenario) -> None:
     notice = voids.adopted(voting, [[voting.codes[0]]] * 17)
     visits, pages = Visits(voting.app, voting.clock), ("/c/FT-LH", f"/rounds/{voting.round.code}/result")
 
     def read() -> tuple[list[bool], int]:
         owed = ["公示期还要顺延" in visits.sees("", at) for at in pages]
-        with counted() as asked:
+        with record_statements() as asked:
             for at in pages:
                 visits.sees("", at)
         return owed, len(asked)
 
     usual = read()
-    outages.down(voting.clock, voting.clock.now() + HOUR)  # too short to count
+    outages.simulate_outage(voting.clock, voting.clock.now() + HOUR)  # too short to count
     voting.clock.move_to(notice.ends_at - HOUR)
-    outages.down(voting.clock, notice.ends_at + HOUR)
+    outages.simulate_outage(voting.clock, notice.ends_at + HOUR)
     assert (usual[0], read()[0]) == ([False, False], [True, True])
     voting.to(voting.clock.now())
     voting.clock.move_to(notice.ends_at)

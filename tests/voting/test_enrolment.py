@@ -26,8 +26,8 @@ from micro_projects.voting.rounds.models import Round, RoundEnrolment, RoundMemb
 from micro_projects.web.transactions import begin_write
 from support import ballot
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 Roll = tuple[set[int], dict[int, int]]
@@ -40,7 +40,7 @@ def small_parts(monkeypatch) -> None:
     monkeypatch.setattr(enrolment, "PART", 64)
 
 
-def noted(story: Story, unit: str) -> Roll:
+def freeze_without_writing_voters(story: VotingScenario, unit: str) -> Roll:
     """A round is frozen, and no act that writes a voter comes through; what its roll must be."""
     story.open_cycle(unit=unit, channels="web paper booth letter_code")
     story.advance({"长者饭堂": 60_000})
@@ -70,16 +70,16 @@ def noted(story: Story, unit: str) -> Roll:
     return {entry_id for entry_id in homes if shares.get(entry_id, entry_id) == entry_id}, shares
 
 
-def written() -> Roll:
+def stored_voters() -> Roll:
     members = db.session.execute(select(RoundMember.entry_id, RoundMember.voter_id))
     return set(db.session.scalars(select(RoundVoter.entry_id))), dict(members.all())
 
 
 @pytest.mark.parametrize("unit", ["resident", "household"])
-def test_the_roll_is_that_of_the_freezing_whatever_changes_meanwhile(story: Story, unit: str) -> None:
+def test_voters_written_in_batches_match_roll_at_freezing(story: VotingScenario, unit: str) -> None:
     """After each act the process may be lost: doctor finds nothing."""
-    roll, steps = noted(story, unit), [0]
-    assert written() == (set(), {})
+    roll, steps = freeze_without_writing_voters(story, unit), [0]
+    assert stored_voters() == (set(), {})
     with begin_write() as now:
         db.session.execute(update(RollEntry).where(RollEntry.id % 3 == 0).values(removed_at=now))
         db.session.execute(update(RollEntry).values(household="一家"))
@@ -93,14 +93,14 @@ def test_the_roll_is_that_of_the_freezing_whatever_changes_meanwhile(story: Stor
         tick(story.app)
     finally:
         event.remove(Session, "before_commit", look)
-    assert written() == roll
+    assert stored_voters() == roll
     assert story.round.roll_size == len(roll[0])
     assert len(set(steps)) > 4
     assert max(after - before for before, after in pairwise(steps)) <= 64
 
 
 @pytest.mark.parametrize("leaves", [False, True])
-def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story, leaves: bool) -> None:
+def test_freeze_rereads_roll_only_if_it_changed_after_prefetch(story: VotingScenario, leaves: bool) -> None:
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
 
@@ -121,25 +121,27 @@ def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story,
     if leaves:
         with begin_write() as now:
             remove_from_roll(story.actor("worker1"), place, entries.pop(), "迁出", now)
-    with begin_write() as now, counted() as asked:
+    with begin_write() as now, record_statements() as asked:
         job.run(due, now, ahead)
     assert sum("WHERE roll_entry.place_id =" in statement for statement in asked) == leaves
     tick(story.app)
-    assert written() == ({entry.id for entry in entries}, {})
+    assert stored_voters() == ({entry.id for entry in entries}, {})
     assert story.round.roll_size == len(entries)
 
 
-def test_the_clock_freezes_what_it_read_before_the_act(story: Story) -> None:
-    with counted() as asked:
-        noted(story, "household")
+def test_freeze_job_reads_roll_once_before_its_transaction(story: VotingScenario) -> None:
+    with record_statements() as asked:
+        freeze_without_writing_voters(story, "household")
     (read,) = [at for at, statement in enumerate(asked) if "PARTITION BY roll_entry.household" in statement]
     assert "FROM due_work" in asked[read + 1] or "advisory" in asked[read + 1], "the act begins"
 
 
-def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Callable[[str], None]) -> None:
-    noted(story, "resident")
+def test_letters_page_is_refused_until_all_voters_are_written(
+    story: VotingScenario, client: Client, sign_in: Callable[[str], None]
+) -> None:
+    freeze_without_writing_voters(story, "resident")
     with begin_write():
-        enrolment.write_some(story.round)
+        enrolment.write_next_batch(story.round)
     sign_in("worker1")
     letters = f"/rounds/{story.round.code}/letters"
     refused = client.get(letters)
@@ -150,8 +152,10 @@ def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Ca
 
 @pytest.mark.parametrize("step", ["open", "void"])
 @pytest.mark.database_specific
-def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str) -> None:
-    roll = noted(story, "household")
+def test_round_cannot_open_or_be_voided_until_all_voters_are_written(
+    story: VotingScenario, step: str
+) -> None:
+    roll = freeze_without_writing_voters(story, "household")
     for trigger, statement in (
         ("round_enrolled", f"UPDATE round SET state = '{step}'"),
         ("round_enrolment_fixed", "UPDATE round_enrolment SET entries = '1'"),
@@ -164,32 +168,32 @@ def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str)
             actions.open_round(CLOCK_ACTOR, story.round, now)
         else:
             results.void(story.actor("moderator"), story.round, "roll", now)
-    assert written() == roll
+    assert stored_voters() == roll
     with pytest.raises(DBAPIError, match="round_enrolment_frozen"), begin_write():
         db.session.add(RoundEnrolment(round_id=story.round.id, part=9, entries="1"))
 
 
-def test_going_back_a_release_writes_what_waits(story: Story) -> None:
-    roll = noted(story, "household")
+def test_downgrade_migration_writes_pending_voters(story: VotingScenario) -> None:
+    roll = freeze_without_writing_voters(story, "household")
     with begin_write():
-        enrolment.write_some(story.round)
+        enrolment.write_next_batch(story.round)
     db.session.rollback()
-    ballot.stamp(db.engine.url.render_as_string(hide_password=False))
+    ballot.stamp_newest_migration(db.engine.url.render_as_string(hide_password=False))
     migrations.downgrade(db.engine, "0028")
-    assert written() == roll
+    assert stored_voters() == roll
 
 
 @pytest.mark.database_specific
-def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> None:
+def test_bulk_insert_failure_raises_sqlalchemy_error(story: VotingScenario) -> None:
     """So that a server which is lost meanwhile is told to people as one."""
     with pytest.raises(IntegrityError), begin_write():
         bulk.insert_rows(RoundVoter, "round_id entry_id", [(10**6, 10**6)])
 
 
-def test_the_lines_of_a_ballot_are_written_together(story: Story) -> None:
+def test_ballot_projects_are_inserted_in_one_statement(story: VotingScenario) -> None:
     story.open_cycle()
     advanced = story.advance({"长者饭堂": 40_000, "夜间照明": 30_000})
-    with counted() as asked:
+    with record_statements() as asked:
         round_ = story.freeze()
     assert sum(statement.startswith("INSERT INTO round_project") for statement in asked) <= 1
     assert [(line.place, line.code, line.title, line.cost) for line in queries.projects(round_.id)] == [

@@ -10,13 +10,13 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries, record_content
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.database_specific
 
 
 @pytest.mark.each_database
-def test_the_straight_way(voting: Story) -> None:
+def test_round_runs_from_casting_through_count_to_result_notice(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     ballots = [[a, b]] * 9 + [[b]] * 4 + [[c]] * 3
     voting.cast_many(ballots)

@@ -18,43 +18,48 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 GROUPS = "/c/FT-LH/2026/groups"
 
 
 @pytest.fixture
-def four(story: Story) -> Story:
+def four(story: VotingScenario) -> VotingScenario:
     """Four proposals on their way to the ballot."""
     story.open_cycle()
     story.advance({"花园加座椅": 60_000, "花园加凉亭": 45_000, "夜间照明": 30_000, "健身角": 20_000})
     return story
 
 
-def codes_of(story: Story) -> list[str]:
-    return [proposal.code for proposal in group_queries.free(story.cycle.id)]
+def codes_of(story: VotingScenario) -> list[str]:
+    return [proposal.code for proposal in group_queries.list_ungrouped_proposals(story.cycle.id)]
 
 
-def make(story: Story, *codes: str) -> None:
+def make_group(story: VotingScenario, *codes: str) -> None:
     with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一个花园", codes, now)
 
 
-def refused(story: Story, *codes: str) -> str:
+def refusal_code(story: VotingScenario, *codes: str) -> str:
     with pytest.raises(Refused) as caught:
-        make(story, *codes)
+        make_group(story, *codes)
     return caught.value.refusal.code
 
 
-def test_a_group_of_which_one_is_on_the_ballot_excludes_nobody() -> None:
-    assert group_rules.marks([[1, 2], [3, 4], [5, 6, 7]], [1, 2, 3, 5, 7]) == {1: "A", 2: "A", 5: "B", 7: "B"}
+def test_group_with_one_proposal_on_ballot_gets_no_label() -> None:
+    assert group_rules.assign_group_labels([[1, 2], [3, 4], [5, 6, 7]], [1, 2, 3, 5, 7]) == {
+        1: "A",
+        2: "A",
+        5: "B",
+        7: "B",
+    }
 
 
-def test_at_most_one_of_a_group_is_funded_and_everybody_is_told(
-    four: Story, client: Client, sign_in: Callable[[str], None]
+def test_exclusive_group_is_shown_to_voters_and_only_one_member_is_funded(
+    four: VotingScenario, client: Client, sign_in: Callable[[str], None]
 ) -> None:
     bench, pavilion, lamps, _ = codes_of(four)
-    make(four, bench, pavilion)
+    make_group(four, bench, pavilion)
     four.freeze()
     frozen = canonical.load(four.round.frozen_json.encode())
     assert {p["code"]: p["group"] for p in frozen["projects"] if p["group"]} == {bench: "A", pavilion: "A"}
@@ -72,27 +77,27 @@ def test_at_most_one_of_a_group_is_funded_and_everybody_is_told(
     assert pavilion not in funded
 
 
-def test_what_a_group_may_be(four: Story) -> None:
+def test_group_needs_two_eligible_proposals_not_in_another_group(four: VotingScenario) -> None:
     a, b, c, _ = codes_of(four)
-    assert refused(four, a, a) == "group_too_few"
-    assert refused(four, a, "FT-LH-2020-001") == "group_not_listed"
-    make(four, a, b)
-    assert refused(four, b, c) == "group_not_listed"
+    assert refusal_code(four, a, a) == "group_too_few"
+    assert refusal_code(four, a, "FT-LH-2020-001") == "group_not_listed"
+    make_group(four, a, b)
+    assert refusal_code(four, b, c) == "group_not_listed"
     with begin_write() as now:
         group = group_queries.group_or_404(four.cycle.id, 1)
         group_actions.end(four.actor("moderator"), four.cycle, group, now)
     with pytest.raises(Refused) as caught, begin_write() as now:
         group_actions.end(four.actor("moderator"), four.cycle, group, now)
     assert caught.value.refusal.code == "group_ended"
-    make(four, b, c)
-    assert [[p.code for p in g.members] for g in group_queries.standing(four.cycle.id)] == [[b, c]]
+    make_group(four, b, c)
+    assert [[p.code for p in g.members] for g in group_queries.list_active_groups(four.cycle.id)] == [[b, c]]
 
 
-def test_nothing_changes_once_the_round_is_frozen(four: Story) -> None:
+def test_groups_cannot_change_after_round_is_frozen(four: VotingScenario) -> None:
     a, b, c, d = codes_of(four)
-    make(four, a, b)
+    make_group(four, a, b)
     four.freeze()
-    assert refused(four, c, d) == "group_frozen"
+    assert refusal_code(four, c, d) == "group_frozen"
     for name, statement in (
         (
             "exclusive_group_frozen_update",
@@ -114,9 +119,9 @@ def test_nothing_changes_once_the_round_is_frozen(four: Story) -> None:
             db.session.execute(text(statement))
 
 
-def test_the_rows_stay_and_say_the_same(four: Story) -> None:
+def test_database_rejects_deleting_or_editing_groups(four: VotingScenario) -> None:
     a, b, *_ = codes_of(four)
-    make(four, a, b)
+    make_group(four, a, b)
     for name, statement in (
         ("exclusive_group_no_delete", "DELETE FROM exclusive_group"),
         ("exclusive_member_no_delete", "DELETE FROM exclusive_member"),
@@ -131,7 +136,9 @@ def test_the_rows_stay_and_say_the_same(four: Story) -> None:
             db.session.execute(text(statement))
 
 
-def test_the_moderators_page(four: Story, client: Client, sign_in: Callable[[str], None]) -> None:
+def test_only_moderator_creates_and_ends_groups_on_page(
+    four: VotingScenario, client: Client, sign_in: Callable[[str], None]
+) -> None:
     a, b, *_ = codes_of(four)
     for login in ("resident01", "worker1", "officer"):
         sign_in(login)
@@ -152,10 +159,10 @@ def test_the_moderators_page(four: Story, client: Client, sign_in: Callable[[str
     assert client.post(f"{GROUPS}/7/end").status_code == 404
 
 
-def test_the_council_funds_one_of_a_group_too(story: Story) -> None:
+def test_council_decision_also_funds_only_one_of_a_group(story: VotingScenario) -> None:
     story.open_cycle(resolve_by="council")
     story.advance({"花园加座椅": 60_000, "花园加凉亭": 45_000})
-    make(story, *codes_of(story))
+    make_group(story, *codes_of(story))
     story.freeze()
     with begin_write() as now:
         for line in queries.projects(story.round.id):

@@ -10,14 +10,14 @@ from flask import g
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.disclosure.objections.actions import ObjectionInput, file_objection
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.proposal import deferring, page_queries
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.web.transactions import begin_write
-from support.statements import VISITOR, counted
+from support.statements import VISITOR, record_statements
 
 pytestmark = pytest.mark.integration
 
@@ -26,7 +26,7 @@ def object_to(story, proposal, kind, who="resident20"):
     """Somebody objects to a proposal's notice; the objection's code."""
     notice = notices.newest(proposal.id, kind)[0]
     with begin_write() as now:
-        content = Said(proposal.ref, "没有征求三号楼的意见。")
+        content = ObjectionInput(proposal.ref, "没有征求三号楼的意见。")
         return file_objection(story.actor(who), notice, content, now).code
 
 
@@ -37,7 +37,7 @@ def lede(client, address, lang="zh"):
     return re.sub(r"<[^>]+>", "", re.search(r'<p class="lede">(.*?)</p>', page, re.S)[1]).strip()
 
 
-def test_the_first_sentence_says_what_holds_it(story, client):
+def test_proposal_summary_mentions_objection_holding_it(story, client):
     story.open_cycle()
     early = story.propose("晾衣架", 20_000)
     story.disclose("D1", [early])
@@ -47,7 +47,7 @@ def test_the_first_sentence_says_what_holds_it(story, client):
     )
 
 
-def test_one_left_off_the_ballot_says_why(story, client):
+def test_proposal_kept_off_ballot_by_objection_shows_reason(story, client):
     story.open_cycle()
     held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     address, code = f"/proposals/{held.code}", object_to(story, held, "D2")
@@ -63,7 +63,7 @@ def test_one_left_off_the_ballot_says_why(story, client):
 
 
 @pytest.mark.each_database
-def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_page(story, client):
+def test_deferred_proposals_show_their_own_reasons_within_query_budget(story, client):
     story.open_cycle()
     lacking = story.advance({"晾衣架": 20_000}, ("risk", "legality"))[0]
     held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
@@ -75,13 +75,13 @@ def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_pag
     ):
         address = f"/proposals/{proposal.code}"
         assert why in client.get(address).text
-        with counted() as asked:
+        with record_statements() as asked:
             client.get(address)
         assert len(asked) <= VISITOR
 
 
 @pytest.mark.each_database
-def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(story):
+def test_deferral_reason_uses_latest_deliberation_notice_at_time_of_deferral(story):
     def step(name, *those):
         story.to(story.clock.now() + timedelta(minutes=1))
         with begin_write() as now:
@@ -89,7 +89,10 @@ def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(s
                 journal.apply_transition(proposal, MACHINE, name, by=CLOCK_ACTOR, at=now)
 
     def reasons():
-        return [deferring.why(page_queries.load_proposal_page(proposal.code)).msgid for proposal in every]
+        return [
+            deferring.explain_deferral(page_queries.load_proposal_page(proposal.code)).msgid
+            for proposal in every
+        ]
 
     story.open_cycle()
     every = story.advance({"晾衣架": 20_000, "长者饭堂": 60_000, "夜间照明": 45_000}, ("risk",))
@@ -104,7 +107,7 @@ def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(s
     assert reasons() == [deferring.INCOMPLETE, deferring.ON_NOTICE, deferring.ON_NOTICE]
 
 
-def test_one_whose_conditions_were_lacking_says_so(story, client):
+def test_deferred_proposal_lists_its_missing_conditions(story, client):
     story.open_cycle()
     story.advance({"夜间照明": 45_000})
     late = story.advance({"长者饭堂": 60_000}, ("risk", "legality"))[0]
@@ -119,7 +122,7 @@ def test_one_whose_conditions_were_lacking_says_so(story, client):
     assert ("这一批的表决已经结束" in page, "可以再表决" in page) == (True, False)
 
 
-def test_a_chosen_one_waits_for_its_objection(voting, client):
+def test_selected_proposal_summary_mentions_open_objection(voting, client):
     story = voting
     code = story.codes[0]
     story.cast_many([[code]] * 16)
@@ -131,7 +134,7 @@ def test_a_chosen_one_waits_for_its_objection(voting, client):
     )
 
 
-def test_the_list_does_not_promise_a_day_that_is_past(story, client):
+def test_conditions_page_does_not_promise_past_freeze_date(story, client):
     story.open_cycle()
     story.advance({"长者饭堂": 60_000}, ("risk",))
     address = f"/c/FT-LH/{story.year}/conditions"
@@ -140,7 +143,7 @@ def test_the_list_does_not_promise_a_day_that_is_past(story, client):
     assert "以后，有提案条件齐备就冻结投票名单" in lede(client, address)
 
 
-def test_the_list_says_that_it_does_not_wait_for_its_day_when_all_is_there(story, client):
+def test_ballot_freezes_early_when_all_conditions_are_met_as_page_says(story, client):
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     assert "都齐备了就不再等" in lede(client, f"/c/FT-LH/{story.year}/conditions")

@@ -20,7 +20,7 @@ from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes.actions import VISITOR
 from micro_projects.voting.codes.models import BoothCheckin
-from micro_projects.voting.codes.rules import LETTER_LENGTH, Proof
+from micro_projects.voting.codes.rules import LETTER_LENGTH, VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.results import receipt_queries
@@ -29,13 +29,13 @@ from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from micro_projects.web.transactions import begin_write
 from support import papers
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
 @pytest.fixture
-def voting(story: Story) -> Story:
+def voting(story: VotingScenario) -> VotingScenario:
     """An open round in which households vote: resident01 lives with resident02, resident03 with resident04, …"""
     story.open_cycle(unit="household", channels="web paper booth letter_code", records_from=10)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
@@ -44,28 +44,28 @@ def voting(story: Story) -> Story:
     return story
 
 
-def turnout(story: Story) -> dict[str, int]:
+def turnout(story: VotingScenario) -> dict[str, int]:
     """By channel."""
     return queries.turnout(story.round.id)
 
 
-def code_of(story: Story, login: str) -> str:
+def code_of(story: VotingScenario, login: str) -> str:
     """The public code of their own roll entry."""
     return papers.entry_of(story, login).code
 
 
-def by_letter(story: Story, login: str, *choices: str) -> None:
+def by_letter(story: VotingScenario, login: str, *choices: str) -> None:
     """A letter printed for them at the counter, and its code used."""
     to = code_queries.recipient(story.round.id, code_of(story, login))
     code = base32.generate_code(LETTER_LENGTH)
     with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {to.entry_id: code}, now, again=True)
-    letter = code_queries.typed(code)
+    letter = code_queries.find_letter_code(code)
     assert letter is not None
-    _by_code(story, Proof("letter_code", letter.id), choices)
+    _by_code(story, VerifiedCode("letter_code", letter.id), choices)
 
 
-def at_booth(story: Story, login: str, *choices: str) -> None:
+def at_booth(story: VotingScenario, login: str, *choices: str) -> None:
     """Checked in with their document, and voted on the tablet."""
     worker, now = story.actor("worker1"), story.clock.now()
     with begin_write() as at:
@@ -75,20 +75,20 @@ def at_booth(story: Story, login: str, *choices: str) -> None:
         booth_actions.check_in(worker, story.round, shift, to.entry_id, at)
     checkin = db.session.scalars(select(BoothCheckin).order_by(BoothCheckin.id.desc())).first()
     assert checkin is not None
-    _by_code(story, Proof("booth", checkin.id), choices)
+    _by_code(story, VerifiedCode("booth", checkin.id), choices)
 
 
-def _by_code(story: Story, proof: Proof, choices: tuple[str, ...]) -> None:
+def _by_code(story: VotingScenario, proof: VerifiedCode, choices: tuple[str, ...]) -> None:
     with begin_write(shared=True) as now:
         code_actions.cast_by_code(VISITOR, proof, story.round, Ballot(choices), "", now)
 
 
 @pytest.mark.each_database
-def test_whoever_lives_there_casts_the_one_ballot(voting: Story) -> None:
+def test_household_members_share_one_ballot_across_channels(voting: VotingScenario) -> None:
     first, other = voting.codes
     assert voting.round.roll_size == 150
     voting.cast("resident01", first)
-    assert hooks.desk(voting.actor("resident02"), voting.clock.now()) == []
+    assert hooks.list_tasks(voting.actor("resident02"), voting.clock.now()) == []
     voting.cast("resident02", other)
     assert turnout(voting) == {"web": 1}
     by_letter(voting, "resident01", first)
@@ -97,12 +97,12 @@ def test_whoever_lives_there_casts_the_one_ballot(voting: Story) -> None:
     assert turnout(voting) == {"booth": 1}
     assert db.session.scalar(select(func.count()).select_from(SealedBallot)) == 1
     for login in ("resident01", "resident02"):
-        rows = receipt_queries.recorded(voting.actor(login).id)
+        rows = receipt_queries.list_participation(voting.actor(login).id)
         assert [row.channel for row in rows] == ["booth"]
 
 
 @pytest.mark.each_database
-def test_paper_handed_in_by_one_is_the_ballot_of_all(voting: Story) -> None:
+def test_paper_ballot_from_one_member_is_final_for_household(voting: VotingScenario) -> None:
     voting.cast("resident03", voting.codes[0])
     papers.print_sheets(voting, 3)
     papers.hand_out(voting, 1, 3)
@@ -121,7 +121,7 @@ def test_paper_handed_in_by_one_is_the_ballot_of_all(voting: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_who_shares_a_ballot_is_frozen_with_the_roll(voting: Story) -> None:
+def test_changing_household_during_vote_gives_no_second_ballot(voting: VotingScenario) -> None:
     """Moving to another household while the vote runs gives nobody a second ballot."""
     voting.cast("resident01", voting.codes[0])
     with begin_write():
@@ -140,7 +140,9 @@ def test_who_shares_a_ballot_is_frozen_with_the_roll(voting: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("who", "moves"), [(0, True), (1, True), (0, False)])
-def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> None:
+def test_voting_letter_is_addressed_to_remaining_household_member(
+    voting: VotingScenario, who: int, moves: bool
+) -> None:
     worker, place, round_id = voting.actor("worker1"), voting.founded.place(), voting.round.id
     grid = code_queries.areas(round_id)[0].grid_id
     home = code_queries.to_print(round_id, grid, 200)[-1]
@@ -149,7 +151,7 @@ def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> 
         both = db.session.scalars(lives).all()
         stays = (home.entry_id, both[1 - who].person_id, home.household)
         if moves:
-            resident_actions.mend_resident(
+            resident_actions.correct_resident(
                 worker, place, both[who], resident_actions.Details(household="9-902"), now
             )
         else:
@@ -159,10 +161,12 @@ def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> 
         run = code_actions.issue(
             worker, voting.round, {home.entry_id: base32.generate_code(LETTER_LENGTH)}, now
         )
-    assert [recipient[:3] for recipient in code_queries.of_run(run)] == [stays]
+    assert [recipient[:3] for recipient in code_queries.list_run_recipients(run)] == [stays]
 
 
-def test_pages_count_households(client: Client, voting: Story, sign_in: Callable[[str], None]) -> None:
+def test_round_pages_report_turnout_in_households(
+    client: Client, voting: VotingScenario, sign_in: Callable[[str], None]
+) -> None:
     address = f"/rounds/{voting.round.code}"
     sign_in("resident02")
     assert "这是您全家的一张选票" in client.get(f"{address}/vote").get_data(as_text=True)
@@ -186,7 +190,9 @@ def test_pages_count_households(client: Client, voting: Story, sign_in: Callable
     assert all(")d人" not in sentence for sentence in sentences)
 
 
-def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting: Story) -> None:
+def test_ballot_opened_by_letter_code_is_labelled_as_households(
+    client: Client, voting: VotingScenario
+) -> None:
     """The letter bears the name of who came to the counter, not of who stands first on the roll."""
     to = code_queries.recipient(voting.round.id, code_of(voting, "resident02"))
     code = base32.generate_code(LETTER_LENGTH)
@@ -198,12 +204,14 @@ def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting:
     assert "一家的选票" in page
 
 
-def test_letters_to_print_are_counted_in_households(voting: Story, sees) -> None:
+def test_letters_to_print_are_counted_in_households(voting: VotingScenario, sees) -> None:
     page = sees("worker1", f"/rounds/{voting.round.code}/letters")
     assert ("名册户数" in page, "名册人数" in page) == (True, False)
 
 
-def test_a_ballot_of_another_of_the_household_is_not_taken_for_fraud(voting: Story, sees) -> None:
+def test_receipt_pages_explain_that_another_household_member_may_have_voted(
+    voting: VotingScenario, sees
+) -> None:
     for n in range(2, 25):
         voting.cast(f"resident{n:02d}", voting.codes[0])
     assert "有，您或者家里人投的" in sees("resident01", "/rounds/mine")
@@ -212,7 +220,7 @@ def test_a_ballot_of_another_of_the_household_is_not_taken_for_fraud(voting: Sto
 
 
 @pytest.mark.each_database
-def test_a_station_finds_a_household_however_it_is_written(voting: Story) -> None:
+def test_voter_search_accepts_different_spellings_of_household(voting: VotingScenario) -> None:
     with begin_write():
         for login, household in (("resident01", "93栋0502"), ("resident03", "93栋1502")):
             papers.entry_of(voting, login).household = household

@@ -11,7 +11,7 @@ import pytest
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -20,7 +20,7 @@ POINTS = {"ranked": (36, 30), "points": (108, 24)}
 
 
 @pytest.fixture(params=POINTS)
-def adopted(story: Story, request) -> Story:
+def adopted(story: VotingScenario, request) -> VotingScenario:
     """Money for one of two projects: it goes to that with the fewer votes."""
     story.open_cycle(ballot_form=request.param, pool=500_000_00, records_from=10)
     story.advance({"长者饭堂": 300_000, "夜间照明": 200_000, "健身角": 400_000})
@@ -37,41 +37,41 @@ def adopted(story: Story, request) -> Story:
     return story
 
 
-def words(client, path: str) -> str:
+def page_text(client, path: str) -> str:
     return " ".join(re.sub(r"<[^>]+>", " ", client.get(path).text).split())
 
 
-def test_notice_proposal_recount_and_open_data_tell_the_points(adopted: Story, client, sign_in) -> None:
+def test_notice_proposal_recount_and_open_data_show_points(adopted: VotingScenario, client, sign_in) -> None:
     most, fewer = POINTS[adopted.round.form]
-    notice = words(client, "/notices/FT-LH-2026-D3")
+    notice = page_text(client, "/notices/FT-LH-2026-D3")
     assert f"是 {most} 12 ¥300,000.00" in notice
     assert f"否 {fewer} 15 ¥200,000.00" in notice
     assert "规则里的“得票”指 得分，不是选它的选票有几张" in notice
-    assert f"第1位，{most}分" in words(client, "/proposals/FT-LH-2026-001")
+    assert f"第1位，{most}分" in page_text(client, "/proposals/FT-LH-2026-001")
     own = f"/rounds/{adopted.round.code}"
-    assert "得分至少 5 分，且平均每张有效选票不少于 0.01 分" in words(client, own)
+    assert "得分至少 5 分，且平均每张有效选票不少于 0.01 分" in page_text(client, own)
     rows = csv.DictReader(io.StringIO(client.get("/open-data/FT-LH/2026/results.csv").text))
     assert [(int(row["score"]), int(row["votes"])) for row in rows][:2] == [(most, 12), (fewer, 15)]
     sign_in("auditor")
-    assert f"长者饭堂 12 12 {most} {most} 入选 入选 一致" in words(client, f"{own}/recount")
+    assert f"长者饭堂 12 12 {most} {most} 入选 入选 一致" in page_text(client, f"{own}/recount")
     sign_in("moderator")
     compared = client.post("/c/FT-LH/2026/simulation", data={"round": adopted.round.code}).text
     assert ("按得分排" in compared, "按得票" in compared) == (True, False)
 
 
-def test_voters_are_told_beforehand_how_it_is_counted(story: Story, client) -> None:
+def test_round_page_explains_counting_rule_before_vote(story: VotingScenario, client) -> None:
     story.open_cycle(ballot_form="ranked", ballot_choices=2, rule="mes+greedy", overshoot=250)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
-    page = words(client, f"/rounds/{story.freeze().code}")
+    page = page_text(client, f"/rounds/{story.freeze().code}")
     assert "计票规则：均等份额法；剩下的钱再从得票最多的开始选。 按得分算" in page
     assert "排第 1 的得 2 分，每往后一位少 1 分" in page
     assert "最后一项可超出预算的比例 2.5%" in page
 
 
-def test_where_ballots_tick_nothing_speaks_of_points(voting: Story, client) -> None:
+def test_approval_round_notice_does_not_mention_points(voting: VotingScenario, client) -> None:
     voting.cast_many([voting.codes[:1]] * 15)
     voting.close()
     voting.adopt()
-    assert "得分" not in words(client, "/notices/FT-LH-2026-D3")
+    assert "得分" not in page_text(client, "/notices/FT-LH-2026-D3")
     rows = list(csv.DictReader(io.StringIO(client.get("/open-data/FT-LH/2026/results.csv").text)))
     assert [row["score"] for row in rows] == [row["votes"] for row in rows] == ["15", "0", "0"]

@@ -22,18 +22,18 @@ from micro_projects.voting import checks
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import typing
-from micro_projects.voting.codes.rules import LETTER_LENGTH, Proof
+from micro_projects.voting.codes.rules import LETTER_LENGTH, VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.paper import sheet_queries
 from micro_projects.voting.rounds import casting, casting_queries, queries
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
-def joined(story: Story, *logins: str) -> str:
+def merge_people(story: VotingScenario, *logins: str) -> str:
     tokens = [db.session.get_one(Person, story.actor(login).id).token for login in logins]
     with story.app.test_request_context():
         answer = CliRunner().invoke(commands.join_people, tokens)
@@ -43,7 +43,7 @@ def joined(story: Story, *logins: str) -> str:
 
 
 @pytest.mark.parametrize("since", ["nothing", "kept was put on the roll", "double was taken off"])
-def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: str) -> None:
+def test_merge_moves_frozen_roll_entry_to_kept_person(voting: VotingScenario, since: str) -> None:
     kept, double = voting.actor("finance").id, voting.actor("resident40").id
     voter = casting_queries.voter_of(voting.round.id, double)
     with begin_write() as now:
@@ -51,7 +51,7 @@ def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: 
             enrol(voting.round.place_id, None, kept, "9-901", now)
         elif since == "double was taken off":
             people.entry_of(double).removed_at = now
-    assert "twice" not in joined(voting, "finance", "resident40")
+    assert "twice" not in merge_people(voting, "finance", "resident40")
     assert [casting_queries.voter_of(voting.round.id, person_id) for person_id in (kept, double)] == [
         voter,
         None,
@@ -64,21 +64,24 @@ def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: 
     assert list(checks.one_ballot()) == []
 
 
-def letter(story: Story, voter: int) -> str:
+def issue_letter(story: VotingScenario, voter: int) -> str:
     code = base32.generate_code(LETTER_LENGTH)
     with begin_write() as now:
         code_actions.issue(story.actor("worker1"), story.round, {voter: code}, now)
     return code
 
 
-def voted_by_letter(story: Story, login: str) -> None:
-    code = letter(story, casting_queries.voter_of(story.round.id, story.actor(login).id))
-    proof, ballot = Proof("letter_code", code_queries.typed(code).id), Ballot((story.codes[0],))
+def voted_by_letter(story: VotingScenario, login: str) -> None:
+    code = issue_letter(story, casting_queries.voter_of(story.round.id, story.actor(login).id))
+    proof, ballot = (
+        VerifiedCode("letter_code", code_queries.find_letter_code(code).id),
+        Ballot((story.codes[0],)),
+    )
     with begin_write(shared=True) as now:
         code_actions.cast_by_code(code_actions.VISITOR, proof, story.round, ballot, "", now)
 
 
-def opened(story: Story, **ruleset: str) -> Story:
+def open_round(story: VotingScenario, **ruleset: str) -> VotingScenario:
     story.open_cycle(channels="web paper booth letter_code", **ruleset)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
@@ -86,13 +89,13 @@ def opened(story: Story, **ruleset: str) -> Story:
     return story
 
 
-def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -> None:
-    voting = opened(story)
+def test_merge_of_two_frozen_voters_disables_duplicates_vote(story: VotingScenario) -> None:
+    voting = open_round(story)
     round_, double = voting.round, papers.entry_of(voting, "resident40")
     own, second = papers.entry_of(voting, "resident01").id, double.id
     waiting = sum(area.waiting for area in code_queries.areas(round_.id))
-    code = letter(voting, second)
-    assert "twice" not in joined(voting, "resident01", "resident40")
+    code = issue_letter(voting, second)
+    assert "twice" not in merge_people(voting, "resident01", "resident40")
     assert casting_queries.voter_of(round_.id, voting.actor("resident01").id) == own
     with pytest.raises(Refused, match="code_of_double"):
         typing.letter(code, "127.0.0.1")
@@ -106,8 +109,8 @@ def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -
     assert list(checks.one_ballot()) == []
 
 
-def test_the_one_that_has_voted_is_kept_and_a_ballot_once_cast_stays(story: Story) -> None:
-    voting = opened(story)
+def test_merge_must_keep_person_who_voted_and_preserves_cast_ballots(story: VotingScenario) -> None:
+    voting = open_round(story)
     for login in ("resident40", "resident38", "resident37"):
         voted_by_letter(voting, login)
     kept, double = (
@@ -115,19 +118,21 @@ def test_the_one_that_has_voted_is_kept_and_a_ballot_once_cast_stays(story: Stor
     )
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         join(CLOCK_ACTOR, kept, double, now)
-    assert "twice" not in joined(voting, "resident40", "resident39")
-    assert f"twice on the frozen roll of {voting.round.code}" in joined(voting, "resident38", "resident37")
+    assert "twice" not in merge_people(voting, "resident40", "resident39")
+    assert f"twice on the frozen roll of {voting.round.code}" in merge_people(
+        voting, "resident38", "resident37"
+    )
     assert queries.turnout(voting.round.id) == {"letter_code": 3}
 
 
-def test_the_doubles_household_keeps_its_ballot(story: Story) -> None:
-    voting = opened(story, unit="household")
-    assert "twice on the frozen roll" in joined(voting, "resident01", "resident39")
+def test_merged_duplicates_household_keeps_its_ballot(story: VotingScenario) -> None:
+    voting = open_round(story, unit="household")
+    assert "twice on the frozen roll" in merge_people(voting, "resident01", "resident39")
     voting.cast("resident40", voting.codes[0])
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
-def test_no_reason_that_a_worker_types_ends_a_vote(voting: Story) -> None:
+def test_typing_merge_marker_as_removal_reason_does_not_disable_vote(voting: VotingScenario) -> None:
     entry = papers.entry_of(voting, "resident40")
     with begin_write() as now:
         place = db.session.get_one(Place, entry.place_id)
@@ -135,7 +140,7 @@ def test_no_reason_that_a_worker_types_ends_a_vote(voting: Story) -> None:
     assert casting_queries.voter_of(voting.round.id, entry.person_id) == entry.id
 
 
-def test_joined_back_the_other_way_round_it_is_one_vote_still(voting: Story) -> None:
+def test_merging_back_in_reverse_still_leaves_one_vote(voting: VotingScenario) -> None:
     first, other = (db.session.get_one(Person, voting.actor(who).id) for who in ("resident39", "resident40"))
     voter = casting_queries.voter_of(voting.round.id, first.id)
     for kept, double in ((first, other), (other, first)):
@@ -145,8 +150,8 @@ def test_joined_back_the_other_way_round_it_is_one_vote_still(voting: Story) -> 
     assert list(checks.one_ballot()) == []
 
 
-def test_a_round_with_a_vote_ended_is_counted_and_in_order(voting: Story) -> None:
-    joined(voting, "resident01", "resident40")
+def test_round_with_merged_voter_is_counted_and_passes_integrity_checks(voting: VotingScenario) -> None:
+    merge_people(voting, "resident01", "resident40")
     voting.cast_many([[voting.codes[0]]] * 20)
     assert voting.close().ballots == 20
     assert [finding for check in checks.CHECKS for finding in check()] == []

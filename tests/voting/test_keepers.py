@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.actions import give_role
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -22,26 +22,26 @@ from micro_projects.voting.keepers import checks as keeper_checks
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.keepers import words as keeper_words
 from micro_projects.voting.keepers.models import KeyShare
-from micro_projects.voting.keepers.pages import desk
+from micro_projects.voting.keepers.pages import list_tasks
 from micro_projects.voting.keepers.words import Share
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import keys as round_keys
 from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
-from support.keepers import LOGINS, confirm, frozen, opened, take
+from support.keepers import LOGINS, collect_share, confirm, freeze_with_trustees, open_with_shares
 from support.papers import entry_of, handed_in, leave_office
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def give_back(story: Story, login: str, typed: str) -> None:
+def give_back(story: VotingScenario, login: str, typed: str) -> None:
     with begin_write() as now:
         keeper_actions.give_back(story.actor(login), story.round, typed, now)
 
 
-def spelled(share: Share) -> str:
+def as_mnemonic(share: Share) -> str:
     return " ".join(keeper_words.words(share))
 
 
@@ -50,30 +50,30 @@ def refused(code: str):  # type: ignore[no-untyped-def]
 
 
 @pytest.fixture
-def kept(story: Story) -> Story:
+def kept(story: VotingScenario) -> VotingScenario:
     """A frozen round whose key is to be kept by three."""
-    return frozen(story)
+    return freeze_with_trustees(story)
 
 
 @pytest.fixture
-def shares(kept: Story) -> dict[str, Share]:
+def shares(kept: VotingScenario) -> dict[str, Share]:
     """All three taken and confirmed; the round is open."""
-    return opened(kept)
+    return open_with_shares(kept)
 
 
-def in_folder(story: Story) -> set[str]:
+def key_file_names(story: VotingScenario) -> set[str]:
     return {file.name for file in round_keys.path(story.round.code).parent.iterdir()}
 
 
 # -- the words ------------------------------------------------------------------------------------------
 
 
-def test_any_two_shares_make_the_secret_and_one_word_typed_wrong_is_named() -> None:
+def test_any_two_shares_restore_secret_and_mistyped_word_is_located() -> None:
     secret = bytes(range(32))
     a, b, c = keeper_words.split(secret)
     assert {keeper_words.combine(two) for two in ([a, b], [b, c], [c, a])} == {secret}
     for as_typed in (
-        spelled(a),
+        as_mnemonic(a),
         " ".join(str(n + 1) for n in a),
         "，".join(word[:4].upper() for word in keeper_words.words(a)),
     ):
@@ -88,11 +88,11 @@ def test_any_two_shares_make_the_secret_and_one_word_typed_wrong_is_named() -> N
         assert no.value.facts["at"] == at + 1
     at = next(n for n in range(keeper_words.LENGTH - 1) if a[n] != a[n + 1])
     with refused("share_words_wrong"):
-        keeper_words.read(spelled((*a[:at], a[at + 1], a[at], *a[at + 2 :])))
+        keeper_words.read(as_mnemonic((*a[:at], a[at + 1], a[at], *a[at + 2 :])))
     with refused("not_a_share_word") as no:
-        keeper_words.read(spelled(a).replace(keeper_words.words(a)[4], "天字", 1))
+        keeper_words.read(as_mnemonic(a).replace(keeper_words.words(a)[4], "天字", 1))
     with refused("share_length"):
-        keeper_words.read(spelled(a[:-1]))
+        keeper_words.read(as_mnemonic(a[:-1]))
     with pytest.raises(ValueError, match="parameters"):
         keeper_words.combine([a, keeper_words.split(secret)[1]])
 
@@ -100,35 +100,37 @@ def test_any_two_shares_make_the_secret_and_one_word_typed_wrong_is_named() -> N
 # -- before opening --------------------------------------------------------------------------------------
 
 
-def test_the_round_opens_only_once_three_have_their_share_on_paper_and_the_server_has_none(
-    kept: Story,
+def test_round_opens_only_after_three_shares_are_confirmed_and_key_is_deleted(
+    kept: VotingScenario,
 ) -> None:
     code = kept.round.code
-    first = take(kept, "moderator")
-    assert take(kept, "moderator") == first  # the same again, until it is confirmed
+    first = collect_share(kept, "moderator")
+    assert collect_share(kept, "moderator") == first  # the same again, until it is confirmed
     confirm(kept, "moderator", first)
     with refused("share_confirmed"):
-        take(kept, "moderator")
-    second = take(kept, "affairs")
+        collect_share(kept, "moderator")
+    second = collect_share(kept, "affairs")
     confirm(kept, "affairs", second)
-    third = take(kept, "auditor")
+    third = collect_share(kept, "auditor")
     kept.to(kept.round.opens_at + timedelta(hours=1))
     assert kept.round.state == "frozen"
     assert round_keys.has_private_key(code)
     with pytest.raises(DBAPIError, match="round_keepers"), db.engine.begin() as plain:
         plain.execute(text("UPDATE round SET state = 'open' WHERE id = :id"), {"id": kept.round.id})
     confirm(kept, "auditor", third)
-    assert in_folder(kept) == set()
+    assert key_file_names(kept) == set()
     kept.to(kept.clock.now())
     assert kept.round.state == "open"
     entry = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.keepers")).one()
     assert entry.subject_code == code
 
 
-def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Story, client, sign_in) -> None:
+def test_late_trustees_postpone_closing_by_whole_days(kept: VotingScenario, client, sign_in) -> None:
     opens, closes = kept.round.opens_at, kept.round.closes_at
     kept.to(opens - timedelta(hours=20))
-    sent = db.session.scalars(select(Letter).where(Letter.url == f"/rounds/{kept.round.code}/key")).all()
+    sent = db.session.scalars(
+        select(Notification).where(Notification.url == f"/rounds/{kept.round.code}/key")
+    ).all()
     names = {kept.actor(login).id for login in (*LOGINS.values(), "moderator2")}
     assert {notification.person_id for notification in sent} == names
     kept.to(opens + timedelta(hours=30))
@@ -140,15 +142,15 @@ def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Stor
         assert "投票推迟" in page
         assert "选票已经收到" not in page
     for seat in LOGINS:
-        confirm(kept, seat, take(kept, seat))
+        confirm(kept, seat, collect_share(kept, seat))
     kept.to(kept.clock.now())
     assert (kept.round.state, kept.round.opens_at) == ("open", opens)
     assert kept.round.closes_at == closes + timedelta(days=2)
 
 
 @pytest.mark.parametrize("days", [2, 12])
-def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off(
-    kept: Story, client, sign_in, days: int
+def test_letters_ballots_and_booths_use_closing_postponed_by_late_trustees(
+    kept: VotingScenario, client, sign_in, days: int
 ) -> None:
     here, closes = f"/rounds/{kept.round.code}", kept.round.closes_at + timedelta(days=days)
     kept.to(kept.round.opens_at + timedelta(days=days, hours=-12))
@@ -166,25 +168,25 @@ def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off
     for page in (client.get(here).text, client.get(f"{here}/booths").text):
         assert ("尚未开放<" in page, "正在开放" in page) == (True, False)
     for seat in LOGINS:
-        confirm(kept, seat, take(kept, seat))
+        confirm(kept, seat, collect_share(kept, seat))
     kept.to(kept.clock.now())
     assert kept.round.closes_at == closes
 
 
-def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:
-    share = take(kept, "moderator")
+def test_each_trustee_can_take_and_confirm_only_their_own_share(kept: VotingScenario) -> None:
+    share = collect_share(kept, "moderator")
     with refused("seat_taken"):
-        take(kept, "moderator", "moderator2")
+        collect_share(kept, "moderator", "moderator2")
     with refused("not_a_keeper"):
-        take(kept, "affairs", "moderator2")
+        collect_share(kept, "affairs", "moderator2")
     for login in ("resident01", "officer", "admin"):
         with refused("not_allowed"):
-            take(kept, "affairs", login)
+            collect_share(kept, "affairs", login)
     with begin_write() as now:  # whoever has one share cannot have another through a second role
         place, whom = kept.founded.place(), kept.actor("moderator").id
         give_role(kept.actor("admin"), place, whom, "affairs", now.date(), None, now)
     with refused("one_share"):
-        take(kept, "affairs", "moderator")
+        collect_share(kept, "affairs", "moderator")
     mine = db.session.get_one(KeyShare, (kept.round.id, "moderator"))
     asked = [int(at) for at in mine.asked.split()]
     wrong = [str(share[at - 1] + 1) for at in asked]
@@ -198,64 +200,66 @@ def test_each_keeper_has_one_share_and_only_their_own(kept: Story) -> None:
 # -- after closing ---------------------------------------------------------------------------------------
 
 
-def test_while_paper_is_entered_keepers_read_that_the_key_waits_on_the_server(
-    kept: Story, shares: dict[str, Share], sees
+def test_trustee_page_says_key_stays_on_server_during_paper_entry(
+    kept: VotingScenario, shares: dict[str, Share], sees
 ) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     handed_in(kept, ["resident17"])
     kept.close()
     for seat in ("auditor", "moderator"):
-        give_back(kept, seat, spelled(shares[seat]))
+        give_back(kept, seat, as_mnemonic(shares[seat]))
     kept.pass_days(1)
     assert (kept.round.state, round_keys.has_private_key(kept.round.code)) == ("entering", True)
     page = sees("moderator", f"/rounds/{kept.round.code}/key")
     assert ("钥匙留在服务器上" in page, "正在开票" in page, "马上开票" in page) == (True, False, False)
 
 
-def test_two_shares_open_and_the_key_goes_afterwards(kept: Story, shares: dict[str, Share]) -> None:
+def test_two_returned_shares_decrypt_ballots_and_key_is_then_destroyed(
+    kept: VotingScenario, shares: dict[str, Share]
+) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     with refused("not_time_to_return"):
-        give_back(kept, "moderator", spelled(shares["moderator"]))
+        give_back(kept, "moderator", as_mnemonic(shares["moderator"]))
     round_ = kept.close()
     assert round_.state == "reconciled"
     kept.pass_days(1)
     assert kept.round.opened_at is None  # nobody can open it, however long one waits
     with refused("another_share"):
-        give_back(kept, "moderator", spelled(shares["affairs"]))
+        give_back(kept, "moderator", as_mnemonic(shares["affairs"]))
     with refused("share_word_wrong"):
         give_back(
             kept,
             "moderator",
-            spelled(
+            as_mnemonic(
                 (*shares["moderator"][:3], (shares["moderator"][3] + 1) % 1024, *shares["moderator"][4:])
             ),
         )
     with refused("not_a_keeper"):
-        give_back(kept, "resident01", spelled(shares["moderator"]))
-    give_back(kept, "auditor", spelled(shares["auditor"]))
-    assert in_folder(kept) == {f"{round_.code}.auditor.returned"}
+        give_back(kept, "resident01", as_mnemonic(shares["moderator"]))
+    give_back(kept, "auditor", as_mnemonic(shares["auditor"]))
+    assert key_file_names(kept) == {f"{round_.code}.auditor.returned"}
     mode = round_keys.path(round_.code, "auditor.returned").stat().st_mode & 0o777
     assert mode == 0o600
     with refused("share_returned"):
-        give_back(kept, "auditor", spelled(shares["auditor"]))
+        give_back(kept, "auditor", as_mnemonic(shares["auditor"]))
     kept.to(kept.clock.now())
     assert kept.round.opened_at is None
     give_back(kept, "moderator", " ".join(str(n + 1) for n in shares["moderator"]))
     kept.to(kept.clock.now())
     assert kept.round.state == "counted"
     assert kept.round.ballots == 16
-    assert in_folder(kept) == set()
+    assert key_file_names(kept) == set()
     assert kept.round.key_destroyed_at is not None
     kinds = db.session.scalars(select(LogEntry.kind).order_by(LogEntry.index)).all()
     assert kinds.index("round.closed") < kinds.index("round.key_returned") < kinds.index("round.counted")
 
 
-def test_late_keepers_are_named_by_seat_and_two_lost_shares_void_the_round(
-    kept: Story, shares: dict[str, Share]
+def test_late_shares_are_disclosed_and_round_can_be_voided_for_lost_key(
+    kept: VotingScenario, shares: dict[str, Share]
 ) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     kept.close()
-    give_back(kept, "affairs", spelled(shares["affairs"]))
+    give_back(kept, "affairs", as_mnemonic(shares["affairs"]))
     kept.pass_days(8)
     assert kept.round.state == "reconciled"
     late = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.keepers_late")).all()
@@ -270,13 +274,13 @@ def test_late_keepers_are_named_by_seat_and_two_lost_shares_void_the_round(
     assert not list(round_keys.path(round_.code).parent.glob(f"{round_.code}.*"))
 
 
-def test_ballots_of_a_round_voided_after_its_count_are_not_said_to_be_unopened(
-    kept: Story, shares: dict[str, Share], sees
+def test_key_page_of_round_voided_after_count_says_ballots_were_opened(
+    kept: VotingScenario, shares: dict[str, Share], sees
 ) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     kept.close()
     for seat in ("affairs", "auditor"):
-        give_back(kept, seat, spelled(shares[seat]))
+        give_back(kept, seat, as_mnemonic(shares[seat]))
     kept.to(kept.clock.now())
     with begin_write() as now:
         result_actions.ask_void(kept.actor("affairs"), kept.round, "roll", "名册有错。", now)
@@ -286,36 +290,40 @@ def test_ballots_of_a_round_voided_after_its_count_are_not_said_to_be_unopened(
     assert ("选票已经打开" in page, "没有打开" in page) == (True, False)
 
 
-def test_the_third_keeper_is_asked_for_nothing_once_two_shares_are_back(
-    kept: Story, shares: dict[str, Share], sees
+def test_third_trustee_has_no_task_once_two_shares_are_returned(
+    kept: VotingScenario, shares: dict[str, Share], sees
 ) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     kept.close()
     asked = []
     for seat in ("affairs", "auditor"):
-        give_back(kept, seat, spelled(shares[seat]))
+        give_back(kept, seat, as_mnemonic(shares[seat]))
         page = sees("moderator", f"/rounds/{kept.round.code}/key")
-        asked.append(("请交回您保管的份额" in page, len(desk(kept.actor("moderator"), kept.clock.now()))))
+        asked.append(
+            ("请交回您保管的份额" in page, len(list_tasks(kept.actor("moderator"), kept.clock.now())))
+        )
     assert asked == [(True, 1), (False, 0)]
 
 
-def test_the_third_share_stands_in_for_one_that_the_key_folder_lost(
-    kept: Story, shares: dict[str, Share], sees
+def test_third_share_replaces_returned_share_lost_from_disk(
+    kept: VotingScenario, shares: dict[str, Share], sees
 ) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     code = kept.close().code
-    give_back(kept, "affairs", spelled(shares["affairs"]))
+    give_back(kept, "affairs", as_mnemonic(shares["affairs"]))
     round_keys.path(code, "affairs.returned").unlink()  # no back-up holds it
-    give_back(kept, "auditor", spelled(shares["auditor"]))
+    give_back(kept, "auditor", as_mnemonic(shares["auditor"]))
     kept.to(kept.clock.now())
     page = sees("moderator", f"/rounds/{code}/key")
     assert ("已交回 1 份" in page, "请交回您保管的份额" in page) == (True, True)
-    give_back(kept, "moderator", spelled(shares["moderator"]))
+    give_back(kept, "moderator", as_mnemonic(shares["moderator"]))
     kept.to(kept.clock.now())
-    assert (kept.round.state, kept.round.ballots, in_folder(kept)) == ("counted", 16, set())
+    assert (kept.round.state, kept.round.ballots, key_file_names(kept)) == ("counted", 16, set())
 
 
-def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: dict[str, Share]) -> None:
+def test_database_rejects_early_share_return_and_share_tampering(
+    kept: VotingScenario, shares: dict[str, Share]
+) -> None:
     statements = (
         (
             "key_share_early",
@@ -335,23 +343,23 @@ def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: 
             plain.execute(text(statement))
 
 
-def test_a_crash_between_the_third_confirmation_and_destroying_is_mended_by_the_clock(kept: Story) -> None:
-    taken = {seat: take(kept, seat) for seat in LOGINS}
+def test_scheduler_deletes_key_files_left_by_crash_after_last_confirmation(kept: VotingScenario) -> None:
+    taken = {seat: collect_share(kept, seat) for seat in LOGINS}
     for seat, share in taken.items():
         with begin_write() as now:
             mine = db.session.get_one(KeyShare, (kept.round.id, seat))
             typed = [str(share[int(at) - 1] + 1) for at in mine.asked.split()]
             keeper_actions.confirm(kept.actor(seat), kept.round, typed, now)
-    assert len(in_folder(kept)) == 4  # nothing was destroyed yet
+    assert len(key_file_names(kept)) == 4  # nothing was destroyed yet
     kept.to(kept.clock.now())
-    assert in_folder(kept) == set()
+    assert key_file_names(kept) == set()
     assert keeper_queries.may_open(kept.round)
 
 
 # -- pages -----------------------------------------------------------------------------------------------
 
 
-def test_a_keeper_goes_the_whole_way_on_pages(kept: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_trustees_take_confirm_and_return_shares_through_pages(kept: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     address = f"/rounds/{kept.round.code}/key"
     assert "三份都要领走并核对好" in client.get(address).get_data(as_text=True)
     share_words: dict[str, list[str]] = {}
@@ -388,7 +396,9 @@ def test_a_keeper_goes_the_whole_way_on_pages(kept: Story, client, sign_in) -> N
     assert kept.round.state == "counted"
 
 
-def test_doctor_sees_a_key_that_the_server_should_not_have(kept: Story, shares: dict[str, Share]) -> None:
+def test_doctor_reports_key_left_on_server_after_split(
+    kept: VotingScenario, shares: dict[str, Share]
+) -> None:
     assert list(keeper_checks.keepers()) == []
     path = round_keys.path(kept.round.code)
     path.write_bytes(keeper_words.combine([shares["moderator"], shares["auditor"]]))
@@ -404,7 +414,9 @@ def test_doctor_sees_a_key_that_the_server_should_not_have(kept: Story, shares: 
     assert "it opened while the server had" in next(keeper_checks.keepers()).what
 
 
-def test_where_too_few_voted_nobody_is_asked_for_a_share(kept: Story, shares: dict[str, Share], sees) -> None:  # type: ignore[no-untyped-def]
+def test_shares_are_not_requested_when_turnout_is_too_low(
+    kept: VotingScenario, shares: dict[str, Share], sees
+) -> None:  # type: ignore[no-untyped-def]
     own = f"/rounds/{kept.round.code}"
     kept.cast("resident01", kept.codes[0])
     kept.close()
@@ -413,10 +425,10 @@ def test_where_too_few_voted_nobody_is_asked_for_a_share(kept: Story, shares: di
     page = sees("auditor", f"{own}/key")
     assert ("不用交回" in page, "之前交回" in page) == (True, False)
     with refused("never_opened"):
-        give_back(kept, "auditor", spelled(shares["auditor"]))
+        give_back(kept, "auditor", as_mnemonic(shares["auditor"]))
 
 
-def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) -> None:  # type: ignore[no-untyped-def]
+def test_unconfirmed_share_passes_to_successor_in_role(kept: VotingScenario, sees) -> None:  # type: ignore[no-untyped-def]
     def appoint(login: str, role: str) -> None:
         with begin_write() as now:
             give_role(
@@ -424,33 +436,35 @@ def test_a_share_left_unconfirmed_goes_to_the_next_in_office(kept: Story, sees) 
             )
 
     key = f"/rounds/{kept.round.code}/key"
-    confirm(kept, "moderator", take(kept, "moderator"))
-    take(kept, "affairs")
+    confirm(kept, "moderator", collect_share(kept, "moderator"))
+    collect_share(kept, "affairs")
     appoint("resident30", "affairs")
     with refused("seat_taken"):
-        take(kept, "affairs", "resident30")
+        collect_share(kept, "affairs", "resident30")
     leave_office(kept, "affairs", "affairs")
     assert "请核对" not in sees("affairs", key)
     assert f"领取{kept.round.code}的开票钥匙份额" in sees("resident30", "/desk")
     assert "显示我的份额" in sees("resident30", key)
-    share = take(kept, "affairs", "resident30")
+    share = collect_share(kept, "affairs", "resident30")
     appoint("affairs", "auditor")  # who has seen one share is shown no second
     assert "显示我的份额" not in sees("affairs", key)
-    assert desk(kept.actor("affairs"), kept.clock.now()) == []
+    assert list_tasks(kept.actor("affairs"), kept.clock.now()) == []
     with refused("one_share"):
-        take(kept, "auditor", "affairs")
+        collect_share(kept, "auditor", "affairs")
     confirm(kept, "affairs", share, "resident30")
-    confirm(kept, "auditor", take(kept, "auditor"))
+    confirm(kept, "auditor", collect_share(kept, "auditor"))
     kept.to(max(kept.round.opens_at, kept.clock.now()))
     assert kept.round.state == "open"
     assert db.session.get_one(KeyShare, (kept.round.id, "affairs")).person_id == kept.actor("resident30").id
 
 
-def test_the_third_keeper_hears_that_the_ballots_are_open(kept: Story, shares: dict[str, Share]) -> None:
+def test_returning_third_share_after_decryption_is_refused(
+    kept: VotingScenario, shares: dict[str, Share]
+) -> None:
     kept.cast_many([[kept.codes[0]]] * 16)
     kept.close()
     for seat in ("auditor", "affairs"):
-        give_back(kept, seat, spelled(shares[seat]))
+        give_back(kept, seat, as_mnemonic(shares[seat]))
     kept.pass_days(1)
     with refused("opened_already"):
-        give_back(kept, "moderator", spelled(shares["moderator"]))
+        give_back(kept, "moderator", as_mnemonic(shares["moderator"]))

@@ -11,20 +11,20 @@ from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers.words import words
 from micro_projects.web.formatting import last_minute, short_day
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.keepers import confirm, frozen, opened, take
+from support.desks import find_task_lines
+from support.keepers import collect_share, confirm, freeze_with_trustees, open_with_shares
 from support.papers import leave_office
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, client, sign_in) -> None:
-    frozen_story = frozen(story)
+def test_round_pages_and_pdfs_show_postponed_closing_time(story: VotingScenario, client, sign_in) -> None:
+    frozen_story = freeze_with_trustees(story)
     here, was = f"/rounds/{frozen_story.round.code}", frozen_story.round.closes_at
     frozen_story.to(frozen_story.round.opens_at + timedelta(hours=36))
     sign_in("moderator")
-    share = take(frozen_story, "moderator")
+    share = collect_share(frozen_story, "moderator")
     texts = []
     for response in (client.get(f"{here}/ballot.pdf"), client.post(f"{here}/key/moderator/sheet")):
         texts.append(
@@ -37,8 +37,8 @@ def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, c
     assert found == [(False, True)] * 6
 
 
-def test_nor_do_the_first_pages_name_the_days_that_are_put_off(story: Story, sees) -> None:
-    frozen_story = frozen(story)
+def test_home_community_and_cycle_pages_show_postponed_closing_date(story: VotingScenario, sees) -> None:
+    frozen_story = freeze_with_trustees(story)
     was = frozen_story.round.closes_at
     frozen_story.to(frozen_story.round.opens_at + timedelta(hours=36))
     old, new = was, was + timedelta(days=2)
@@ -52,11 +52,11 @@ def test_nor_do_the_first_pages_name_the_days_that_are_put_off(story: Story, see
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("seat", ["moderator", "auditor"])
-def test_a_keeper_who_has_left_office_is_asked_until_the_share_is_back(story: Story, seat: str) -> None:
+def test_trustee_who_left_office_keeps_task_until_share_is_returned(story: VotingScenario, seat: str) -> None:
     def asked(login: str) -> int:
-        return len(desk_lines(story.actor(login), story.clock.now(), "开票钥匙份额"))
+        return len(find_task_lines(story.actor(login), story.clock.now(), "开票钥匙份额"))
 
-    shares = opened(frozen(story))
+    shares = open_with_shares(freeze_with_trustees(story))
     leave_office(story, seat, seat)
     story.cast_many([[story.codes[0]]] * 16)
     assert asked(seat) == 0

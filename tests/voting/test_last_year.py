@@ -8,12 +8,14 @@ from makers.cycles import opened
 from micro_projects.voting import hooks
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(voting: Story, client) -> None:
+def test_community_page_links_to_last_years_vote_proposals_and_projects(
+    voting: VotingScenario, client
+) -> None:
     opened(voting.founded, voting.clock.now(), year=2027)
     page = client.get("/c/FT-LH").text
     assert f'href="/rounds/{voting.round.code}"' in page
@@ -25,7 +27,7 @@ def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(vot
     assert 'href="/c/FT-LH/2026/projects"' in page
 
 
-def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> None:
+def test_voided_council_round_is_not_described_as_residents_vote(story: VotingScenario, sees) -> None:
     story.open_cycle(resolve_by="council")
     proposal, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
@@ -38,7 +40,9 @@ def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> No
 
 
 @pytest.mark.each_database
-def test_the_home_page_leads_to_last_years_ballot_while_it_is_open(voting: Story, client, sign_in) -> None:
+def test_home_page_links_to_last_years_ballot_while_it_is_open(
+    voting: VotingScenario, client, sign_in
+) -> None:
     opened(voting.founded, voting.clock.now(), year=2027)
     sign_in("resident01")
     assert f'href="/rounds/{voting.round.code}/vote"' in client.get("/").text

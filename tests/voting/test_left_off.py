@@ -9,7 +9,7 @@ import pytest
 
 from makers import conditions, outages
 from makers.cycles import opened
-from makers.objecting import newest
+from makers.objecting import latest_notice
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -30,20 +30,20 @@ from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.statements import VISITOR, counted
-from support.voting import CONDITIONS, Story
+from support.statements import VISITOR, record_statements
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
+def advance(story: VotingScenario, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
     with begin_write() as now:
         journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet([proposal], met, now)
     return story.disclose("D2", [proposal])
 
 
-def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
+def freeze_with_one_left_off(story: VotingScenario) -> tuple[Proposal, Proposal]:
     """One is on the ballot; the other is screened in, and its notice still to come."""
     story.open_cycle()
     first, late = (story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明"))
@@ -53,8 +53,8 @@ def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
     return first, late
 
 
-def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(story: Story, sees) -> None:
-    first, late = frozen_without(story)
+def test_proposal_deferred_after_count_says_repeat_round_will_not_wait(story: VotingScenario, sees) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.to(story.round.opens_at)
     story.cast_many([[first.code]] * 17)
     story.close()
@@ -62,7 +62,7 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     page = sees("resident02", f"/proposals/{late.code}")
     assert (late.state, "下次会议再议" in page, "议事会不再议" in page) == ("deferred", False, True)
     with begin_write() as now:
-        conditions.opine(story.actor("officer"), late, late.estimate, now)
+        conditions.give_opinions(story.actor("officer"), late, late.estimate, now)
     voids.void(story)
     story.pass_days(1)
     assert (story.round.number, story.codes, queries.waits_to_be_carried(late)) == (2, [first.code], True)
@@ -72,13 +72,13 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     assert "重新表决也不等它" in page
 
 
-def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Story, sees) -> None:
-    first, late = frozen_without(story)
+def test_deferral_after_void_does_not_claim_a_missed_ballot(story: VotingScenario, sees) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.deliberate([late])
     d2 = advance(story, late, ("risk", "legality"))
     voids.void(story)
     with begin_write() as now:
-        upheld = (newest(first, "D2"), "substance", story.actor("district"), now)
+        upheld = (latest_notice(first, "D2"), "substance", story.actor("district"), now)
         disclosure_hooks.apply_upheld_objection("proposal", first.id, *upheld)
     story.disclose("D1", [story.propose("健身角", 10_000)])  # keeps the cycle open
     story.to(places.due_after(d2.posted_at, story.pack.freeze_days))
@@ -90,8 +90,10 @@ def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Sto
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("advanced", [False, True])
-def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees, advanced: bool) -> None:
-    first, late = frozen_without(story)
+def test_proposal_still_in_progress_is_deferred_when_result_takes_effect(
+    story: VotingScenario, sees, advanced: bool
+) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.deliberate([late])
     if advanced:
         advance(story, late)
@@ -108,14 +110,14 @@ def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees
 
 
 @pytest.mark.parametrize("outcome", ["procedure", "substance"])
-def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: str) -> None:
+def test_proposal_is_not_deferred_when_objection_voids_round(story: VotingScenario, outcome: str) -> None:
     story.open_cycle()
     *chosen, late = created = [story.propose(title, 40_000) for title in ("长者饭堂", "健身角", "夜间照明")]
     story.deliberate(created)
     advance(story, chosen[0])
     story.to(places.due_after(advance(story, chosen[1]).posted_at, story.pack.freeze_days))
     d3 = voids.adopted(story, [story.codes] * 17)
-    voids.take_up_last(story, objection := voids.object_to(story, d3, chosen[0].code))
+    voids.acknowledge_at_deadline(story, objection := voids.object_to(story, d3, chosen[0].code))
     story.to(d3.gate_unconfirmed_at)
     voids.uphold(story, objection, outcome)
     opened(story.founded, story.clock.now(), year=2027)
@@ -124,10 +126,8 @@ def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: st
 
 
 @pytest.mark.parametrize("why", ["runs", "down", "unposted"])
-def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
-    story: Story, why: str
-) -> None:
-    first, late = frozen_without(story)
+def test_new_cycle_does_not_defer_proposal_while_result_notice_runs(story: VotingScenario, why: str) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.deliberate([late])
     advance(story, late)
     story.to(story.round.opens_at)
@@ -137,15 +137,17 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
     d3 = rounds.notice_of(story.adopt().id)
     if why == "unposted":
         with begin_write() as now:
-            board_actions.tell(story.actor("worker1"), d3, board_queries.hung(d3.id)[0], "gone", now)
+            board_actions.report_damage(
+                story.actor("worker1"), d3, board_queries.list_posted_copies(d3.id)[0], "gone", now
+            )
         story.clock.move_to(d3.ends_at)
     if why == "down":
         story.to(d3.ends_at - timedelta(hours=1))
-        outages.down(story.clock, d3.ends_at + timedelta(hours=1), served=False)
+        outages.simulate_outage(story.clock, d3.ends_at + timedelta(hours=1), served=False)
     with begin_write() as now:
         cycle_hooks.proposing_announced.emit(later, now + timedelta(days=30), now)
     if why == "down":
-        outages.look(served=True)
+        outages.record_heartbeat(served=True)
     story.to(story.clock.now())
     assert (story.clock.now() < d3.ends_at, late.state) == (True, "advanced")
     story.to(d3.gate_unconfirmed_at)
@@ -153,8 +155,8 @@ def test_nor_while_the_result_is_on_notice_though_the_next_cycle_asks_for_ideas(
 
 
 @pytest.mark.each_database
-def test_its_page_tells_until_when_it_is_carried_without_further_statements(story: Story, sees) -> None:
-    first, late = frozen_without(story)
+def test_deferred_proposal_shows_carry_over_deadline_within_query_budget(story: VotingScenario, sees) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.deliberate([late])
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
     client, address = story.app.test_client(), f"/proposals/{late.code}"
@@ -164,7 +166,7 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     ]
     later = opened(story.founded, story.clock.now(), year=2027)
     assert "可以带着附议再提" in client.get(address).text
-    with counted() as asked:
+    with record_statements() as asked:
         client.get(address)
     assert len([statement for statement in asked if statement.startswith("SELECT")]) <= VISITOR
     until = cycles.phases(later.id)["proposing"].ends_at
@@ -175,17 +177,17 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     assert last_minute(until) in sees("resident01", address).partition("带到下一批")[2]
 
 
-def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Story, sees) -> None:
-    first, late = frozen_without(story)
+def test_upheld_objection_on_deferred_proposal_says_it_stays_deferred(story: VotingScenario, sees) -> None:
+    first, late = freeze_with_one_left_off(story)
     story.deliberate([late])
     d2 = advance(story, late)
     story.to(voids.adopted(story, [[first.code]] * 17).gate_unconfirmed_at)
     with begin_write() as now:
-        for notice, outcome in ((newest(late, "D1"), "fact"), (d2, "substance")):
+        for notice, outcome in ((latest_notice(late, "D1"), "fact"), (d2, "substance")):
             disclosure_hooks.apply_upheld_objection(
                 "proposal", late.id, notice, outcome, story.actor("district"), now
             )
-    page = sees("resident02", f"/notices/{newest(late, 'D1').code}")
+    page = sees("resident02", f"/notices/{latest_notice(late, 'D1').code}")
     assert (late.state, "进入商议" in page, "已经顺延的仍然顺延" in page) == ("deferred", False, True)
     inbox_text = sees("resident01", "/letters")
     assert ("修改后会补充公示" in inbox_text, "请修改文本；它仍然顺延" in inbox_text) == (False, True)

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import event, select
 
 from micro_projects.community.letters import actions as letters
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import Person
 from micro_projects.disclosure.log import lots
 from micro_projects.extensions import db
@@ -21,12 +21,12 @@ from micro_projects.voting.opening import queries as opening_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
-def voted(story: Story, rule: str, first: int, second: int) -> None:
+def voted(story: VotingScenario, rule: str, first: int, second: int) -> None:
     story.open_cycle(pool=500_000_00, rule=rule)  # 450,000 to decide over
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
@@ -35,7 +35,7 @@ def voted(story: Story, rule: str, first: int, second: int) -> None:
     story.cast_many([[code_a]] * first + [[code_b]] * second)
 
 
-def draw(story: Story) -> None:
+def draw(story: VotingScenario) -> None:
     story.to(queries.tie_lot(story.round.id).number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
@@ -43,7 +43,7 @@ def draw(story: Story) -> None:
             lots.enter_number(by, queries.tie_lot(story.round.id), "042", now)
 
 
-def test_other_work_is_done_while_a_round_is_explained(story: Story) -> None:
+def test_scheduler_runs_other_jobs_while_computing_explanations(story: VotingScenario) -> None:
     voted(story, "mes_add1+greedy", 12, 8)
     code, seen = story.round.code, []
     story.clock.move_to(story.round.closes_at)
@@ -57,7 +57,10 @@ def test_other_work_is_done_while_a_round_is_explained(story: Story) -> None:
                 letters.send_notification(everybody, build_message("停水通知"), "/", now)
         if explained:
             seen.append(
-                (explained, db.session.scalar(select(Letter.id).filter_by(msgid="停水通知")) is not None)
+                (
+                    explained,
+                    db.session.scalar(select(Notification.id).filter_by(msgid="停水通知")) is not None,
+                )
             )
 
     tick(story.app, alive, pace=0)
@@ -72,8 +75,8 @@ def test_other_work_is_done_while_a_round_is_explained(story: Story) -> None:
 @pytest.mark.parametrize(
     ("rule", "most", "at_once"), [("greedy", 20, True), ("greedy", 19, False), ("mes+greedy", 20, False)]
 )
-def test_after_a_lot_only_a_quick_count_is_done_in_its_act(
-    story: Story, client, monkeypatch: pytest.MonkeyPatch, rule: str, most: int, at_once: bool
+def test_only_small_count_runs_in_same_transaction_as_tie_draw(
+    story: VotingScenario, client, monkeypatch: pytest.MonkeyPatch, rule: str, most: int, at_once: bool
 ) -> None:
     monkeypatch.setattr(opening, "COUNTED_AT_ONCE", most)
     voted(story, rule, 10, 10)
@@ -89,7 +92,7 @@ def test_after_a_lot_only_a_quick_count_is_done_in_its_act(
     assert [work.due_at for work in done_work("round.count")][1:] == ([] if at_once else [drawn_at])
 
 
-def test_a_round_that_waits_for_its_lot_is_not_counted_at_every_tick(story: Story) -> None:
+def test_round_awaiting_tie_draw_is_not_recounted_on_every_tick(story: VotingScenario) -> None:
     voted(story, "greedy", 10, 10)
     story.close()
     asked: list[str] = []
@@ -106,7 +109,7 @@ def test_a_round_that_waits_for_its_lot_is_not_counted_at_every_tick(story: Stor
     assert not [statement for statement in asked if "FROM cast_vote_record" in statement]
 
 
-def test_a_proof_by_recounts_pauses_before_each(story: Story) -> None:
+def test_could_change_check_yields_before_each_recount(story: VotingScenario) -> None:
     voted(story, "mes+greedy", 14, 6)
     round_, pauses = story.close(), []
     context = copy_context()

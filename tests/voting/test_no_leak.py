@@ -58,7 +58,7 @@ ALIAS = 10
 
 
 @dataclass
-class World:
+class Installation:
     """One of the two, with what it has said so far."""
 
     app: Flask
@@ -84,7 +84,7 @@ class World:
 
 
 @contextmanager
-def chance(seed: object) -> Iterator[None]:
+def seeded_random(seed: object) -> Iterator[None]:
     """What is random comes from `seed`: the same in both applications, another for every request."""
     drawn, machine = random.Random(repr(seed)), os.urandom
 
@@ -100,7 +100,7 @@ def chance(seed: object) -> Iterator[None]:
 
 
 @pytest.fixture
-def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[World]]:
+def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[Installation]]:
     """Both, with an open round and nobody's ballot yet."""
     installations = []
     for name, choices in (
@@ -116,11 +116,11 @@ def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[l
             "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
             "MICRO_PROJECTS_SECRET_KEY": "a key that only tests know, long enough for production",
         }
-        clock = ManualClock(ballot.opened(run_folder))
+        clock = ManualClock(ballot.current_time(run_folder))
         app = create_app(from_environment(environment), clock)
         app.testing = True
         app.test_client_class = Client
-        installations.append(World(app, clock, home, choices))
+        installations.append(Installation(app, clock, home, choices))
     yield installations
     for world in installations:
         with world.app.app_context():
@@ -129,17 +129,17 @@ def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[l
                 engine.dispose()
 
 
-def vote(world: World) -> None:
+def vote(world: Installation) -> None:
     """Everybody's ballot on the web, the first again; two on paper."""
     codes = world.codes()
     for n in [*range(1, VOTERS + 1), 1]:
-        with chance(("vote", n)):
+        with seeded_random(("vote", n)):
             by = world.client(f"resident{n:02d}")
             chosen = world.choices(n, codes)
             assert by.post(f"/rounds/{ballot.ROUND}/vote", data={"choices": chosen}).status_code == 200
             assert by.post(f"/rounds/{ballot.ROUND}/ballot", data={"choices": chosen}).status_code == 303
         world.clock.forward(timedelta(minutes=1))
-    with world.app.app_context(), chance("paper"):
+    with world.app.app_context(), seeded_random("paper"):
         round_ = queries.round_or_404(ballot.ROUND)
         for n in ON_PAPER:
             with begin_write() as now:
@@ -155,18 +155,20 @@ def entry_of(login: str) -> int:
     return entry.id
 
 
-def said(world: World, caplog: pytest.LogCaptureFixture, logins: Sequence[str]) -> dict[str, bytes]:
+def capture_all_output(
+    world: Installation, caplog: pytest.LogCaptureFixture, logins: Sequence[str]
+) -> dict[str, bytes]:
     """What each of `logins` is told by every address, with its headers; log lines; rows; files."""
     everything: dict[str, bytes] = {}
     paths = [path for _, path in addresses(world.app) if path is not None and path != "/sign-out"]
     caplog.clear()
     for login in logins:
-        with chance(("in", login)):
+        with seeded_random(("in", login)):
             client = world.client(login)
         for path in paths:
             if login and path.endswith(SAME_FOR_ALL):
                 continue
-            with chance((login, path)):
+            with seeded_random((login, path)):
                 answer = client.get(path)
                 head = sorted((k, v) for k, v in answer.headers if k not in OF_THE_MACHINE)
                 body = TOKEN.sub(rb"\1", answer.get_data())
@@ -176,7 +178,7 @@ def said(world: World, caplog: pytest.LogCaptureFixture, logins: Sequence[str]) 
     return everything | rows(world) | files(world)
 
 
-def rows(world: World) -> dict[str, bytes]:
+def rows(world: Installation) -> dict[str, bytes]:
     """Every table; of sealed ballots only how long they are."""
     found = {}
     with world.app.app_context(), db.engine.connect() as connection:
@@ -187,7 +189,7 @@ def rows(world: World) -> dict[str, bytes]:
     return found
 
 
-def give_sealed(source: World, target: World) -> None:
+def copy_sealed_ballots(source: Installation, target: Installation) -> None:
     """Put the sealed bytes of one application into the other, voter by voter."""
     with source.app.app_context():
         sealed = db.session.execute(sa.text("SELECT sealed, entry_id FROM sealed_ballot")).all()
@@ -200,13 +202,13 @@ def give_sealed(source: World, target: World) -> None:
             )
 
 
-def close(world: World) -> None:
+def close(world: Installation) -> None:
     """The closing minute. Paper was handed in, so nothing is opened yet."""
     with world.app.app_context():
         closes_at = queries.round_or_404(ballot.ROUND).closes_at
         db.session.remove()
     world.clock.move_to(closes_at)
-    with chance("close"):
+    with seeded_random("close"):
         tick(world.app)
         sign_due(world.app)
     with world.app.app_context():
@@ -215,7 +217,7 @@ def close(world: World) -> None:
         db.session.remove()
 
 
-def files(world: World) -> dict[str, bytes]:
+def files(world: Installation) -> dict[str, bytes]:
     """Every file of the data folder but the database's own."""
     return {
         f"file {path.relative_to(world.home)}": path.read_bytes()
@@ -230,31 +232,31 @@ def differing(first: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
     return [where for where in first if first[where] != other[where]]
 
 
-def test_no_page_line_row_or_file_depends_on_a_choice(
-    worlds: list[World], caplog: pytest.LogCaptureFixture
+def test_no_page_log_row_or_file_depends_on_choices_before_count(
+    worlds: list[Installation], caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
     for world in worlds:
         vote(world)
-    first, other = (said(world, caplog, EVERYBODY) for world in worlds)
+    first, other = (capture_all_output(world, caplog, EVERYBODY) for world in worlds)
     assert len(first) > 600
     assert differing(first, other) == []
-    give_sealed(*worlds)
+    copy_sealed_ballots(*worlds)
     for world in worlds:
         close(world)
-    first, other = (said(world, caplog, OFFICES) for world in worlds)
+    first, other = (capture_all_output(world, caplog, OFFICES) for world in worlds)
     assert b"round.closed" in first["table log_entry"]
     assert differing(first, other) == []
 
 
-def test_one_voter_more_is_seen_so_the_comparison_can_fail(
-    worlds: list[World], caplog: pytest.LogCaptureFixture
+def test_leak_comparison_detects_one_extra_voter(
+    worlds: list[Installation], caplog: pytest.LogCaptureFixture
 ) -> None:
-    with chance("one more"):
+    with seeded_random("one more"):
         by = worlds[1].client("resident40")
         chosen = worlds[1].codes()[:1]
         assert by.post(f"/rounds/{ballot.ROUND}/ballot", data={"choices": chosen}).status_code == 303
-    first, other = (said(world, caplog, ("",)) for world in worlds)
+    first, other = (capture_all_output(world, caplog, ("",)) for world in worlds)
     seen = set(differing(first, other))
     assert {
         f"visitor /rounds/{ballot.ROUND}",

@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from verification.verifying.conftest import asked, found
-from voting.test_reconcile import disclosed, doctor, explain, voted
+from verification.verifying.conftest import finding_codes, run_verifier
+from voting.test_reconcile import disclosed, doctor, explain, vote_and_enter_paper
 
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.kernel.refusal import Refused
@@ -14,7 +14,7 @@ from micro_projects.verification.evidence import bundle
 from micro_projects.voting import hooks
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -22,15 +22,15 @@ BLANK = "0"
 
 
 @pytest.fixture
-def greedy(story: Story) -> Story:
+def greedy(story: VotingScenario) -> VotingScenario:
     story.open_cycle(min_turnout=0, rule="greedy")
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
     return story
 
 
-def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> None:
-    voted(greedy, [], 2, BLANK, 2)
+def test_council_decides_when_no_ballot_is_valid(greedy: VotingScenario, client) -> None:
+    vote_and_enter_paper(greedy, [], 2, BLANK, 2)
     round_ = greedy.round
     assert (round_.state, round_.resolve_by) == ("reconciled", "council")
     assert (round_.ballots, round_.invalid) == (None, 2)
@@ -50,8 +50,8 @@ def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> No
     assert doctor(greedy) == []
 
 
-def test_its_disclosure_does_not_blame_the_turnout(greedy: Story, client) -> None:
-    voted(greedy, [], 2, BLANK, 2)
+def test_disclosure_cites_invalid_ballots_not_low_turnout(greedy: VotingScenario, client) -> None:
+    vote_and_enter_paper(greedy, [], 2, BLANK, 2)
     [entry] = [
         log_entry for log_entry in notices.entries_of(greedy.round.ref) if log_entry.kind == "round.too_few"
     ]
@@ -59,26 +59,28 @@ def test_its_disclosure_does_not_blame_the_turnout(greedy: Story, client) -> Non
     assert ("没有一张有效" in page, "投票率不足" in page) == (True, False)
 
 
-def test_verify_says_that_the_council_resolved_and_misses_no_records(greedy: Story, tmp_path: Path) -> None:
-    voted(greedy, [], 2, BLANK, 2)
+def test_verifier_notes_council_decision_and_expects_no_ballot_records(
+    greedy: VotingScenario, tmp_path: Path
+) -> None:
+    vote_and_enter_paper(greedy, [], 2, BLANK, 2)
     [proposal] = queries.proposals_of(greedy.round.id)
     with begin_write() as now:
         hooks.proposal_decided(proposal.id, "carry", greedy.actor("moderator"), now)
     greedy.to(greedy.clock.now())
     (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    report = asked(tmp_path / "bundle.zip")[1]
-    assert found(report) == set()
-    assert {code for check, code in found(report, "cannot") if check == "tally"} == {"by_council"}
+    report = run_verifier(tmp_path / "bundle.zip")[1]
+    assert finding_codes(report) == set()
+    assert {code for check, code in finding_codes(report, "cannot") if check == "tally"} == {"by_council"}
 
 
 @pytest.mark.parametrize(("on_web", "typed"), [(1, BLANK), (0, "1")])
-def test_one_valid_ballot_is_counted(greedy: Story, on_web: int, typed: str) -> None:
-    voted(greedy, [greedy.codes] * on_web, 1, typed, 1)
+def test_one_valid_ballot_is_counted(greedy: VotingScenario, on_web: int, typed: str) -> None:
+    vote_and_enter_paper(greedy, [greedy.codes] * on_web, 1, typed, 1)
     assert (greedy.round.state, greedy.round.ballots) == ("counted", 1)
 
 
-def test_with_a_ballot_missing_it_is_held_again(greedy: Story, client) -> None:
-    voted(greedy, [], 3, BLANK, 2)
+def test_round_with_no_valid_and_one_missing_ballot_must_be_voided(greedy: VotingScenario, client) -> None:
+    vote_and_enter_paper(greedy, [], 3, BLANK, 2)
     explain(greedy, paper="票箱里少了一张，没有找到。")
     greedy.to(greedy.clock.now())
     round_, now = greedy.round, greedy.clock.now()
@@ -91,8 +93,8 @@ def test_with_a_ballot_missing_it_is_held_again(greedy: Story, client) -> None:
     assert doctor(greedy) == []
 
 
-def test_the_notice_counts_invalid_ballots_among_those_that_came_in(greedy: Story) -> None:
-    voted(greedy, [greedy.codes] * 3, 2, BLANK, 2)
+def test_result_notice_includes_invalid_ballots_in_number_received(greedy: VotingScenario) -> None:
+    vote_and_enter_paper(greedy, [greedy.codes] * 3, 2, BLANK, 2)
     greedy.adopt()
     [entry] = [
         log_entry for log_entry in notices.entries_of(greedy.cycle.ref) if log_entry.kind == "notice.D3"

@@ -10,8 +10,8 @@ import pytest
 
 from micro_projects.voting.rounds import queries, record_content
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -24,7 +24,9 @@ def page(client: Client, address: str, status: int = 200) -> str:
     return answer.get_data(as_text=True)
 
 
-def test_a_resident_votes(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_resident_reviews_casts_and_replaces_ballot_on_web(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     code, (a, b, _) = voting.round.code, voting.codes
     assert "登录后投票" in page(client, f"/rounds/{code}")
     assert client.get(f"/rounds/{code}/vote").status_code == 302
@@ -49,7 +51,9 @@ def test_a_resident_votes(client: Client, voting: Story, sign_in: SignIn) -> Non
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
-def test_back_to_change_keeps_what_was_chosen(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_going_back_from_review_keeps_choices(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     code, (a, *_) = voting.round.code, voting.codes
     sign_in("resident01")
     back = client.post(f"/rounds/{code}/ballot", data={"choices": [a], "change": "1"}).get_data(as_text=True)
@@ -57,7 +61,9 @@ def test_back_to_change_keeps_what_was_chosen(client: Client, voting: Story, sig
     assert not queries.turnout(voting.round.id)
 
 
-def test_refusals_keep_what_was_chosen(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_empty_invalid_and_late_ballots_are_refused_with_choices_kept(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     code = voting.round.code
     sign_in("resident01")
     empty = client.post(f"/rounds/{code}/vote", data={})
@@ -73,7 +79,7 @@ def test_refusals_keep_what_was_chosen(client: Client, voting: Story, sign_in: S
     assert not queries.turnout(voting.round.id)
 
 
-def test_those_who_may_not(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_non_voters_get_403_when_casting(client: Client, voting: VotingScenario, sign_in: SignIn) -> None:
     code, a = voting.round.code, voting.codes[0]
     sign_in("officer")
     assert client.post(f"/rounds/{code}/ballot", data={"choices": [a]}).status_code == 403
@@ -83,7 +89,9 @@ def test_those_who_may_not(client: Client, voting: Story, sign_in: SignIn) -> No
     assert page(client, "/rounds/FT-LH-1999-R1", 404)
 
 
-def test_the_order_is_drawn_for_every_session(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_ballot_order_is_shuffled_once_per_session(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     url, seen = f"/rounds/{voting.round.code}/vote", set()
     for _ in range(25):
         sign_in("resident01")
@@ -94,7 +102,7 @@ def test_the_order_is_drawn_for_every_session(client: Client, voting: Story, sig
     assert len(seen) > 3  # of six orders
 
 
-def test_counts_are_hidden_until_counted(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_counts_are_hidden_until_counted(client: Client, voting: VotingScenario, sign_in: SignIn) -> None:
     code, (a, b, c) = voting.round.code, voting.codes
     addresses = [
         f"/rounds/{code}{rest}" for rest in ("", "/result", "/records.csv", "/records.pb", "/result.json")
@@ -123,7 +131,7 @@ def test_counts_are_hidden_until_counted(client: Client, voting: Story, sign_in:
     assert client.get(f"/rounds/{code}/records.csv").status_code == 409
 
 
-def test_the_result(client: Client, voting: Story) -> None:
+def test_result_page_and_exports_match_cast_ballots(client: Client, voting: VotingScenario) -> None:
     code, (a, b, c) = voting.round.code, voting.codes
     cast = [[a, b]] * 12 + [[b]] * 8 + [[c]] * 3
     voting.cast_many(cast)
@@ -143,7 +151,7 @@ def test_the_result(client: Client, voting: Story) -> None:
     assert "看公示" in page(client, f"/rounds/{code}/result")
 
 
-def test_few_ballots_are_not_published_one_by_one(client: Client, voting: Story) -> None:
+def test_individual_ballots_are_not_published_for_small_round(client: Client, voting: VotingScenario) -> None:
     code = voting.round.code
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
@@ -157,7 +165,9 @@ def test_few_ballots_are_not_published_one_by_one(client: Client, voting: Story)
 
 @pytest.mark.parametrize("state", ["frozen", "open", "counted", "adopted"])
 @pytest.mark.parametrize("login", ["", "resident01", "moderator"])
-def test_statements_per_page(client: Client, frozen: Story, sign_in: SignIn, state: str, login: str) -> None:
+def test_round_pages_stay_within_query_budget(
+    client: Client, frozen: VotingScenario, sign_in: SignIn, state: str, login: str
+) -> None:
     if state != "frozen":
         frozen.to(frozen.round.opens_at)
     if state in ("counted", "adopted"):
@@ -172,6 +182,6 @@ def test_statements_per_page(client: Client, frozen: Story, sign_in: SignIn, sta
     for rest in ("", "/result", "/vote", "/recorded"):
         if rest in ("/vote", "/recorded") and login != "resident01":
             continue
-        with counted() as asked:
+        with record_statements() as asked:
             page(client, f"/rounds/{code}{rest}")
         assert len(asked) <= (12 if login else 8), (rest, asked)

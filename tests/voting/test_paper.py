@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from sqlalchemy import select
-from voting.test_week_desk import due
+from voting.test_week_desk import voting_tasks
 
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -14,20 +14,20 @@ from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import RollMark, SealedBallot
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 
-def test_paper_is_counted_with_the_rest(voting: Story) -> None:
+def test_paper_ballots_are_double_entered_and_counted_with_web_ballots(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     voting.cast_many([[a]] * 20, first=1)
     serials = papers.handed_in(voting, ["resident21", "resident22", "resident23", "resident24"])
     papers.to_entering(voting)
     read = {serials[0]: "1 2", serials[1]: "3", serials[2]: "0", serials[3]: "2"}
-    papers.read_by(voting, "worker1", read)
+    papers.enter_full_pass(voting, "worker1", read)
     assert paper_queries.entered(voting.round.id) == (0, 0, 0, 4)
-    papers.read_by(voting, "worker2", read | {serials[3]: "3"})
+    papers.enter_full_pass(voting, "worker2", read | {serials[3]: "3"})
     assert paper_queries.entered(voting.round.id) == (2, 1, 1, 0)
-    rules = {login: week.RULE in due(voting, login) for login in ("worker1", "worker2", "worker3")}
+    rules = {login: week.RULE in voting_tasks(voting, login) for login in ("worker1", "worker2", "worker3")}
     assert rules == {"worker1": False, "worker2": False, "worker3": True}  # who read it does not rule on it
     papers.settle(voting, "worker3", serials[3], "2")
     assert paper_queries.entered(voting.round.id) == (3, 1, 0, 0)
@@ -42,12 +42,12 @@ def test_paper_is_counted_with_the_rest(voting: Story) -> None:
     assert votes == {a: 21, b: 2, c: 1}
 
 
-def test_a_record_from_paper_is_told_apart_by_nothing(voting: Story) -> None:
+def test_paper_records_have_receipts_like_web_records(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 20, first=1)
     serials = papers.handed_in(voting, ["resident21"], spare=0)
     papers.to_entering(voting)
     for worker in ("worker1", "worker2"):
-        papers.read_by(voting, worker, {serials[0]: "1"})
+        papers.enter_full_pass(voting, worker, {serials[0]: "1"})
     papers.finish(voting, 1)
     voting.to(voting.clock.now())
     receipts = [record_content.read(text).receipt for _id, text in queries.records(voting.round.id)]
@@ -55,7 +55,7 @@ def test_a_record_from_paper_is_told_apart_by_nothing(voting: Story) -> None:
     assert len(set(receipts)) == 21
 
 
-def test_handing_in_cancels_what_was_cast_and_is_final(voting: Story) -> None:
+def test_paper_ballot_replaces_web_ballot_and_is_final(voting: VotingScenario) -> None:
     a = voting.codes[0]
     papers.print_sheets(voting, 3)
     papers.hand_out(voting, 1, 3)
@@ -76,7 +76,7 @@ def test_handing_in_cancels_what_was_cast_and_is_final(voting: Story) -> None:
     assert no.value.refusal.code == "stub_ended"
 
 
-def test_two_presses_are_one_hand_in(voting: Story) -> None:
+def test_hand_in_submitted_twice_is_recorded_once(voting: VotingScenario) -> None:
     papers.print_sheets(voting, 2)
     papers.hand_out(voting, 1, 2)
     papers.hand_in(voting, "resident01", 1, "the form's token")

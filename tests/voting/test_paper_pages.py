@@ -17,8 +17,8 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.rounds.models import RollMark
 from support import papers
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -26,7 +26,7 @@ PAPER = "/rounds/FT-LH-2026-R1/paper"
 
 
 @pytest.fixture
-def open_round(story: Story) -> Story:
+def open_round(story: VotingScenario) -> VotingScenario:
     """An open round for which any turnout will do."""
     story.open_cycle(min_turnout=0)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -35,7 +35,9 @@ def open_round(story: Story) -> Story:
     return story
 
 
-def test_from_the_printer_to_the_log(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_paper_ballot_goes_from_printing_to_count_through_pages(
+    open_round: VotingScenario, client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
     sign_in("worker1")
     assert client.post(PAPER, data={"sheets": "3"}).status_code == 303
     response = client.post(f"{PAPER}/runs/1/sheets.pdf")
@@ -89,7 +91,7 @@ def test_from_the_printer_to_the_log(open_round: Story, client, sign_in) -> None
     assert (open_round.round.state, open_round.round.ballots) == ("counted", 1)
 
 
-def test_a_ballot_of_two_pages_says_so_on_each(story: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_two_page_ballot_numbers_each_page(story: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     story.open_cycle(min_turnout=0)
     story.advance({f"𠮷{n:02}" + "号楼前坡道加装扶手" * 4: 20_000 for n in range(12)})
     story.freeze()
@@ -119,7 +121,7 @@ def _sheets(pdf: bytes) -> tuple[list[str], list[str], list[list[str]]]:
     return codes, serials, orders
 
 
-def test_no_row_leads_from_a_voter_to_a_sheet(open_round: Story) -> None:
+def test_no_database_row_links_voter_to_paper_ballot(open_round: VotingScenario) -> None:
     """Invariant 6: the stub's row has neither voter nor time, the journal's row no stub, no table both."""
     papers.handed_in(open_round, ["resident01", "resident02"], spare=0)
     mark = db.session.query(RollMark).first()
@@ -133,11 +135,11 @@ def test_no_row_leads_from_a_voter_to_a_sheet(open_round: Story) -> None:
     assert [row[0] for row in db.session.execute(text(query))] == ["{}", "{}"]
 
 
-def test_nobody_else_reads_what_one_typed(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_entered_marks_are_hidden_from_other_staff(open_round: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     serials = papers.handed_in(open_round, ["resident01", "resident02"], spare=0)
     papers.to_entering(open_round)
     papers.enter(open_round, "worker1", serials[0], "1 3")
-    papers.read_by(open_round, "worker2", {serials[0]: "2", serials[1]: "3"})
+    papers.enter_full_pass(open_round, "worker2", {serials[0]: "2", serials[1]: "3"})
     for login in ("worker2", "worker3", "moderator", "officer"):
         sign_in(login)
         for page in (f"{PAPER}/differences", PAPER, f"{PAPER}/entry"):
@@ -151,26 +153,28 @@ def test_nobody_else_reads_what_one_typed(open_round: Story, client, sign_in) ->
 
 
 @pytest.mark.parametrize("state", ["open", "entering"])
-def test_pages_ask_the_database_little(open_round: Story, client, sign_in, state: str) -> None:  # type: ignore[no-untyped-def]
+def test_paper_pages_stay_within_query_budget(
+    open_round: VotingScenario, client, sign_in, state: str
+) -> None:  # type: ignore[no-untyped-def]
     serials = papers.handed_in(open_round, ["resident01", "resident02", "resident03"], spare=2)
     if state == "entering":
         papers.to_entering(open_round)
         for worker, typed in (("worker1", "1"), ("worker2", "2")):
-            papers.read_by(open_round, worker, dict.fromkeys(serials[:2], typed))
+            papers.enter_full_pass(open_round, worker, dict.fromkeys(serials[:2], typed))
     sign_in("worker3")
     pages = ["", "/stacks", "/hand-in", "/entry", "/upload", "/differences", "/finish", "/runs/1"]
     pages += [f"/differences/{serials[0]}"] * (state == "entering")
     for page in pages:
         client.get(PAPER + page)
-        with counted() as asked:
+        with record_statements() as asked:
             assert client.get(PAPER + page).status_code == 200
         assert len(asked) <= 12, f"{page}: {len(asked)}\n" + "\n".join(statement[:160] for statement in asked)
-    with counted() as asked:
+    with record_statements() as asked:
         client.get("/rounds/FT-LH-2026-R1")
     assert len(asked) <= 12
 
 
-def test_it_waits_on_the_desk_until_when_and_then_late(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_paper_entry_task_is_listed_and_becomes_overdue(open_round: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     papers.handed_in(open_round, ["resident01"], spare=0)
     papers.to_entering(open_round)
     sign_in("worker2")
@@ -185,12 +189,14 @@ def test_it_waits_on_the_desk_until_when_and_then_late(open_round: Story, client
     assert item not in client.get("/desk").text
 
 
-def test_the_sitting_of_who_left_office_is_ended_by_another(voting: Story, client, sign_in, sees) -> None:  # type: ignore[no-untyped-def]
+def test_moderator_can_close_entry_pass_of_departed_worker(
+    voting: VotingScenario, client, sign_in, sees
+) -> None:  # type: ignore[no-untyped-def]
     own, gone = f"/rounds/{voting.round.code}/paper", voting.actor("worker2").id
     voting.cast_many([[voting.codes[0]]] * 20)
     serials = papers.handed_in(voting, ["resident21", "resident22"], spare=0)
     papers.to_entering(voting)
-    papers.read_by(voting, "worker1", {serials[0]: "1"})
+    papers.enter_full_pass(voting, "worker1", {serials[0]: "1"})
     for serial in serials:
         papers.enter(voting, "worker2", serial, "1")
     papers.leave_office(voting, "worker2", "worker")
@@ -203,13 +209,15 @@ def test_the_sitting_of_who_left_office_is_ended_by_another(voting: Story, clien
     noted = [entry for entry in journal.history(voting.round.ref) if entry.act == "paper.close_pass"]
     assert [entry.person_id for entry in noted] == [voting.actor("moderator").id]
     assert "还有 1 张选票只有一个人录过" in client.post(f"{own}/finish", data={"in_box": "2"}).text
-    papers.read_by(voting, "worker1", {serials[1]: "1"})
+    papers.enter_full_pass(voting, "worker1", {serials[1]: "1"})
     papers.finish(voting, 2, "有人离任。")
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.ballots) == ("counted", 22)
 
 
-def test_a_sitting_whose_only_line_was_undone_can_be_ended(voting: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_entry_pass_can_be_finished_after_undoing_its_only_ballot(
+    voting: VotingScenario, client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
     entry = f"/rounds/{voting.round.code}/paper/entry"
     voting.cast_many([[voting.codes[0]]] * 20)
     (serial,) = papers.handed_in(voting, ["resident21"], spare=0)
@@ -222,7 +230,7 @@ def test_a_sitting_whose_only_line_was_undone_can_be_ended(voting: Story, client
     assert f"{entry}/finish" not in client.get(entry).text
 
 
-def test_a_stack_comes_back_before_the_opening(frozen: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_unused_ballots_can_be_returned_before_opening(frozen: VotingScenario, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     papers.print_sheets(frozen, 3)
     papers.hand_out(frozen, 1, 3, to="worker2")
     sign_in("worker1")
@@ -234,21 +242,21 @@ def test_a_stack_comes_back_before_the_opening(frozen: Story, client, sign_in) -
     assert (frozen.round.state, sheets.returned, sheets.missing) == ("frozen", 3, 0)
 
 
-def test_no_figure_tells_a_reader_that_they_differ_while_they_can_undo(open_round: Story, sees) -> None:  # type: ignore[no-untyped-def]
+def test_entry_differences_are_hidden_until_pass_is_finished(open_round: VotingScenario, sees) -> None:  # type: ignore[no-untyped-def]
     [serial] = papers.handed_in(open_round, ["resident01"], spare=0)
     papers.to_entering(open_round)
-    papers.read_by(open_round, "worker1", {serial: "1"})
+    papers.enter_full_pass(open_round, "worker1", {serial: "1"})
     papers.enter(open_round, "worker2", serial, "2")
     page = sees("worker2", f"{PAPER}/differences")
     assert ("等第三个人裁定" in page, "还有 1 个人的录入没有结束" in page) == (False, True)
     for address in ("differences", "finish"):
         assert "等待裁定 0" in sees("worker2", f"{PAPER}/{address}")
-    papers.read_by(open_round, "worker2", {})
+    papers.enter_full_pass(open_round, "worker2", {})
     assert "等待裁定 1" in sees("worker2", f"{PAPER}/differences")
 
 
-def test_entry_can_be_ended_when_the_one_ballot_never_reached_the_box(
-    open_round: Story, client, sign_in
+def test_entry_can_finish_with_empty_box_and_reports_missing_ballot(
+    open_round: VotingScenario, client, sign_in
 ) -> None:  # type: ignore[no-untyped-def]
     papers.handed_in(open_round, ["resident01"], spare=0)
     papers.to_entering(open_round)
@@ -259,7 +267,9 @@ def test_entry_can_be_ended_when_the_one_ballot_never_reached_the_box(
     assert "少 1 张" in client.get("/rounds/FT-LH-2026-R1/reconciliation").text
 
 
-def test_a_voter_is_found_by_a_number_typed_in_groups_or_wide(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_voter_search_accepts_spaced_and_full_width_numbers(
+    open_round: VotingScenario, client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
     entry = papers.entry_of(open_round, "resident01")
     number, phone = "DEMO00000000", "00000000000"
     wide = "".join(chr(ord(sign) + 0xFEE0) for sign in number)
@@ -272,8 +282,8 @@ def test_a_voter_is_found_by_a_number_typed_in_groups_or_wide(open_round: Story,
     assert entry.code in client.post(f"{PAPER}/hand-in", data={"who": f"{phone[:3]} {phone[3:]}"}).text
 
 
-def test_one_worker_alone_hears_before_the_count_that_it_takes_two(
-    open_round: Story, client, sign_in
+def test_sole_worker_is_warned_that_entry_needs_two_people(
+    open_round: VotingScenario, client, sign_in
 ) -> None:  # type: ignore[no-untyped-def]
     sign_in("worker1")
     assert "还缺一位录入的人" not in client.get(PAPER).text

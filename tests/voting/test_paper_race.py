@@ -13,14 +13,14 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.rounds import queries
 from support import papers
-from support.crowd import PATIENCE
-from support.voting import Story
+from support.crowd import TIMEOUT
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
 
 @pytest.mark.each_database
-def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None:
+def test_concurrent_hand_ins_use_each_voter_and_stub_once(voting: VotingScenario, app: Flask) -> None:
     papers.print_sheets(voting, 8)
     papers.hand_out(voting, 1, 8)
     round_id, a = voting.round.id, voting.codes[0]
@@ -48,7 +48,7 @@ def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None
     for thread in threads:
         thread.start()
     for thread in threads:
-        thread.join(PATIENCE)
+        thread.join(TIMEOUT)
     db.session.rollback()
     assert paper_queries.account(round_id).used == 2
     assert paper_sheet_queries.handed_in(round_id) == 2

@@ -20,31 +20,31 @@ from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def code_of(action: Callable[[], object]) -> str:
+def refusal_code(action: Callable[[], object]) -> str:
     with pytest.raises(Refused) as no:
         action()
     return no.value.refusal.code
 
 
-def spoil(story: Story, number: int, serial: str = "") -> None:
+def spoil(story: VotingScenario, number: int, serial: str = "") -> None:
     with begin_write() as now:
         paper_actions.spoil(story.actor("worker1"), story.round, number, serial, now)
 
 
 @pytest.fixture
-def story(story: Story) -> Story:
+def story(story: VotingScenario) -> VotingScenario:
     """Any turnout will do."""
     opened = story.open_cycle
     story.open_cycle = lambda **ruleset: opened(min_turnout=0, **ruleset)  # type: ignore[method-assign]
     return story
 
 
-def test_a_serial_that_another_run_got_meanwhile_is_drawn_again(frozen: Story) -> None:
+def test_printing_with_serial_taken_by_another_run_is_refused(frozen: VotingScenario) -> None:
     by, round_ = frozen.actor("worker1"), frozen.round
     with begin_write() as now:
         _, second = paper_run_actions.order(by, round_, 103, now)
@@ -57,39 +57,39 @@ def test_a_serial_that_another_run_got_meanwhile_is_drawn_again(frozen: Story) -
     assert paper_sheet_queries.every_serial(round_.id) == known
 
 
-def test_sheets_are_printed_once_counted_once_or_given_up(frozen: Story) -> None:
+def test_print_run_is_printed_and_counted_once_or_abandoned(frozen: VotingScenario) -> None:
     by, round_ = frozen.actor("worker1"), frozen.round
     with begin_write() as now:
         run, other = paper_run_actions.order(by, round_, 150, now)
         assert (run.first, run.last, other.first, other.last) == (1, 100, 101, 150)
-    assert code_of(lambda: _count(frozen, 1)) == "not_printed_yet"
+    assert refusal_code(lambda: _count(frozen, 1)) == "not_printed_yet"
     _print(frozen, 1)
-    assert code_of(lambda: _print(frozen, 1)) == "printed_already"
-    assert code_of(lambda: papers.hand_out(frozen, 1, 10)) == "sheets_not_ready"
+    assert refusal_code(lambda: _print(frozen, 1)) == "printed_already"
+    assert refusal_code(lambda: papers.hand_out(frozen, 1, 10)) == "sheets_not_ready"
     _count(frozen, 1)
-    assert code_of(lambda: _count(frozen, 1)) == "counted_already"
+    assert refusal_code(lambda: _count(frozen, 1)) == "counted_already"
     _print(frozen, 2)
     with begin_write() as now:
         paper_run_actions.give_up(by, round_, paper_sheet_queries.run_or_404(round_.id, 2), now)
     assert (
         len(paper_sheet_queries.every_serial(round_.id)) == 100
     )  # those of the other are no serials any more
-    assert code_of(lambda: papers.hand_out(frozen, 95, 105)) == "sheets_not_ready"
-    assert code_of(lambda: papers.hand_out(frozen, 9, 8)) == "stubs_backwards"
-    assert code_of(lambda: papers.hand_out(frozen, 1, 8, to="officer")) == "not_a_holder"
-    assert code_of(lambda: papers.print_sheets(frozen, 10_000)) == "too_many_sheets"
+    assert refusal_code(lambda: papers.hand_out(frozen, 95, 105)) == "sheets_not_ready"
+    assert refusal_code(lambda: papers.hand_out(frozen, 9, 8)) == "stubs_backwards"
+    assert refusal_code(lambda: papers.hand_out(frozen, 1, 8, to="officer")) == "not_a_holder"
+    assert refusal_code(lambda: papers.print_sheets(frozen, 10_000)) == "too_many_sheets"
     assert papers.print_sheets(frozen, 1)
     assert paper_queries.account(round_.id).printed == 101
 
 
-def test_no_paper_where_the_round_has_none(story: Story) -> None:
+def test_printing_is_refused_without_paper_channel(story: VotingScenario) -> None:
     story.open_cycle(channels="web")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
-    assert code_of(lambda: papers.print_sheets(story, 1)) == "no_paper_channel"
+    assert refusal_code(lambda: papers.print_sheets(story, 1)) == "no_paper_channel"
 
 
-def test_a_ballot_spoiled_before_is_not_called_foreign(voting: Story) -> None:
+def test_spoiling_ballot_twice_says_it_is_already_spoiled(voting: VotingScenario) -> None:
     serials = papers.print_sheets(voting, 2)
     papers.hand_out(voting, 1, 2)
     spoil(voting, 1, serials[0])
@@ -98,74 +98,76 @@ def test_a_ballot_spoiled_before_is_not_called_foreign(voting: Story) -> None:
     assert "已经登记过写坏或者退回" in no.value.refusal.why
 
 
-def test_the_counter(voting: Story) -> None:
+def test_invalid_hand_ins_spoils_and_returns_are_refused(voting: VotingScenario) -> None:
     serials = papers.print_sheets(voting, 6)
-    assert code_of(lambda: papers.hand_in(voting, "resident01", 1)) == "stub_not_handed_out"
+    assert refusal_code(lambda: papers.hand_in(voting, "resident01", 1)) == "stub_not_handed_out"
     papers.hand_out(voting, 1, 5)
-    assert code_of(lambda: papers.hand_in(voting, "resident01", 77)) == "no_stub"
-    assert code_of(lambda: papers.hand_in(voting, "neighbour01", 1)) == "not_voter"
+    assert refusal_code(lambda: papers.hand_in(voting, "resident01", 77)) == "no_stub"
+    assert refusal_code(lambda: papers.hand_in(voting, "neighbour01", 1)) == "not_voter"
     spoil(voting, 1, serials[0])
-    assert code_of(lambda: papers.hand_in(voting, "resident01", 1)) == "stub_ended"
-    assert code_of(lambda: spoil(voting, 2, serials[0])) == "no_serial"
-    assert code_of(lambda: spoil(voting, 2, "12345678")) == "wrong_serial"
+    assert refusal_code(lambda: papers.hand_in(voting, "resident01", 1)) == "stub_ended"
+    assert refusal_code(lambda: spoil(voting, 2, serials[0])) == "no_serial"
+    assert refusal_code(lambda: spoil(voting, 2, "12345678")) == "wrong_serial"
     papers.hand_in(voting, "resident01", 2)
     assert papers.take_back(voting, 1, 4) == 2
-    assert code_of(lambda: papers.take_back(voting, 1, 4)) == "nothing_to_return"
+    assert refusal_code(lambda: papers.take_back(voting, 1, 4)) == "nothing_to_return"
     account = paper_queries.account(voting.round.id)
     assert account == paper_queries.PaperAccount(6, 5, used=1, spoiled=1, returned=2, missing=1)
     holder = paper_sheet_queries.by_holder(voting.round.id)[0]
     assert (holder.account.missing, holder.missing) == (1, (5,))
     papers.to_entering(voting)
-    assert code_of(lambda: papers.hand_in(voting, "resident02", 5)) == "round_closed"
-    assert code_of(lambda: papers.print_sheets(voting, 1)) == "too_late_to_print"
-    assert code_of(lambda: papers.enter(voting, "worker1", serials[0], "1")) == "serial_cancelled"
+    assert refusal_code(lambda: papers.hand_in(voting, "resident02", 5)) == "round_closed"
+    assert refusal_code(lambda: papers.print_sheets(voting, 1)) == "too_late_to_print"
+    assert refusal_code(lambda: papers.enter(voting, "worker1", serials[0], "1")) == "serial_cancelled"
 
 
-def test_two_read_a_third_settles_and_nobody_twice(voting: Story) -> None:
+def test_double_entry_needs_two_workers_and_a_third_to_settle_differences(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=0)
-    assert code_of(lambda: papers.enter(voting, "worker1", serials[0], "1")) == "not_entering"
+    assert refusal_code(lambda: papers.enter(voting, "worker1", serials[0], "1")) == "not_entering"
     papers.to_entering(voting)
     a, b = serials
     papers.enter(voting, "worker1", a, "1")
-    assert code_of(lambda: papers.enter(voting, "worker1", a, "1")) == "entered_by_you"
+    assert refusal_code(lambda: papers.enter(voting, "worker1", a, "1")) == "entered_by_you"
     foreign = paper_numbers.draw_serials(1, serials)[0]
-    assert code_of(lambda: papers.enter(voting, "worker1", foreign, "1")) == "no_serial"
-    papers.read_by(voting, "worker1", {b: "2"})
-    assert code_of(lambda: _undo(voting, "worker1")) == "nothing_to_undo"
-    assert code_of(lambda: papers.finish(voting, 2)) == "entered_once"
+    assert refusal_code(lambda: papers.enter(voting, "worker1", foreign, "1")) == "no_serial"
+    papers.enter_full_pass(voting, "worker1", {b: "2"})
+    assert refusal_code(lambda: _undo(voting, "worker1")) == "nothing_to_undo"
+    assert refusal_code(lambda: papers.finish(voting, 2)) == "entered_once"
     papers.enter(voting, "worker2", a, "3")
-    assert code_of(lambda: papers.settle(voting, "worker3", a, "1")) == "no_difference"  # not finished yet
-    assert code_of(lambda: papers.finish(voting, 2)) == "passes_open"
-    papers.read_by(voting, "worker2", {b: "2"})
-    assert code_of(lambda: papers.enter(voting, "worker3", a, "1")) == "entered_by_two"
-    assert code_of(lambda: papers.finish(voting, 2)) == "differences_open"
-    assert code_of(lambda: papers.settle(voting, "worker2", a, "1")) == "not_a_third"
-    assert code_of(lambda: papers.settle(voting, "worker3", b, "1")) == "no_difference"
+    assert (
+        refusal_code(lambda: papers.settle(voting, "worker3", a, "1")) == "no_difference"
+    )  # not finished yet
+    assert refusal_code(lambda: papers.finish(voting, 2)) == "passes_open"
+    papers.enter_full_pass(voting, "worker2", {b: "2"})
+    assert refusal_code(lambda: papers.enter(voting, "worker3", a, "1")) == "entered_by_two"
+    assert refusal_code(lambda: papers.finish(voting, 2)) == "differences_open"
+    assert refusal_code(lambda: papers.settle(voting, "worker2", a, "1")) == "not_a_third"
+    assert refusal_code(lambda: papers.settle(voting, "worker3", b, "1")) == "no_difference"
     papers.settle(voting, "officer", a, "1")
-    assert code_of(lambda: papers.settle(voting, "worker3", a, "3")) == "no_difference"
-    assert code_of(lambda: papers.finish(voting, 3)) == "box_differs"
+    assert refusal_code(lambda: papers.settle(voting, "worker3", a, "3")) == "no_difference"
+    assert refusal_code(lambda: papers.finish(voting, 3)) == "box_differs"
     voting.clock.forward(timedelta(days=30))
-    assert code_of(lambda: papers.finish(voting, 2)) == "late_because"
+    assert refusal_code(lambda: papers.finish(voting, 2)) == "late_because"
     papers.finish(voting, 2, "两位工作人员生病。")
-    assert code_of(lambda: papers.finish(voting, 2, "x")) == "paper_finished"
-    assert code_of(lambda: papers.enter(voting, "worker3", a, "1")) == "paper_finished"
+    assert refusal_code(lambda: papers.finish(voting, 2, "x")) == "paper_finished"
+    assert refusal_code(lambda: papers.enter(voting, "worker3", a, "1")) == "paper_finished"
     assert [line.ballot.projects for line in paper_queries.contents(voting.round.id)]
     assert not [finding for check in paper_checks.CHECKS for finding in check()]
 
 
-def test_taking_back_ones_own_newest_line(voting: Story) -> None:
+def test_worker_can_undo_only_their_own_latest_entry(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=0)
     papers.to_entering(voting)
     papers.enter(voting, "worker1", serials[0], "1")
     papers.enter(voting, "worker2", serials[1], "1")
     assert _undo(voting, "worker1") == serials[0]
-    assert code_of(lambda: _undo(voting, "worker1")) == "nothing_to_undo"
-    papers.read_by(voting, "worker1", {serials[0]: "2", serials[1]: "1"})
-    papers.read_by(voting, "worker2", {serials[0]: "2"})
+    assert refusal_code(lambda: _undo(voting, "worker1")) == "nothing_to_undo"
+    papers.enter_full_pass(voting, "worker1", {serials[0]: "2", serials[1]: "1"})
+    papers.enter_full_pass(voting, "worker2", {serials[0]: "2"})
     assert paper_queries.entered(voting.round.id) == (2, 0, 0, 0)
 
 
-GUARDS = {
+TRIGGER_CASES = {
     "a run after closing": (
         "paper_run_before",
         "INSERT INTO paper_run (round_id, number, first, last, ordered_by, ordered_at) "
@@ -230,14 +232,14 @@ GUARDS = {
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_refuses_in_plain_sql(voting: Story) -> None:
+def test_database_rejects_tampering_with_paper_records(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=1)
     papers.to_entering(voting)
-    papers.read_by(voting, "worker1", {serials[0]: "1"})
-    papers.read_by(voting, "worker2", {serials[0]: "2"})
+    papers.enter_full_pass(voting, "worker1", {serials[0]: "1"})
+    papers.enter_full_pass(voting, "worker2", {serials[0]: "2"})
     papers.enter(voting, "worker3", serials[1], "1")
     wrong = []
-    for what, (trigger, statement) in GUARDS.items():
+    for what, (trigger, statement) in TRIGGER_CASES.items():
         postgres = db.engine.dialect.name == "postgresql"
         literals = {"true": "TRUE" if postgres else "1", "false": "FALSE" if postgres else "0"}
         try:
@@ -252,18 +254,18 @@ def test_the_database_refuses_in_plain_sql(voting: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_it_is_the_same_on_both_databases(voting: Story) -> None:
+def test_settled_and_blank_paper_ballots_are_counted_on_both_databases(voting: VotingScenario) -> None:
     serials = papers.handed_in(voting, ["resident01", "resident02"], spare=0)
     papers.to_entering(voting)
-    papers.read_by(voting, "worker1", {serials[0]: "1", serials[1]: "0"})
-    papers.read_by(voting, "worker2", {serials[0]: "2", serials[1]: "0"})
+    papers.enter_full_pass(voting, "worker1", {serials[0]: "1", serials[1]: "0"})
+    papers.enter_full_pass(voting, "worker2", {serials[0]: "2", serials[1]: "0"})
     papers.settle(voting, "worker3", serials[0], "1")
     papers.finish(voting, 2)
     voting.to(voting.clock.now())
     assert (voting.round.ballots, voting.round.invalid) == (1, 1)
 
 
-def test_doctor_names_each_thing_that_does_not_fit(voting: Story) -> None:
+def test_doctor_reports_stub_and_fingerprint_mismatches(voting: VotingScenario) -> None:
     papers.handed_in(voting, ["resident01"], spare=1)
     found = {
         "stubs": "UPDATE roll_mark SET channel = 'web'",
@@ -278,27 +280,25 @@ def test_doctor_names_each_thing_that_does_not_fit(voting: Story) -> None:
         db.session.rollback()
 
 
-def _print(story: Story, number: int) -> None:
+def _print(story: VotingScenario, number: int) -> None:
     with begin_write() as now:
         run = paper_sheet_queries.run_or_404(story.round.id, number)
         serials = paper_numbers.draw_serials(run.sheets, [])
         paper_run_actions.print_run(story.actor("worker1"), story.round, run, serials, now)
 
 
-def _count(story: Story, number: int) -> None:
+def _count(story: VotingScenario, number: int) -> None:
     with begin_write() as now:
         run = paper_sheet_queries.run_or_404(story.round.id, number)
         paper_run_actions.count_run(story.actor("worker1"), story.round, run, now)
 
 
-def _undo(story: Story, login: str) -> str:
+def _undo(story: VotingScenario, login: str) -> str:
     with begin_write() as now:
         return paper_entry_actions.undo(story.actor(login), story.round, now)
 
 
-def test_a_ballot_that_was_read_out_of_the_box_is_not_noted_as_spoiled(
-    voting: Story, client, sign_in
-) -> None:
+def test_ballot_already_entered_cannot_be_marked_spoiled(voting: VotingScenario, client, sign_in) -> None:
     serial = papers.handed_in(voting, ["resident01"])[0]
     papers.to_entering(voting)
     papers.enter(voting, "worker2", serial, "1")

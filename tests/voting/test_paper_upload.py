@@ -22,9 +22,9 @@ from micro_projects.voting.paper.models import PaperEntry
 from micro_projects.voting.paper.rules import ENTERED_BY_YOU
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.statements import counted
-from support.voting import Story
-from support.work import at_most
+from support.statements import record_statements
+from support.voting import VotingScenario
+from support.work import line_budget
 
 pytestmark = pytest.mark.integration
 
@@ -38,7 +38,7 @@ def xlsx(*rows: tuple[Any, ...]) -> bytes:
     return kept.getvalue()
 
 
-def refused(data: bytes) -> str:
+def refusal_code(data: bytes) -> str:
     with pytest.raises(Refused) as no:
         voting.rows(data)
     return no.value.refusal.code
@@ -56,7 +56,7 @@ def repacked(data: bytes, **members: bytes) -> bytes:
     return kept.getvalue()
 
 
-def test_cells_of_a_spreadsheet_are_text_numbers_or_a_fault() -> None:
+def test_upload_accepts_text_and_integers_and_rejects_other_cell_types() -> None:
     rows, faults = voting.rows(
         xlsx(
             ("票号", "选择"),
@@ -83,25 +83,25 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
     good = xlsx(("票号", "选择"), ("12345678", "3"))
     bomb = repacked(good, **{"xl/sharedStrings.xml": b"<a>" + b" " * (30 * 1024 * 1024) + b"</a>"})
     assert len(bomb) < 200_000
-    assert refused(bomb) == "table_too_big"
+    assert refusal_code(bomb) == "table_too_big"
     entity = b'<!DOCTYPE a [<!ENTITY b "c">]><worksheet/>'
-    assert refused(repacked(good, **{"xl/worksheets/sheet1.xml": entity})) == "not_a_table"
+    assert refusal_code(repacked(good, **{"xl/worksheets/sheet1.xml": entity})) == "not_a_table"
     wide = "<!DOCTYPE a []><worksheet/>".encode("utf-16")
-    assert refused(repacked(good, **{"xl/worksheets/sheet1.xml": wide})) == "no_column"
-    assert refused(repacked(good, **{f"x{n}.bin": b"" for n in range(3000)})) == "table_too_big"
-    assert refused(good[:200]) == "not_a_table"
+    assert refusal_code(repacked(good, **{"xl/worksheets/sheet1.xml": wide})) == "no_column"
+    assert refusal_code(repacked(good, **{f"x{n}.bin": b"" for n in range(3000)})) == "table_too_big"
+    assert refusal_code(good[:200]) == "not_a_table"
     styles = b'<styleSheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><cellXfs>'
     styles += (
         b"<xf/>" * 200_000 + b"</cellXfs></styleSheet>"
     )  # a file of 6 KB that some readers take five seconds for
     styled = repacked(good, **{"xl/styles.xml": styles})
     assert len(voting.rows(styled)[0]) == 1
-    with at_most(100_000):
+    with line_budget(100_000):
         voting.rows(styled)
-    assert refused(b"PK\x03\x04 and then nothing") == "not_a_table"
-    assert refused(b"\x00" * 100) == "not_csv"
-    assert refused(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"
-    assert refused("票号,选择\n".encode() + b"12345678,3\n" * 5001) == "table_too_big"
+    assert refusal_code(b"PK\x03\x04 and then nothing") == "not_a_table"
+    assert refusal_code(b"\x00" * 100) == "not_csv"
+    assert refusal_code(b"x" * (paper_table.LARGEST + 1)) == "table_too_big"
+    assert refusal_code("票号,选择\n".encode() + b"12345678,3\n" * 5001) == "table_too_big"
     with zipfile.ZipFile(io.BytesIO(good)) as packed:
         sheet = packed.read("xl/worksheets/sheet1.xml")
     sparse = (
@@ -109,16 +109,16 @@ def test_hostile_files_are_refused_in_bounded_memory() -> None:
         .replace(b'"A2"', b'"A1048576"')
         .replace(b'"B2"', b'"B1048576"')
     )
-    assert refused(repacked(good, **{"xl/worksheets/sheet1.xml": sparse})) == "table_too_big"
+    assert refusal_code(repacked(good, **{"xl/worksheets/sheet1.xml": sparse})) == "table_too_big"
     lying = bytearray(bomb)
     at = lying.rindex(b"PK\x01\x02")  # the declared size in the last entry of the directory
     lying[at + 24 : at + 28] = (1000).to_bytes(4, "little")
-    assert refused(bytes(lying)) == "not_a_table"
-    assert refused(xlsx(("别的", "列"), (1, 2))) == "no_column"
+    assert refusal_code(bytes(lying)) == "not_a_table"
+    assert refusal_code(xlsx(("别的", "列"), (1, 2))) == "no_column"
 
 
 @pytest.fixture
-def box(story: Story) -> tuple[Story, list[str]]:
+def box(story: VotingScenario) -> tuple[VotingScenario, list[str]]:
     """Five ballots in the box of a closed round."""
     story.open_cycle(min_turnout=0)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -129,24 +129,26 @@ def box(story: Story) -> tuple[Story, list[str]]:
     return story, serials
 
 
-def test_a_file_that_cannot_be_unpacked_is_refused_like_any_other() -> None:
+def test_file_that_cannot_be_unzipped_is_refused_as_not_a_table() -> None:
     good = xlsx(("票号", "选择"), ("12345678", "3"))
     with zipfile.ZipFile(io.BytesIO(good)) as packed:
         sheet = packed.getinfo("xl/worksheets/sheet1.xml")
     body = sheet.header_offset + 30 + len(sheet.filename)
     broken = bytes(b ^ 0xFF if body <= at < body + 40 else b for at, b in enumerate(good))
-    assert refused(broken) == "not_a_table"
+    assert refusal_code(broken) == "not_a_table"
     kept = io.BytesIO(good)
     with zipfile.ZipFile(kept, "a", zipfile.ZIP_LZMA) as packed:
         packed.writestr("xl/media/1.bin", b"1")
-    assert refused(kept.getvalue()) == "not_a_table"
+    assert refusal_code(kept.getvalue()) == "not_a_table"
 
 
 @pytest.mark.each_database
-def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]], client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_upload_lists_every_bad_row_and_stores_good_rows_after_confirmation(
+    box: tuple[VotingScenario, list[str]], client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, c, d, e) = box
     foreign = paper_numbers.draw_serials(1, [a, b, c, d, e])[0]
-    papers.read_by(story, "worker1", {c: "1"})
+    papers.enter_full_pass(story, "worker1", {c: "1"})
     lines = [(a, "1 2"), (b, "9"), (c, "1"), (a, "1"), ("1", "1"), (foreign, "1"), (d, "0"), (e, "")]
     for data, name in (
         (("票号,选择\n" + "".join(f"{s},{m}\n" for s, m in lines)).encode(), "b.csv"),
@@ -176,12 +178,14 @@ def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]
     assert done.status_code == 303
     db.session.rollback()
     assert db.session.query(PaperEntry).count() == 3
-    papers.read_by(story, "worker2", {a: "1 2", d: "0", c: "1"})
+    papers.enter_full_pass(story, "worker2", {a: "1 2", d: "0", c: "1"})
     assert paper_queries.entered(story.round.id) == (2, 1, 0, 2)
 
 
 @pytest.mark.each_database
-def test_nothing_is_half_done(box: tuple[Story, list[str]], client, sign_in) -> None:  # type: ignore[no-untyped-def]
+def test_upload_stores_nothing_when_one_row_conflicts_at_confirmation(
+    box: tuple[VotingScenario, list[str]], client, sign_in
+) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, *_rest) = box
     checked = paper_upload.check(
         story.round, story.actor("worker1").id, f"票号,选择\n{a},1\n{b},2\n".encode()
@@ -193,8 +197,8 @@ def test_nothing_is_half_done(box: tuple[Story, list[str]], client, sign_in) -> 
         data={"file": (io.BytesIO(f"票号,选择\n{a},1\n{b},2\n".encode()), "b.csv")},
     )
     token = page.text.split('name="token"')[1].split('value="')[1].split('"')[0]
-    papers.read_by(story, "worker2", {b: "2"})
-    papers.read_by(story, "worker3", {b: "2"})  # meanwhile two others have read the second
+    papers.enter_full_pass(story, "worker2", {b: "2"})
+    papers.enter_full_pass(story, "worker3", {b: "2"})  # meanwhile two others have read the second
     answer = client.post("/rounds/FT-LH-2026-R1/paper/upload/confirm", data={"token": token})
     assert answer.status_code == 409
     db.session.rollback()
@@ -202,7 +206,7 @@ def test_nothing_is_half_done(box: tuple[Story, list[str]], client, sign_in) -> 
 
 
 @pytest.mark.each_database
-def test_a_long_table_asks_no_more_than_a_short_one(box: tuple[Story, list[str]]) -> None:
+def test_upload_query_count_is_independent_of_row_count(box: tuple[VotingScenario, list[str]]) -> None:
     story, serials = box
     round_, asked = story.round, []
     for login, some in (("worker1", serials[:1]), ("worker2", serials)):
@@ -212,7 +216,7 @@ def test_a_long_table_asks_no_more_than_a_short_one(box: tuple[Story, list[str]]
         ).good
         with pytest.raises(Refused, check=lambda no: no.refusal is ENTERED_BY_YOU), begin_write() as now:
             entry_actions.enter_file(by, round_, [*good, good[0]], now)
-        with counted() as statements, begin_write() as now:
+        with record_statements() as statements, begin_write() as now:
             entry_actions.enter_file(by, round_, good, now)
         asked.append(len(statements))
     assert asked[0] == asked[1]
@@ -253,8 +257,8 @@ def damaged(sheet: dict[str, str]) -> dict[str, bytes]:
 
 
 @pytest.mark.each_database
-def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
-    box: tuple[Story, list[str]], client, sign_in
+def test_mangled_upload_never_silently_drops_choices(
+    box: tuple[VotingScenario, list[str]], client, sign_in
 ) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, c, *_rest) = box
     sheet = {a: "1 2", b: "2 3", c: "1 3"}
@@ -299,8 +303,8 @@ def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
     assert kept == {(serial, marks.content) for serial, marks in expected}
 
 
-def test_a_code_that_may_have_lost_its_zero_is_pointed_out(
-    box: tuple[Story, list[str]], client, sign_in
+def test_upload_warns_when_code_may_have_lost_leading_zero(
+    box: tuple[VotingScenario, list[str]], client, sign_in
 ) -> None:  # type: ignore[no-untyped-def]
     _, (a, b, c, d, e) = box
     sign_in("worker1")

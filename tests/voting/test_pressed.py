@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import LogEntry, Lot
+from micro_projects.disclosure.log.models import LogEntry, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.voting import hooks
 from micro_projects.voting.paper import numbers as paper_numbers
@@ -16,8 +16,8 @@ from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
 from micro_projects.voting.samples import actions as sample_actions
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
-from support.walker import Walker
+from support.voting import VotingScenario
+from support.walker import FormClient
 
 pytestmark = pytest.mark.integration
 
@@ -29,15 +29,15 @@ PAPER = f"{ROUND}/paper"
 @pytest.fixture
 def as_(app, settings):
     """Somebody at a browser of their own."""
-    return lambda login: Visitor(Walker(app, settings.base_url).client, login).sign_in(PASSWORD)
+    return lambda login: Visitor(FormClient(app, settings.base_url).client, login).sign_in(PASSWORD)
 
 
-def times(name: str) -> int:
+def count_audit_entries(name: str) -> int:
     db.session.rollback()
-    return db.session.scalars(select(func.count()).where(JournalEntry.act == name)).one()
+    return db.session.scalars(select(func.count()).where(AuditEntry.act == name)).one()
 
 
-def test_the_district_is_asked_for_a_second_void_only(voting: Story, as_) -> None:
+def test_district_consent_is_needed_only_for_second_void(voting: VotingScenario, as_) -> None:
     member, district = as_("council01"), as_("district")
     refused = member.tries(ROUND, "/void", reason="请问13800000051。")
     assert (refused.status, refused.form("/void").values["reason"].strip()) == (422, "请问13800000051。")
@@ -57,11 +57,11 @@ def test_the_district_is_asked_for_a_second_void_only(voting: Story, as_) -> Non
     assert "区里已经同意" in district.send(page, "/consent").text
     with pytest.raises(Stuck, match="区里已经同意"):
         district.send(stale, "/consent")
-    assert times("round.consent_void") == 1
+    assert count_audit_entries("round.consent_void") == 1
     assert len(hooks.voids_due(voting.round.place_id, voting.clock.now())) == 1
 
 
-def test_a_motion_to_void_waits_no_more_once_the_result_is_adopted(voting: Story, as_) -> None:
+def test_pending_void_motion_disappears_once_result_is_adopted(voting: VotingScenario, as_) -> None:
     voting.cast_many([[voting.codes[0]]] * 20)
     voting.close()
     member = as_("council01")
@@ -70,7 +70,7 @@ def test_a_motion_to_void_waits_no_more_once_the_result_is_adopted(voting: Story
     assert "等待议事会表决" not in member.get(ROUND).text
 
 
-def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Story, as_) -> None:
+def test_sampled_household_is_asked_as_a_household_and_answers_once(story: VotingScenario, as_) -> None:
     story.open_cycle(unit="household", min_turnout=0)
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
@@ -78,10 +78,10 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     story.close()
     with begin_write() as now:
         lot_id = sample_actions.draw(story.actor("auditor"), story.round, 1, now).lot_id
-    story.to(db.session.get_one(Lot, lot_id).number_due_at)
+    story.to(db.session.get_one(RandomDraw, lot_id).number_due_at)
     for login in ("moderator", "affairs"):
         with begin_write() as now:
-            lots.enter_number(story.actor(login), db.session.get_one(Lot, lot_id), "4711", now)
+            lots.enter_number(story.actor(login), db.session.get_one(RandomDraw, lot_id), "4711", now)
     auditor, drawn = as_("auditor"), f"/rounds/{story.round.code}/samples/1"
     figures = auditor.get(drawn.removesuffix("/1")).text
     assert all(expected in figures for expected in ("抽到了1户，已经问到0户", "一共 1 户登记", "抽查户数"))
@@ -100,16 +100,16 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     assert "您的回答：家里谁也没有投过" in voter.send(page, "/asked", answer="no").text
     with pytest.raises(Stuck, match="409"):
         voter.send(page, "/asked", answer="yes")
-    assert times("sample.answer") == 1
+    assert count_audit_entries("sample.answer") == 1
     assert "0户确认是家里人投的，1户说谁也没有投过" in auditor.submit(drawn, "/report").text
-    assert times("sample.report") == 1
+    assert count_audit_entries("sample.report") == 1
     sentence = db.session.scalars(
         select(LogEntry.sentence).where(LogEntry.kind == "round.marks_sampled")
     ).one()
     assert "户确认是家里人投的" in sentence
 
 
-def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presses(voting: Story, as_) -> None:
+def test_repeated_abandon_spoil_and_undo_submissions_take_effect_once(voting: VotingScenario, as_) -> None:
     worker = as_("worker1")
     serials = papers.handed_in(voting, ["resident01", "resident02", "resident03"], spare=1)
     run = worker.submit(PAPER, sheets="2")
@@ -117,7 +117,7 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
     for _press in range(2):
         worker.send(run, "/give-up")
     assert "这一批已经作废" in worker.get(run.path).text
-    assert times("paper.give_up") == 1
+    assert count_audit_entries("paper.give_up") == 1
     assert set(paper_sheet_queries.every_serial(voting.round.id)) == set(serials)
 
     stacks, stub = worker.get(f"{PAPER}/stacks"), paper_numbers.stub(4)
@@ -125,7 +125,7 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
     assert wrong.form("/spoiled").values["stub"] == stub
     for _press in range(2):
         assert "已登记写坏" in worker.send(stacks, "/spoiled", stub=stub, serial=serials[3]).text
-    assert times("paper.spoil") == 1
+    assert count_audit_entries("paper.spoil") == 1
 
     voting.cast_many([[voting.codes[0]]] * 16, first=4)
     papers.to_entering(voting)
@@ -140,10 +140,10 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
         with pytest.raises(Stuck, match="没有撤回"):
             worker.send(old, action, **typed)
     assert "您这一次录了 1 张" in worker.submit(f"{PAPER}/entry", serial="-").text
-    assert times("paper.undo") == 2
+    assert count_audit_entries("paper.undo") == 2
 
 
-def test_the_district_consents_to_the_motion_that_it_read(voting: Story, as_) -> None:
+def test_district_consent_from_stale_page_is_refused_for_new_motion(voting: VotingScenario, as_) -> None:
     def decided(outcome: str) -> None:
         with begin_write() as now:
             hooks.void_decided(voting.round.id, outcome, voting.actor("moderator"), now)
@@ -159,4 +159,4 @@ def test_the_district_consents_to_the_motion_that_it_read(voting: Story, as_) ->
     member.submit(second, "/void", reason="票箱没有上锁。")
     with pytest.raises(Stuck, match="和您看到的不一样"):
         district.send(stale, "/consent")
-    assert times("round.consent_void") == 1
+    assert count_audit_entries("round.consent_void") == 1

@@ -28,7 +28,7 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.transactions import begin_write
 from support.code import ROOT
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -54,7 +54,7 @@ PUBLISHED = sorted(FOLDER.glob("*.pb"))
 needs_files = pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
 
 
-def bring_in(story: Story, path: Path) -> str:
+def import_file(story: VotingScenario, path: Path) -> str:
     by = story.actor("admin")
     with begin_write() as now:
         return import_round(path, "FT-LH", by, now).code
@@ -62,12 +62,14 @@ def bring_in(story: Story, path: Path) -> str:
 
 @needs_files
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
-def test_official_votes_and_winners(story: Story, client: FlaskClient, path: Path) -> None:
+def test_imported_round_matches_official_votes_and_winners(
+    story: VotingScenario, client: FlaskClient, path: Path
+) -> None:
     file = pabulib.read(path.read_bytes())
-    code = bring_in(story, path)
+    code = import_file(story, path)
     round_ = queries.round_or_404(code)
     assert (round_.state, round_.imported, round_.cycle_id) == ("counted", True, None)
-    _counted_as_stored(round_, path)
+    _assert_stored_count_matches_file(round_, path)
     assert len(queries.records(round_.id)) == round_.ballots == file.data().cast
     lines = {line.project.code: line for line in queries.result(round_.id)}
     for row in file.published:
@@ -88,9 +90,12 @@ def test_official_votes_and_winners(story: Story, client: FlaskClient, path: Pat
     assert client.get(f"/rounds/{code}").status_code == 200
 
 
-def _counted_as_stored(round_: Round, path: Path) -> None:
+def _assert_stored_count_matches_file(round_: Round, path: Path) -> None:
     """What was found before the act is what the stored records give."""
-    ahead, stored = import_actions.ahead(import_actions.read(path)).counted, count_queries.counted(round_)
+    ahead, stored = (
+        import_actions.prepare_import(import_actions.read(path)).counted,
+        count_queries.counted(round_),
+    )
     assert (ahead.rule, ahead.data.projects, ahead.data.budget) == (
         stored.rule,
         stored.data.projects,
@@ -102,8 +107,10 @@ def _counted_as_stored(round_: Round, path: Path) -> None:
 
 @needs_files
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
-def test_what_went_in_comes_out(story: Story, client: FlaskClient, path: Path) -> None:
-    code = bring_in(story, path)
+def test_imported_round_exports_with_same_result(
+    story: VotingScenario, client: FlaskClient, path: Path
+) -> None:
+    code = import_file(story, path)
     before = count_file(path.read_bytes())
     written = client.get(f"/rounds/{code}/records.pb").get_data()
     with contextlib.redirect_stdout(io.StringIO()):
@@ -120,17 +127,19 @@ def test_what_went_in_comes_out(story: Story, client: FlaskClient, path: Path) -
     assert len(table.splitlines()) == before.count.data.cast + 1
 
 
-def test_a_round_of_ours_comes_back_with_its_terms(story: Story, client: FlaskClient, tmp_path: Path) -> None:
+def test_json_import_and_export_preserve_counting_terms(
+    story: VotingScenario, client: FlaskClient, tmp_path: Path
+) -> None:
     counted = count_file(SMALL.encode())
     records = [Record(f"r{n}", ballot) for n, (ballot, _) in enumerate(counted.file.ballots)]
     terms = Rule("mes_add1+greedy", None, {"g": frozenset("ab")}, Fraction(1, 10), Fraction(1, 2))
     exact = count(counted.file.data(), terms, Ties("lot", {"c": 0, "b": 1, "a": 2}))
     path = tmp_path / "round.json"
     path.write_text(write_json(exact, {"description": "去年", "currency": "CNY"}, records))
-    code = bring_in(story, path)
+    code = import_file(story, path)
     round_ = queries.round_or_404(code)
     assert (round_.rule, round_.overshoot, round_.add_step.fen) == ("mes_add1+greedy", 1000, 50)
-    _counted_as_stored(round_, path)
+    _assert_stored_count_matches_file(round_, path)
     again = count_file(client.get(f"/rounds/{code}/round.json").get_data())
     assert again.count.rule == exact.rule
     assert again.count.winners == exact.winners
@@ -151,8 +160,8 @@ def test_a_round_of_ours_comes_back_with_its_terms(story: Story, client: FlaskCl
         ("micro-projects round 1", "another 1", "json_format"),
     ],
 )
-def test_a_rounds_json_that_is_wrong_says_where(
-    story: Story, tmp_path: Path, was: str, became: str, refused: str
+def test_invalid_round_json_is_refused_with_line_number(
+    story: VotingScenario, tmp_path: Path, was: str, became: str, refused: str
 ) -> None:
     counted = count_file(SMALL.encode())
     records = [Record(f"r{n}", ballot) for n, (ballot, _) in enumerate(counted.file.ballots)]
@@ -168,7 +177,7 @@ def test_a_rounds_json_that_is_wrong_says_where(
 
 
 @needs_files
-def test_the_command(story: Story) -> None:
+def test_round_commands_import_and_export_every_format(story: VotingScenario) -> None:
     runner = story.app.test_cli_runner()
     path = next(p for p in PUBLISHED if "Gdynia" in p.name)
     done = runner.invoke(commands.round_group, ["import", str(path), "--community", "FT-LH"])
@@ -185,19 +194,21 @@ def test_the_command(story: Story) -> None:
     assert wrong.exit_code == 1
 
 
-def imported(story: Story, tmp_path: Path, text: str) -> Result:
+def run_import_command(story: VotingScenario, tmp_path: Path, text: str) -> Result:
     (tmp_path / "round.pb").write_text(text)
     asked = ["import", str(tmp_path / "round.pb"), "--community", "FT-LH"]
     return story.app.test_cli_runner().invoke(commands.round_group, asked)
 
 
-def test_a_file_brought_in_again_is_said_to_be_there(story: Story, tmp_path: Path) -> None:
-    outputs = [imported(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
+def test_importing_same_file_again_names_existing_round(story: VotingScenario, tmp_path: Path) -> None:
+    outputs = [run_import_command(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
     assert ["here already" in output for output in outputs] == [False, False, True]
     assert "as FT-LH-I1;" in outputs[2]
 
 
-def test_a_wrong_community_or_account_is_refused_before_counting(story: Story, tmp_path: Path) -> None:
+def test_a_wrong_community_or_account_is_refused_before_counting(
+    story: VotingScenario, tmp_path: Path
+) -> None:
     (tmp_path / "round.pb").write_text(SMALL)
     for wrong in (["FT-XX"], ["FT-LH", "--by", "resident01"]):
         asked = ["import", str(tmp_path / "round.pb"), "--community", *wrong]
@@ -205,32 +216,36 @@ def test_a_wrong_community_or_account_is_refused_before_counting(story: Story, t
         assert (done.exit_code, "Counted" in done.stderr) == (1, False)
 
 
-def test_an_odd_file_is_brought_in_or_refused_in_words(story: Story, tmp_path: Path) -> None:
+def test_irregular_file_is_imported_or_refused_with_message(story: VotingScenario, tmp_path: Path) -> None:
     apart = "Cafe\u0301"  # as a Mac may save it
     odd = f"description;{apart}\ndate_begin;0000\nmax_length;{10**20}\nrule;"
     text = SMALL.replace("rule;", odd).replace("长廊", apart).replace("approval", "ordinal") + "5;a,b,c,a\n"
-    done = imported(story, tmp_path, text)
+    done = run_import_command(story, tmp_path, text)
     assert done.exit_code == 0, done.exception
     assert queries.round_or_404("FT-LH-I1").title == "Caf\xe9"
     for beyond in ("c;1e20;", f"c;30;路灯\n{apart};30;"):
-        done = imported(story, tmp_path, SMALL.replace("c;30;", beyond))
+        done = run_import_command(story, tmp_path, SMALL.replace("c;30;", beyond))
         assert (done.exit_code, "存不下" in done.stderr) == (2, True)
 
 
-def test_an_imported_round_says_nothing_that_its_file_does_not(
-    story: Story, client: FlaskClient, tmp_path: Path
+def test_imported_round_page_shows_only_dates_and_tie_rule_from_its_file(
+    story: VotingScenario, client: FlaskClient, tmp_path: Path
 ) -> None:
-    assert "改按 greedy 计票" in imported(story, tmp_path, SMALL.replace("greedy", "by-hand")).stderr
+    assert (
+        "改按 greedy 计票" in run_import_command(story, tmp_path, SMALL.replace("greedy", "by-hand")).stderr
+    )
     compared = CliRunner().invoke(simulate_command, [str(tmp_path / "round.pb")])
     assert "改按 greedy 计票" in compared.stderr
-    imported(story, tmp_path, SMALL.replace("rule;greedy", "rule;equalshares\ndate_begin;03.03.2025"))
+    run_import_command(
+        story, tmp_path, SMALL.replace("rule;greedy", "rule;equalshares\ndate_begin;03.03.2025")
+    )
     undated, by_cost = (client.get(f"/rounds/FT-LH-I{n}").text for n in (1, 2))
     assert "1970年" not in undated + client.get("/c/FT-LH/2026/rounds").text
     assert "2025年3月3日" in by_cost
     assert ("按文件里的次序" in undated, "按文件里的次序" in by_cost) == (True, False)
 
 
-def test_nothing_half_done_from_a_bad_file(story: Story, tmp_path: Path) -> None:
+def test_refused_import_stores_nothing(story: VotingScenario, tmp_path: Path) -> None:
     bad = tmp_path / "bad.pb"
     bad.write_text(
         "META\nkey;value\nbudget;100.005\nvote_type;approval\nPROJECTS\nproject_id;cost\na;10\nVOTES\nvoter_id;vote\n1;a\n"
@@ -248,13 +263,15 @@ def test_nothing_half_done_from_a_bad_file(story: Story, tmp_path: Path) -> None
     assert refused.value.refusal.code == "not_allowed"
 
 
-def test_it_is_stored_by_short_acts_and_seen_whole(story: Story, client: FlaskClient, tmp_path: Path) -> None:
+def test_interrupted_import_stays_hidden_and_resumes(
+    story: VotingScenario, client: FlaskClient, tmp_path: Path
+) -> None:
     """A process that dies in between leaves nothing to see; the same file goes on from there."""
     ballots = "".join(f"{n};{'a' if n % 3 else 'b,c'}\n" for n in range(5, 5001))
     path = tmp_path / "large.pb"
     path.write_text(SMALL + ballots)
     counted = import_actions.read(path)
-    found, place = import_actions.ahead(counted), places.place("FT-LH")
+    found, place = import_actions.prepare_import(counted), places.place("FT-LH")
     heard: list[tuple[int, int]] = []
 
     def dies(done: int, of: int) -> None:
@@ -265,11 +282,11 @@ def test_it_is_stored_by_short_acts_and_seen_whole(story: Story, client: FlaskCl
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        import_chain.bring_in(story.actor("admin"), place, counted, found, dies)
-    round_ = import_chain.bring_in(story.actor("admin"), place, counted, found, dies)
+        import_chain.import_round(story.actor("admin"), place, counted, found, dies)
+    round_ = import_chain.import_round(story.actor("admin"), place, counted, found, dies)
     assert heard == [(done, 5000) for done in (1000, 2000, 3000, 4000, 5000)]
     assert (round_.code, round_.state, len(queries.records(round_.id))) == ("FT-LH-I1", "counted", 5000)
-    _counted_as_stored(round_, path)
+    _assert_stored_count_matches_file(round_, path)
     assert "/rounds/FT-LH-I1" in client.get("/c/FT-LH/2026/rounds").get_data(as_text=True)
     assert client.get("/rounds/FT-LH-I1/result").status_code == 200
 
@@ -287,9 +304,9 @@ def test_it_is_stored_by_short_acts_and_seen_whole(story: Story, client: FlaskCl
     ],
 )
 def test_an_export_has_the_dates_of_the_imported_file_and_no_others(
-    story: Story, client: FlaskClient, tmp_path: Path, said: str, dates: dict[str, str]
+    story: VotingScenario, client: FlaskClient, tmp_path: Path, said: str, dates: dict[str, str]
 ) -> None:
-    imported(story, tmp_path, SMALL.replace("rule;", f"{said}rule;"))
+    run_import_command(story, tmp_path, SMALL.replace("rule;", f"{said}rule;"))
     for name in ("records.pb", "round.json"):
         meta = count_file(client.get(f"/rounds/FT-LH-I1/{name}").data).file.meta
         assert {key: value for key, value in meta.items() if key.startswith("date_")} == dates

@@ -19,10 +19,10 @@ from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, receipts
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 
-def cast(story: Story, login: str, word: str, *codes: str) -> Receipt:
+def cast(story: VotingScenario, login: str, word: str, *codes: str) -> Receipt:
     by, round_ = story.actor(login), story.round
     with begin_write(shared=True) as now:
         receipt = actions.cast(by, round_, Ballot(codes), word, now)
@@ -31,7 +31,7 @@ def cast(story: Story, login: str, word: str, *codes: str) -> Receipt:
 
 
 @pytest.fixture
-def counted(voting: Story) -> tuple[Story, list[Receipt]]:
+def counted(voting: VotingScenario) -> tuple[VotingScenario, list[Receipt]]:
     """22 ballots, counted; resident01 voted twice, resident02 added a word."""
     a, b, c = voting.codes
     given = [cast(voting, "resident01", "", a), cast(voting, "resident01", "", b, c)]
@@ -41,11 +41,13 @@ def counted(voting: Story) -> tuple[Story, list[Receipt]]:
     return voting, given
 
 
-def find(client: Any, story: Story, code: str, word: str = "") -> Any:
+def find(client: Any, story: VotingScenario, code: str, word: str = "") -> Any:
     return client.post(f"/rounds/{story.round.code}/find", data={"code": code, "word": word})
 
 
-def test_a_receipt_finds_the_record_as_counted(counted: tuple[Story, list[Receipt]], client: Any) -> None:
+def test_receipt_code_finds_counted_ballot(
+    counted: tuple[VotingScenario, list[Receipt]], client: Any
+) -> None:
     story, (first, second, worded, *_rest) = counted
     round_ = story.round
     assert (round_.state, round_.ballots) == ("counted", 22)
@@ -70,27 +72,31 @@ def test_a_receipt_finds_the_record_as_counted(counted: tuple[Story, list[Receip
     )
 
 
-def test_the_code_is_kept_nowhere(voting: Story, client: Any, caplog: pytest.LogCaptureFixture) -> None:
+def test_receipt_code_is_never_stored_or_logged(
+    voting: VotingScenario, client: Any, caplog: pytest.LogCaptureFixture
+) -> None:
     caplog.set_level(logging.DEBUG)
     receipt = cast(voting, "resident01", "榕树", voting.codes[0])
     voting.cast_many([[voting.codes[1]]] * 21, first=2)
-    before = [everything(), caplog.text]
+    before = [dump_all_tables(), caplog.text]
     voting.close()
     find(client, voting, receipt.code, "榕树")
-    for kept in (*before, everything(), caplog.text):
+    for kept in (*before, dump_all_tables(), caplog.text):
         assert receipt.code not in kept
         assert receipt.code.replace("-", "") not in kept
         assert "榕树" not in kept
     assert receipt.hash not in before[0]  # sealed with the ballot: nobody reads it before opening
-    assert receipt.hash in everything()
+    assert receipt.hash in dump_all_tables()
 
 
-def everything() -> str:
+def dump_all_tables() -> str:
     names = inspect(db.engine).get_table_names()
     return " ".join(repr(db.session.execute(text(f'SELECT * FROM "{name}"')).all()) for name in names)
 
 
-def test_nothing_can_be_looked_up_before_counting_or_with_too_few_records(voting: Story, client: Any) -> None:
+def test_receipt_lookup_is_refused_before_count_or_for_small_round(
+    voting: VotingScenario, client: Any
+) -> None:
     receipt = cast(voting, "resident01", "", voting.codes[0])
     assert "计票以后才能查" in client.get(f"/rounds/{voting.round.code}/find").get_data(as_text=True)
     assert find(client, voting, receipt.code).status_code == 409
@@ -102,7 +108,9 @@ def test_nothing_can_be_looked_up_before_counting_or_with_too_few_records(voting
     assert find(client, voting, "").status_code == 422
 
 
-def test_in_one_s_name_stands_yes_or_no_and_the_channel(voting: Story, client: Any, sign_in: Any) -> None:
+def test_my_votes_page_shows_participation_and_channel_but_no_choices(
+    voting: VotingScenario, client: Any, sign_in: Any
+) -> None:
     voting.cast("resident01", voting.codes[0])
     sign_in("resident01")
     response = client.get("/rounds/mine")
@@ -118,8 +126,8 @@ def test_in_one_s_name_stands_yes_or_no_and_the_channel(voting: Story, client: A
 
 
 @pytest.mark.browser
-def test_in_a_browser_the_code_never_leaves_the_device(
-    counted: tuple[Story, list[Receipt]], live_server: str, page: Any
+def test_browser_lookup_never_sends_receipt_code_to_server(
+    counted: tuple[VotingScenario, list[Receipt]], live_server: str, page: Any
 ) -> None:
     story, (_first, second, worded, *_rest) = counted
     sent: list[str] = []
@@ -142,8 +150,8 @@ def test_in_a_browser_the_code_never_leaves_the_device(
 
 
 @pytest.mark.browser
-def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
-    voting: Story, live_server: str, page: Any
+def test_browser_lookup_normalises_word_and_reports_network_errors_as_such(
+    voting: VotingScenario, live_server: str, page: Any
 ) -> None:
     typed = "荔枝\u3000树  \u200b下 👩\u200d🌾❤\ufe0f"
     receipt = cast(voting, "resident01", typed_text.clean_line(typed), voting.codes[0])
@@ -164,7 +172,7 @@ def test_a_browser_says_that_a_ballot_is_missing_only_when_it_is(
         assert "查询失败" in found()
 
 
-def test_the_script_and_the_server_hash_alike() -> None:
+def test_script_and_server_use_same_receipt_hash_tag() -> None:
     script = (Path(__file__).parents[2] / "static/js/find_ballot.js").read_text()
     tag = re.search(r'const TAG = "([^"]*)"', script)
     assert tag is not None

@@ -10,7 +10,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DatabaseError
 
 from makers import outages
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
@@ -23,12 +23,12 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.integration, pytest.mark.database_specific]
 
 
-def disclosed(story: Story, kind: str) -> list[dict[str, object]]:
+def disclosed(story: VotingScenario, kind: str) -> list[dict[str, object]]:
     """The machine form of what the round disclosed of a kind, oldest first."""
     found = []
     for entry in notices.entries_of(story.round.ref):
@@ -39,7 +39,9 @@ def disclosed(story: Story, kind: str) -> list[dict[str, object]]:
     return found
 
 
-def voted(story: Story, ballots: list[list[str]], on_paper: int, typed: str, in_box: int) -> None:
+def vote_and_enter_paper(
+    story: VotingScenario, ballots: list[list[str]], on_paper: int, typed: str, in_box: int
+) -> None:
     """Ballots on the web and on paper; of those handed in `in_box` are found in the box and typed in."""
     story.cast_many(ballots)
     first = len(ballots) + 1
@@ -47,24 +49,24 @@ def voted(story: Story, ballots: list[list[str]], on_paper: int, typed: str, in_
     papers.to_entering(story)
     papers.take_back(story, on_paper + 1, on_paper + 2)
     for worker in ("worker1", "worker2"):
-        papers.read_by(story, worker, dict.fromkeys(serials[:in_box], typed))
+        papers.enter_full_pass(story, worker, dict.fromkeys(serials[:in_box], typed))
     papers.finish(story, in_box)
     story.to(story.clock.now())
 
 
-def explain(story: Story, login: str = "worker1", **words: str) -> None:
+def explain(story: VotingScenario, login: str = "worker1", **words: str) -> None:
     by, round_ = story.actor(login), story.round
     with begin_write() as now:
         reconcile_actions.explain(by, round_, words, now)
 
 
-def doctor(story: Story) -> list[str]:
+def doctor(story: VotingScenario) -> list[str]:
     return [finding.what for check in CHECKS for finding in check()]
 
 
-def test_no_difference_goes_on_by_itself(voting: Story) -> None:
+def test_round_without_ballot_difference_is_counted_automatically(voting: VotingScenario) -> None:
     a = voting.codes[0]
-    voted(voting, [[a]] * 16, 3, "2", 3)
+    vote_and_enter_paper(voting, [[a]] * 16, 3, "2", 3)
     round_ = voting.round
     assert (round_.state, round_.ballots, round_.invalid) == ("counted", 19, 0)
     lines = reconcile_queries.account(round_.id)
@@ -78,17 +80,17 @@ def test_no_difference_goes_on_by_itself(voting: Story) -> None:
     assert doctor(voting) == []
 
 
-def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Story) -> None:
+def test_harmless_difference_blocks_count_until_explained(voting: VotingScenario) -> None:
     """Four handed in, three in the box: nothing is opened before it is explained; the margin is far larger than one."""
     a, b, _c = voting.codes
-    voted(voting, [[a], [a, b]] * 10, 4, "1", 3)
+    vote_and_enter_paper(voting, [[a], [a, b]] * 10, 4, "1", 3)
     round_ = voting.round
     assert (round_.state, round_.opened_at) == ("entering", None)
     difference = disclosed(voting, "round.difference")[0]
     assert (difference["short"], difference["over"]) == (1, 0)
-    tasks = reconcile_pages.desk(voting.actor("worker1"), round_.state_since)
+    tasks = reconcile_pages.list_tasks(voting.actor("worker1"), round_.state_since)
     assert [item.endpoint for item in tasks] == ["voting.reconciliation"]
-    assert reconcile_pages.desk(voting.actor("resident01"), round_.state_since) == []
+    assert reconcile_pages.list_tasks(voting.actor("resident01"), round_.state_since) == []
     voting.pass_days(1)
     assert voting.round.state == "entering"
     db.session.execute(text("INSERT INTO round_account SELECT id, 'paper', 4, 3 FROM round"))
@@ -131,16 +133,16 @@ def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Stor
     assert doctor(voting) == []
 
 
-def close_race(voting: Story) -> None:
+def close_race(voting: VotingScenario) -> None:
     """The threshold is five votes: the third project has four, and one ballot is missing."""
     a, b, c = voting.codes
-    voted(voting, [[a, b]] * 16 + [[a, c]] * 4, 2, "1", 1)
+    vote_and_enter_paper(voting, [[a, b]] * 16 + [[a, c]] * 4, 2, "1", 1)
     explain(voting, paper="箱里少一张，找遍了没有找到。")
     voting.to(voting.clock.now())
 
 
 @pytest.mark.each_database
-def test_what_could_change_a_winner_is_never_adopted(voting: Story) -> None:
+def test_result_cannot_be_adopted_when_difference_could_change_winner(voting: VotingScenario) -> None:
     close_race(voting)
     round_ = voting.round
     proof = reconcile_queries.proof(round_.id)
@@ -176,14 +178,14 @@ def test_what_could_change_a_winner_is_never_adopted(voting: Story) -> None:
     assert doctor(voting) == []
 
 
-def test_nobody_explains_in_time(voting: Story) -> None:
+def test_unexplained_difference_becomes_overdue_and_ballots_stay_sealed(voting: VotingScenario) -> None:
     a = voting.codes[0]
-    voted(voting, [[a]] * 20, 2, "1", 1)
+    vote_and_enter_paper(voting, [[a]] * 20, 2, "1", 1)
     round_ = voting.round
     until = reconcile_queries.in_force(round_.id)[0].due_at
     voting.to(until - timedelta(hours=1))
-    recipients = select(Letter.person_id).where(Letter.url.endswith("/reconciliation"))
-    worker = db.session.scalars(recipients.where(Letter.person_id == voting.actor("worker1").id)).all()
+    recipients = select(Notification.person_id).where(Notification.url.endswith("/reconciliation"))
+    worker = db.session.scalars(recipients.where(Notification.person_id == voting.actor("worker1").id)).all()
     assert len(worker) == 2  # when it was found, and the day before the time is over
     assert voting.round.state == "entering"
     voting.to(until)
@@ -215,10 +217,10 @@ def test_nobody_explains_in_time(voting: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("explains", [True, False])
-def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains: bool) -> None:
-    voted(voting, [[voting.codes[0]]] * 20, 2, "1", 1)
+def test_outage_extends_deadline_to_explain_difference(voting: VotingScenario, explains: bool) -> None:
+    vote_and_enter_paper(voting, [[voting.codes[0]]] * 20, 2, "1", 1)
     first = reconcile_queries.in_force(voting.round.id)[0].due_at
-    outages.down(voting.clock, first + timedelta(days=2))
+    outages.simulate_outage(voting.clock, first + timedelta(days=2))
     with pytest.raises(Refused, match="days_owed"):
         explain(voting, paper="一张没有投进票箱。")
     voting.to(voting.clock.now())
@@ -236,33 +238,33 @@ def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains:
     assert doctor(voting) == []
 
 
-def test_paper_is_not_entered_in_time(voting: Story) -> None:
+def test_late_paper_entry_is_disclosed_once_and_still_counted(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 20)
     serials = papers.handed_in(voting, ["resident21"], spare=0)
     papers.to_entering(voting)
     until = reconcile_queries.entering_until(voting.round)
     voting.to(until - timedelta(minutes=1))
-    reminded = db.session.scalars(select(Letter.msgid).where(Letter.msgid.contains("录完"))).all()
+    reminded = db.session.scalars(select(Notification.msgid).where(Notification.msgid.contains("录完"))).all()
     assert reminded
     voting.to(until)
     assert [facts["overdue_step"] for facts in disclosed(voting, "round.overdue")] == ["entering"]
     voting.pass_days(2)
     assert len(disclosed(voting, "round.overdue")) == 1
     for worker in ("worker1", "worker2"):
-        papers.read_by(voting, worker, {serials[0]: "2"})
+        papers.enter_full_pass(voting, worker, {serials[0]: "2"})
     papers.finish(voting, 1, "工作人员病了。")
     voting.to(voting.clock.now())
     assert (voting.round.state, voting.round.ballots) == ("counted", 21)
 
 
-def test_a_sheet_found_again_ends_the_difference(voting: Story) -> None:
+def test_returning_missing_sheet_resolves_difference(voting: VotingScenario) -> None:
     """Sheets may be brought back until the round is reconciled: then nothing differs any more."""
     voting.cast_many([[voting.codes[0]]] * 20)
     serials = papers.handed_in(voting, ["resident21"], spare=2)
     papers.to_entering(voting)
     papers.take_back(voting, 2, 2)
     for worker in ("worker1", "worker2"):
-        papers.read_by(voting, worker, {serials[0]: "1"})
+        papers.enter_full_pass(voting, worker, {serials[0]: "1"})
     papers.finish(voting, 1, "有一张空白选票找不到。")
     voting.to(voting.clock.now())
     assert [row.pile for row in reconcile_queries.in_force(voting.round.id)] == ["sheets"]
@@ -272,18 +274,18 @@ def test_a_sheet_found_again_ends_the_difference(voting: Story) -> None:
     assert reconcile_queries.in_force(voting.round.id) == []
 
 
-def overdue_for_a_sheet(story: Story) -> None:
+def overdue_for_a_sheet(story: VotingScenario) -> None:
     story.cast_many([[story.codes[0]]] * 20)
     serials = papers.handed_in(story, ["resident21"], spare=1)
     papers.to_entering(story)
     for worker in ("worker1", "worker2"):
-        papers.read_by(story, worker, {serials[0]: "1"})
+        papers.enter_full_pass(story, worker, {serials[0]: "1"})
     papers.finish(story, 1)
     story.to(story.clock.now())
     story.to(reconcile_queries.in_force(story.round.id)[0].due_at)
 
 
-def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
+def test_sheet_returned_after_deadline_does_not_unblock_count(voting: VotingScenario, sees) -> None:
     overdue_for_a_sheet(voting)
     papers.take_back(voting, 2, 2)
     with begin_write() as now:
@@ -295,7 +297,7 @@ def test_a_sheet_found_too_late_opens_nothing(voting: Story, sees) -> None:
     assert len(hooks.voids_due(round_.place_id, now)) == 1
 
 
-def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Story) -> None:
+def test_overdue_round_counted_by_older_release_cannot_be_adopted(voting: VotingScenario) -> None:
     overdue_for_a_sheet(voting)
     papers.take_back(voting, 2, 2)
     with begin_write() as now:
@@ -312,7 +314,7 @@ def test_nor_is_a_round_adopted_that_an_earlier_release_opened_then(voting: Stor
         voting.adopt()
 
 
-def test_too_few_twice_opens_nothing_not_even_the_box(voting: Story) -> None:
+def test_low_turnout_after_extension_leaves_web_and_paper_ballots_unopened(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 3)
     papers.handed_in(voting, ["resident04"])
     voting.close()
@@ -328,22 +330,22 @@ def test_too_few_twice_opens_nothing_not_even_the_box(voting: Story) -> None:
     assert doctor(voting) == []
 
 
-def test_every_channel_counts_for_the_minimum(voting: Story) -> None:
+def test_all_channels_count_towards_minimum_turnout(voting: VotingScenario) -> None:
     """5 % of 300 are 15: ten on the web and five on paper are enough."""
-    voted(voting, [[voting.codes[0]]] * 10, 5, "2", 5)
+    vote_and_enter_paper(voting, [[voting.codes[0]]] * 10, 5, "2", 5)
     assert (voting.round.state, voting.round.extended_from, voting.round.ballots) == ("counted", None, 15)
 
 
-def behind_the_programs_back(trigger: str, statement: str) -> None:
+def tamper_with_database(trigger: str, statement: str) -> None:
     """As somebody with the database file would."""
     db.session.execute(text(f"DROP TRIGGER {trigger}"))
     db.session.execute(text(statement))
     db.session.commit()
 
 
-def test_a_sealed_ballot_taken_out_of_the_database(voting: Story) -> None:
+def test_deleted_sealed_ballot_shows_as_difference(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 20)
-    behind_the_programs_back(
+    tamper_with_database(
         "sealed_ballot_opened",
         "DELETE FROM sealed_ballot WHERE entry_id = (SELECT MIN(entry_id) FROM sealed_ballot)",
     )
@@ -356,9 +358,9 @@ def test_a_sealed_ballot_taken_out_of_the_database(voting: Story) -> None:
     assert doctor(voting) == []
 
 
-def test_a_sealed_ballot_beside_paper_is_named(voting: Story) -> None:
+def test_doctor_reports_voter_with_both_sealed_and_paper_ballot(voting: VotingScenario) -> None:
     papers.handed_in(voting, ["resident01"])
-    behind_the_programs_back(
+    tamper_with_database(
         "sealed_ballot_beside",
         "INSERT INTO sealed_ballot (round_id, entry_id, sealed, salt) SELECT round_id, entry_id, x'00', x'00' "
         "FROM roll_mark",

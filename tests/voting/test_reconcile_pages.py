@@ -18,8 +18,8 @@ from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.rounds import queries
 from support import papers, voids
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -28,14 +28,14 @@ SIGNED_OUT, SIGNED_IN = 8, 12
 
 
 def read(client: Client, address: str, most: int) -> str:
-    with counted() as asked:
+    with record_statements() as asked:
         answer = client.get(address)
     assert answer.status_code == 200, answer.get_data(as_text=True)[:2000]
     assert len(asked) <= most, "\n".join(asked)
     return str(answer.get_data(as_text=True))
 
 
-def entering(story: Story, in_box: int) -> list[str]:
+def entering(story: VotingScenario, in_box: int) -> list[str]:
     """Twenty on the web, two handed in; `in_box` of them are found in the box, read by two and finished."""
     a, b, _c = story.codes
     story.cast_many([[a], [a, b]] * 10)
@@ -43,13 +43,15 @@ def entering(story: Story, in_box: int) -> list[str]:
     papers.to_entering(story)
     if in_box:
         for worker in ("worker1", "worker2"):
-            papers.read_by(story, worker, dict.fromkeys(serials[:in_box], "1"))
+            papers.enter_full_pass(story, worker, dict.fromkeys(serials[:in_box], "1"))
         papers.finish(story, in_box)
         story.to(story.clock.now())
     return serials
 
 
-def test_every_state_says_what_is_next(client: Client, voting: Story) -> None:
+def test_round_page_shows_paper_entry_progress_and_overdue_state(
+    client: Client, voting: VotingScenario
+) -> None:
     address = f"/rounds/{voting.round.code}"
     assert "当前进度" in read(client, address, SIGNED_OUT)
     entering(voting, 0)
@@ -60,7 +62,9 @@ def test_every_state_says_what_is_next(client: Client, voting: Story) -> None:
     assert "已逾期" in read(client, address, SIGNED_OUT)
 
 
-def test_a_worker_explains_on_the_page(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_worker_previews_and_publishes_explanation_of_difference(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     entering(voting, 1)
     address = f"/rounds/{voting.round.code}"
     page = read(client, address, SIGNED_OUT)
@@ -93,7 +97,9 @@ def test_a_worker_explains_on_the_page(client: Client, voting: Story, sign_in: S
     assert "无论怎样算，入选项目都不变" in read(client, address, SIGNED_IN)
 
 
-def test_a_void_round_asks_for_no_explanation(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_a_void_round_asks_for_no_explanation(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     entering(voting, 1)
     address = f"/rounds/{voting.round.code}"
     voids.void(voting)
@@ -105,7 +111,7 @@ def test_a_void_round_asks_for_no_explanation(client: Client, voting: Story, sig
         assert not [phrase for phrase in ("才能开票", "去书面说明", "提交书面说明") if phrase in page]
 
 
-def blanks_out(story: Story) -> str:
+def blanks_out(story: VotingScenario) -> str:
     """Closed with three sheets at the counter and none handed in; the round's address."""
     story.cast_many([[story.codes[0]]] * 20)
     papers.handed_in(story, [], spare=3)
@@ -113,7 +119,7 @@ def blanks_out(story: Story) -> str:
     return f"/rounds/{story.round.code}"
 
 
-def test_blank_sheets_may_come_back_before_they_are_called_missing(voting: Story, sees) -> None:
+def test_blank_sheets_returned_before_deadline_cause_no_difference(voting: VotingScenario, sees) -> None:
     address = blanks_out(voting)
     voting.to(reconcile_queries.entering_until(voting.round) - timedelta(minutes=1))
     assert "票数有差异" not in sees("resident01", address)
@@ -124,7 +130,7 @@ def test_blank_sheets_may_come_back_before_they_are_called_missing(voting: Story
     assert (voting.round.state, reconcile_queries.first_due(voting.round.id)) == ("counted", None)
 
 
-def test_those_that_do_not_are_a_difference_when_the_time_is_over(voting: Story, sees) -> None:
+def test_blank_sheets_not_returned_by_deadline_become_a_difference(voting: VotingScenario, sees) -> None:
     address = blanks_out(voting)
     voting.to(reconcile_queries.entering_until(voting.round))
     assert "少 3 张" in sees("resident01", address)
@@ -132,8 +138,8 @@ def test_those_that_do_not_are_a_difference_when_the_time_is_over(voting: Story,
     assert ("书面说明" in tasks, "没用的空白选票" in tasks) == (True, False)
 
 
-def test_what_is_explained_is_the_difference_that_was_shown(
-    client: Client, voting: Story, sign_in: SignIn
+def test_explanation_from_stale_page_is_refused_when_difference_changed(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address = f"{blanks_out(voting)}/reconciliation"
     voting.to(reconcile_queries.entering_until(voting.round))
@@ -150,13 +156,15 @@ def test_what_is_explained_is_the_difference_that_was_shown(
     assert client.post(address, data={"sheets": "丢了一张。", **hidden(stale.text)}).status_code == 303
 
 
-def test_a_witness_is_told(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_page_shows_example_of_how_missing_ballot_could_change_result(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     a, b, c = voting.codes
     voting.cast_many([[a, b]] * 16 + [[a, c]] * 4)
     serials = papers.handed_in(voting, ["resident21", "resident22"], spare=0)
     papers.to_entering(voting)
     for worker in ("worker1", "worker2"):
-        papers.read_by(voting, worker, {serials[0]: "1"})
+        papers.enter_full_pass(voting, worker, {serials[0]: "1"})
     papers.finish(voting, 1)
     voting.to(voting.clock.now())
     sign_in("worker1")
@@ -171,7 +179,7 @@ def test_a_witness_is_told(client: Client, voting: Story, sign_in: SignIn) -> No
 
 
 @pytest.fixture
-def few(voting: Story) -> Story:
+def few(voting: VotingScenario) -> VotingScenario:
     """Fifteen ballots: too few to publish each record."""
     voting.cast_many([[voting.codes[0]]] * 15)
     assert voting.close().state == "counted"
@@ -182,7 +190,9 @@ def recount(app: Flask, code: str) -> Result:
     return app.test_cli_runner().invoke(round_group, ["recount", code])
 
 
-def test_the_auditor_recounts_what_is_not_published(client: Client, few: Story, sign_in: SignIn) -> None:
+def test_auditor_can_recount_unpublished_ballots(
+    client: Client, few: VotingScenario, sign_in: SignIn
+) -> None:
     address = f"/rounds/{few.round.code}/recount"
     sign_in("resident01")
     assert client.get(address).status_code == 403
@@ -195,7 +205,7 @@ def test_the_auditor_recounts_what_is_not_published(client: Client, few: Story, 
     )
 
 
-def test_a_recount_that_differs_says_so(client: Client, few: Story, sign_in: SignIn) -> None:
+def test_recount_reports_tampered_ballot_record(client: Client, few: VotingScenario, sign_in: SignIn) -> None:
     """A record changed behind the program's back."""
     for name in ("cast_vote_record_no_update",):
         assert name in TRIGGERS
@@ -214,7 +224,7 @@ def test_a_recount_that_differs_says_so(client: Client, few: Story, sign_in: Sig
     assert "不一致" in read(client, f"/rounds/{few.round.code}/recount", SIGNED_IN)
 
 
-def test_no_recount_before_the_count(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_recount_is_refused_before_count(client: Client, voting: VotingScenario, sign_in: SignIn) -> None:
     sign_in("auditor")
     assert client.get(f"/rounds/{voting.round.code}/recount").status_code == 409
     assert recount(voting.app, voting.round.code).exit_code == 1

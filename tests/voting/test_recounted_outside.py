@@ -10,8 +10,7 @@ from zipfile import ZipFile
 
 import pytest
 from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import asked
-from verification.verifying.conftest import found as faults
+from verification.verifying.conftest import finding_codes, run_verifier
 from voting.test_reconcile import doctor
 
 from micro_projects.disclosure.log import lots
@@ -24,7 +23,7 @@ from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import actions, queries
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -42,7 +41,9 @@ def ballot(form: str, codes: list[str], chance: Random) -> Ballot:
 
 
 @pytest.mark.parametrize("pack", ROUNDS, ids=lambda pack: f"{pack['ballot_form']} {pack['rule']}")
-def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, Any]) -> None:
+def test_published_records_and_frozen_terms_reproduce_result(
+    story: VotingScenario, pack: dict[str, Any]
+) -> None:
     chance = Random(pack["rule"])
     story.open_cycle(
         pool=300_000_00, caps={"service": 200_000_00, "goods": 200_000_00, "works": 200_000_00}, **pack
@@ -69,7 +70,7 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     assert found.spent == ours.spent
 
 
-def ranked(story: Story, **counts: int) -> list[Ballot]:
+def hold_ranked_vote(story: VotingScenario, **counts: int) -> list[Ballot]:
     """Two of a, b, c, d can be funded, by equal shares and a completion; `said`: how many rank them so."""
     caps = {"service": 200_000_00, "goods": 200_000_00, "works": 200_000_00}
     story.open_cycle(pool=300_000_00, caps=caps, ballot_form="ranked", rule="mes+greedy", ballot_choices=2)
@@ -86,7 +87,7 @@ def ranked(story: Story, **counts: int) -> list[Ballot]:
     return ballots
 
 
-def drawn_as(story: Story, order: str) -> None:
+def draw_tie_in_order(story: VotingScenario, order: str) -> None:
     """The lot between equals is drawn, with a public number that puts a, b, c, d in this order."""
     tie_draw = queries.tie_lot(story.round.id)
     codes = {place.member_id: place.code for place in count_queries.lot_places(tie_draw.id)}
@@ -104,8 +105,8 @@ def drawn_as(story: Story, order: str) -> None:
     story.to(story.clock.now())
 
 
-def test_a_lot_is_prepared_that_matters_only_through_purchase_and_completion_together(story: Story) -> None:
-    ballots, round_ = ranked(story, ba=16, c=8, d=6), story.round
+def test_draw_is_prepared_for_tie_spanning_equal_shares_and_greedy_completion(story: VotingScenario) -> None:
+    ballots, round_ = hold_ranked_vote(story, ba=16, c=8, d=6), story.round
     a, b, c, d = sorted(story.codes)
     assert round_.state == "reconciled"
     assert queries.tie_lot(round_.id) is not None
@@ -115,39 +116,41 @@ def test_a_lot_is_prepared_that_matters_only_through_purchase_and_completion_tog
     assert (published_without.winners, published_without.needs_lot) == ([a, b], False)
 
 
-def test_the_files_of_a_result_with_a_lot_keep_their_bytes(story: Story) -> None:
+def test_pb_export_gains_no_tie_comment_for_completion_tie(story: VotingScenario) -> None:
     """In this order only purchase and completion together show a tie: no published file has a comment on that."""
-    ranked(story, ba=16, c=8, d=6)
-    drawn_as(story, "abcd")
+    hold_ranked_vote(story, ba=16, c=8, d=6)
+    draw_tie_in_order(story, "abcd")
     assert "how ties were decided" not in round_files.records_pb(story.round)
 
 
-def test_a_bundle_without_the_draw_of_such_a_lot_is_not_called_wrong(story: Story, tmp_path: Path) -> None:
-    ranked(story, ba=16, c=8, d=6)
-    drawn_as(story, "bcad")
+def test_bundle_missing_tie_draw_is_reported_unchecked_not_wrong(
+    story: VotingScenario, tmp_path: Path
+) -> None:
+    hold_ranked_vote(story, ba=16, c=8, d=6)
+    draw_tie_in_order(story, "bcad")
     round_ = story.adopt()
     assert doctor(story) == []
     bundle_path = tmp_path / "whole.zip"
     bundle_path.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    report = asked(bundle_path)[1]
-    assert faults(report) == set()
-    assert "tally" not in {check for check, _ in faults(report, "cannot")}
+    report = run_verifier(bundle_path)[1]
+    assert finding_codes(report) == set()
+    assert "tally" not in {check for check, _ in finding_codes(report, "cannot")}
     [drawn] = [entry.index for entry in notices.entries_of(round_.ref) if entry.kind == "lot.drawn"]
     with ZipFile(bundle_path) as read:
         kept = {path: read.read(path) for path in read.namelist() if not path.endswith(f"/{drawn}.json")}
-    report = asked(zipped(with_manifest(kept), tmp_path / "part.zip"))[1]
-    assert ("tally", "tally_other") not in faults(report)
-    assert ("tally", "tie_not_drawn") in faults(report, "cannot")
+    report = run_verifier(zipped(with_manifest(kept), tmp_path / "part.zip"))[1]
+    assert ("tally", "tally_other") not in finding_codes(report)
+    assert ("tally", "tie_not_drawn") in finding_codes(report, "cannot")
 
 
-def test_such_a_lot_makes_a_difference_matter_only_until_the_result_is_adopted(story: Story) -> None:
+def test_completion_tie_makes_difference_matter_only_before_adoption(story: VotingScenario) -> None:
     """Without the ballot for a alone it would be needed. The doctor asks this of every adopted difference."""
-    ranked(story, ba=16, a=1, c=8, d=5)
+    hold_ranked_vote(story, ba=16, a=1, c=8, d=5)
     assert count_queries.could_change(story.round, 0, 1).witness.undecided
     assert not count_queries.could_change(story.adopt(), 0, 1).could
 
 
-def test_records_that_break_the_ballots_rules_are_named() -> None:
+def test_verifier_rejects_invalid_or_duplicate_ballot_records() -> None:
     frozen: dict[str, Any] = {
         "form": "budgeted",
         "most": 3,

@@ -19,9 +19,9 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import voids
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
-from support.work import called
+from support.statements import record_statements
+from support.voting import VotingScenario
+from support.work import count_calls
 
 pytestmark = pytest.mark.integration
 
@@ -44,7 +44,9 @@ BY_HAND = "bridge;600;The bridge\nwell;500;The well\nlamp;500;The lamp\n"
 BALLOTS = ["bridge,well"] * 5 + ["bridge"] + ["lamp"] * 4
 
 
-def brought_in(story: Story, folder: Path, rule: str, projects: str, ballots: list[str], budget: int) -> str:
+def import_test_round(
+    story: VotingScenario, folder: Path, rule: str, projects: str, ballots: list[str], budget: int
+) -> str:
     path = folder / "round.pb"
     head = HEAD.format(rule=rule, budget=budget, projects=projects.count("\n"), ballots=len(ballots))
     votes = "".join(f"{n};{ballot}\n" for n, ballot in enumerate(ballots))
@@ -58,8 +60,10 @@ def text(answer: TestResponse, status: int = 200) -> str:
     return answer.get_data(as_text=True)
 
 
-def test_the_order_the_line_and_the_spending(story: Story, client: Client, tmp_path: Path) -> None:
-    code = brought_in(story, tmp_path, "greedy", BY_HAND, BALLOTS, 1_000)
+def test_result_page_shows_ranking_budget_line_and_cumulative_spending(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    code = import_test_round(story, tmp_path, "greedy", BY_HAND, BALLOTS, 1_000)
     page = text(client.get(f"/rounds/{code}/result"))
     assert "1 个项目入选，共 600.00 PLN，预算 1,000.00 PLN。" in page
     assert (
@@ -74,8 +78,10 @@ def test_the_order_the_line_and_the_spending(story: Story, client: Client, tmp_p
     text(client.get(f"/rounds/{code}/result/9"), 404)
 
 
-def test_the_rounds_of_equal_shares(story: Story, client: Client, tmp_path: Path) -> None:
-    code = brought_in(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
+def test_result_page_explains_equal_shares_round_by_round(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
+    code = import_test_round(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
     page = text(client.get(f"/rounds/{code}/result"))
     assert "第 1 轮由选它的人一起买下；需要 600.00 PLN，6 人出钱，每人最多出 100.00 PLN。" in page
     assert "选它的 5 人一开始共有 600.00 PLN，本来够它需要的 500.00 PLN" in page
@@ -91,24 +97,26 @@ def test_the_rounds_of_equal_shares(story: Story, client: Client, tmp_path: Path
     assert re.search(r"第 1 轮.*?The bridge.*?6.*?5", detail_page, re.S)
 
 
-def test_ties_that_mattered_are_told_with_both_orders(story: Story, client: Client, tmp_path: Path) -> None:
+def test_result_page_shows_both_orders_of_decisive_tie(
+    story: VotingScenario, client: Client, tmp_path: Path
+) -> None:
     projects = "a;5;Arch\nb;5;Bench\nc;1;Curb\n"
-    code = brought_in(story, tmp_path, "greedy", projects, ["a,b"] * 3 + ["c"], 6)
+    code = import_test_round(story, tmp_path, "greedy", projects, ["a,b"] * 3 + ["c"], 6)
     page = text(client.get(f"/rounds/{code}/result"))
     assert "并列影响了结果" in page
     assert "按这个次序入选的是 “Arch”；换成 “Bench”、“Arch”，入选的是 “Bench”。" in page
 
 
-def test_what_the_page_says_was_kept_when_it_was_counted(
-    story: Story, client: Client, tmp_path: Path
+def test_result_page_uses_stored_explanations_without_recounting(
+    story: VotingScenario, client: Client, tmp_path: Path
 ) -> None:
     """Nothing is counted to show it, however many ballots there are."""
-    code = brought_in(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
+    code = import_test_round(story, tmp_path, "equalshares", BY_HAND, BALLOTS, 1_200)
     round_ = queries.round_or_404(code)
     for line in queries.result(round_.id):
         assert line.allocation
         assert explaining.read(line.allocation.explanation).project == line.project.code
-    with called() as ran:
+    with count_calls() as ran:
         text(client.get(f"/rounds/{code}/result"))
     assert ran[explaining.read.__code__]
     assert [
@@ -117,22 +125,22 @@ def test_what_the_page_says_was_kept_when_it_was_counted(
 
 
 @pytest.mark.parametrize("rule", ["greedy", "equalshares"])
-def test_two_hundred_projects_within_the_budget(
-    story: Story, client: Client, tmp_path: Path, rule: str
+def test_result_page_with_200_projects_stays_within_query_budget(
+    story: VotingScenario, client: Client, tmp_path: Path, rule: str
 ) -> None:
     chance = Random(7)
     names = [f"p{n}" for n in range(200)]
     projects = "".join(f"{name};{chance.randint(10, 900)};Project {name}\n" for name in names)
     ballots = [",".join(chance.sample(names, 8)) for _ in range(300)]
-    code = brought_in(story, tmp_path, rule, projects, ballots, 20_000)
+    code = import_test_round(story, tmp_path, rule, projects, ballots, 20_000)
     client.get(f"/rounds/{code}/result")
-    with counted() as asked:
+    with record_statements() as asked:
         page = text(client.get(f"/rounds/{code}/result"))
     assert len(asked) <= 8
     assert page.count('id="p-p') == 200
 
 
-def test_what_its_group_put_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
+def test_project_excluded_by_group_shows_that_reason_not_lack_of_money(story: VotingScenario, sees) -> None:
     story.open_cycle(rule="mes")
     a, b, c = (
         proposal.code

@@ -13,35 +13,35 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.freezing import terms as frozen_terms
 from micro_projects.voting.rounds import receipts, record_content, rules
-from micro_projects.voting.rounds.rules import CONDITIONS, Standing
+from micro_projects.voting.rounds.rules import CONDITIONS, BallotReadiness
 
 NOW = datetime(2026, 5, 4, 3, tzinfo=UTC)
 ZONE = ZoneInfo("Asia/Shanghai")
 
 
-def standing(**changes: object) -> Standing:
+def proposal_status(**changes: object) -> BallotReadiness:
     plain = {"state": "advanced", "gate": True, "same_text": True, "conditions": CONDITIONS, "d2_at": NOW}
-    return Standing(**(plain | changes))  # type: ignore[arg-type]
+    return BallotReadiness(**(plain | changes))  # type: ignore[arg-type]
 
 
-def test_what_makes_a_proposal_ready() -> None:
-    assert standing().ready
-    assert not standing(gate=False).ready
-    assert not standing(same_text=False).ready
-    assert not standing(state="deliberating").ready
-    assert all(not standing(conditions=CONDITIONS - {condition}).ready for condition in CONDITIONS)
-    assert standing(state="on_ballot", gate=False, conditions=frozenset()).ready
-    assert not standing(state="deferred").waits
-    assert standing(state="deliberating").waits
+def test_ballot_readiness_needs_released_notice_same_text_and_all_conditions() -> None:
+    assert proposal_status().ready
+    assert not proposal_status(gate=False).ready
+    assert not proposal_status(same_text=False).ready
+    assert not proposal_status(state="deliberating").ready
+    assert all(not proposal_status(conditions=CONDITIONS - {condition}).ready for condition in CONDITIONS)
+    assert proposal_status(state="on_ballot", gate=False, conditions=frozenset()).ready
+    assert not proposal_status(state="deferred").waits
+    assert proposal_status(state="deliberating").waits
 
 
-def test_one_held_proposal_does_not_stop_everyone_for_ever() -> None:
-    both = [standing(), standing(gate=False)]
+def test_held_proposal_delays_freezing_only_until_deadline() -> None:
+    both = [proposal_status(), proposal_status(gate=False)]
     must = NOW + timedelta(days=35)
     assert not rules.may_freeze(both, must, must - timedelta(microseconds=1))
     assert rules.may_freeze(both, must, must)
-    assert rules.may_freeze([standing()], must, NOW)
-    assert not rules.may_freeze([standing(gate=False)], None, must + timedelta(days=100))
+    assert rules.may_freeze([proposal_status()], must, NOW)
+    assert not rules.may_freeze([proposal_status(gate=False)], None, must + timedelta(days=100))
     assert not rules.may_freeze([], None, NOW)
 
 
@@ -53,18 +53,18 @@ def test_the_threshold_is_rounded_up_and_has_a_floor(ballots: int) -> None:
 
 
 @given(st.integers(0, 3000), st.integers(0, 3000))
-def test_turnout_is_exact(voted: int, roll: int) -> None:
+def test_minimum_turnout_check_is_exact(voted: int, roll: int) -> None:
     assert rules.enough(voted, roll, 500) == (voted > 0 and voted * 20 >= roll)
 
 
-def test_when_a_round_opens() -> None:
+def test_round_opens_as_planned_or_next_midnight_if_late() -> None:
     starts = datetime(2026, 5, 6, 16, tzinfo=UTC)
     assert rules.opening(starts, NOW, ZONE) == starts
     late = datetime(2026, 5, 7, 3, tzinfo=UTC)
     assert rules.opening(starts, late, ZONE) == datetime(2026, 5, 7, 16, tzinfo=UTC)  # midnight in Shenzhen
 
 
-def test_the_public_number_is_never_known_when_the_lot_is_prepared() -> None:
+def test_public_number_is_always_due_after_draw_is_prepared() -> None:
     for hour in range(24):
         now = datetime(2026, 5, 7, hour, 30, tzinfo=ZONE)
         due = rules.number_due(now, ZONE).astimezone(ZONE)
@@ -82,7 +82,7 @@ def test_the_public_number_is_never_known_when_the_lot_is_prepared() -> None:
         ("void", 5, "round_void"),
     ],
 )
-def test_out_of_time(state: str, at: int, code: str) -> None:
+def test_casting_outside_voting_period_is_refused(state: str, at: int, code: str) -> None:
     opens, closes = NOW, NOW + timedelta(minutes=10)
     with pytest.raises(Refused) as refused:
         rules.require_in_time(state, opens, closes, NOW + timedelta(minutes=at))

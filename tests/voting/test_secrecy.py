@@ -19,7 +19,7 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -32,50 +32,49 @@ from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round
 from micro_projects.web.transactions import begin_write
 from support import keepers
-from support.keepers import frozen as frozen_with_keepers
-from support.keepers import opened
-from support.voting import Story
+from support.keepers import freeze_with_trustees, open_with_shares
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.database_specific
 
 
-def key_file(story: Story) -> Path:
+def key_file(story: VotingScenario) -> Path:
     return story.app.extensions["settings"].keys / "rounds" / f"{story.round.code}.key"
 
 
-def everything(but: set[str] = frozenset()) -> dict[str, str]:
+def dump_tables(but: set[str] = frozenset()) -> dict[str, str]:
     """Every table's rows as one text each."""
     names = set(inspect(db.engine).get_table_names()) - but
     return {name: repr(db.session.execute(text(f'SELECT * FROM "{name}"')).all()) for name in names}
 
 
-def test_before_closing_there_are_only_sealed_bytes_of_one_length(voting: Story) -> None:
+def test_casting_stores_only_equal_length_ciphertexts(voting: VotingScenario) -> None:
     a, b, c = voting.codes
     with begin_write() as now:  # from here on the story's acts are done here, not copied from another test
         journal.write_audit_entry(CLOCK_ACTOR, "test.begins", None, now)
-    before = everything({"sealed_ballot", "roll_mark", "journal"})
+    before = dump_tables({"sealed_ballot", "roll_mark", "journal"})
     voting.cast("resident01", a)
     voting.cast("resident02", a, b, c)
-    assert everything({"sealed_ballot", "roll_mark", "journal"}) == before
+    assert dump_tables({"sealed_ballot", "roll_mark", "journal"}) == before
     sealed = queries.sealed(voting.round.id)
     assert len({len(body) for body, _ in sealed}) == 1
     assert not any(code.encode() in body for body, _ in sealed for code in (a, b, c))
-    rows = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "ballot.cast")).all()
+    rows = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "ballot.cast")).all()
     assert [row.facts for row in rows] == ["{}", "{}"]
 
 
-def test_the_same_choice_sealed_twice_looks_different(voting: Story) -> None:
+def test_the_same_choice_sealed_twice_looks_different(voting: VotingScenario) -> None:
     voting.cast("resident01", voting.codes[0])
     voting.cast("resident02", voting.codes[0])
     assert len(set(queries.sealed(voting.round.id))) == 2
 
 
-def test_the_key_is_a_file_of_its_own_and_goes(voting: Story) -> None:
+def test_round_key_is_private_file_destroyed_after_count(voting: VotingScenario) -> None:
     path = key_file(voting)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     key = path.read_bytes()
     assert len(key) == 32
-    assert repr(key)[2:-1] not in " ".join(everything().values())
+    assert repr(key)[2:-1] not in " ".join(dump_tables().values())
     voting.cast_many([[voting.codes[0]]] * 16)
     round_ = voting.close()
     assert round_.state == "counted"
@@ -83,7 +82,7 @@ def test_the_key_is_a_file_of_its_own_and_goes(voting: Story) -> None:
     assert round_.key_destroyed_at is not None
 
 
-def test_after_opening_no_table_links_an_entry_to_a_choice(voting: Story) -> None:
+def test_no_table_links_voter_to_choice_after_decryption(voting: VotingScenario) -> None:
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 10 + [[b]] * 10)
     round_ = voting.close()
@@ -95,7 +94,7 @@ def test_after_opening_no_table_links_an_entry_to_a_choice(voting: Story) -> Non
     assert len(set(ids)) == 20
 
 
-def test_records_have_no_hidden_order(voting: Story) -> None:
+def test_ballot_records_have_no_sqlite_rowid(voting: VotingScenario) -> None:
     database = voting.app.extensions["settings"].database_url.removeprefix("sqlite:///")
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
@@ -103,7 +102,7 @@ def test_records_have_no_hidden_order(voting: Story) -> None:
         connection.execute("SELECT rowid FROM cast_vote_record")
 
 
-def test_the_order_of_records_is_not_the_order_of_casting(voting: Story) -> None:
+def test_the_order_of_records_is_not_the_order_of_casting(voting: VotingScenario) -> None:
     a, b, _ = voting.codes
     cast = [[a]] * 15 + [[b]] * 15
     voting.cast_many(cast)
@@ -113,7 +112,7 @@ def test_the_order_of_records_is_not_the_order_of_casting(voting: Story) -> None
     assert stored != cast  # by chance once in 155 million
 
 
-def test_both_roots_stand_in_the_log_before_anything_is_opened(voting: Story) -> None:
+def test_voter_and_ballot_roots_are_logged_before_decryption(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     entries = db.session.execute(text('SELECT kind, "index" FROM log_entry')).all()
@@ -132,7 +131,7 @@ def test_both_roots_stand_in_the_log_before_anything_is_opened(voting: Story) ->
     assert db.session.query(CastVoteRecord).count() == 16
 
 
-def test_no_choice_in_letters_or_journal(voting: Story) -> None:
+def test_choices_appear_in_neither_notifications_nor_audit_trail(voting: VotingScenario) -> None:
     a = voting.codes[0]
     tables = ("letter", "journal")
     before = {
@@ -160,11 +159,11 @@ def on_disk(*folders: Path) -> dict[str, bytes]:
     }
 
 
-def database(story: Story) -> Path:
+def database(story: VotingScenario) -> Path:
     return Path(story.app.extensions["settings"].database_url.removeprefix("sqlite:///"))
 
 
-def test_an_error_of_the_database_says_no_value(voting: Story) -> None:
+def test_database_error_message_omits_parameter_values(voting: VotingScenario) -> None:
     """What goes wrong is logged whole: what was being written or looked for must not stand in it."""
     with pytest.raises(DBAPIError) as wrong:
         db.session.execute(
@@ -175,8 +174,8 @@ def test_an_error_of_the_database_says_no_value(voting: Story) -> None:
     assert "a choice" not in str(wrong.value)
 
 
-def test_no_file_says_a_choice_while_people_vote(
-    voting: Story, home: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture
+def test_no_file_contains_plaintext_choices_during_vote(
+    voting: VotingScenario, home: Path, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
     with begin_write() as now:  # from here on no state is kept: keeping one would empty the WAL
@@ -199,7 +198,9 @@ def test_no_file_says_a_choice_while_people_vote(
     assert any(PLAIN[0] in file.read_bytes() for file in ours)
 
 
-def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: Story, tmp_path: Path) -> None:
+def test_without_trustees_database_and_key_together_reveal_votes(
+    voting: VotingScenario, tmp_path: Path
+) -> None:
     """Without keepers whoever copies both while people vote knows who voted what: docs/security/ballot-secrecy.md says so."""
     voting.cast("resident01", voting.codes[2])
     backup.back_up(voting.app, tmp_path)
@@ -215,9 +216,11 @@ def test_the_honest_limit_database_and_key_together_open_every_ballot(voting: St
 
 
 @pytest.mark.parametrize("has_keepers", [False, True])
-def test_pages_and_letters_say_who_can_open_the_ballots(story: Story, client, sign_in, has_keepers) -> None:
+def test_pages_and_letters_say_who_can_open_the_ballots(
+    story: VotingScenario, client, sign_in, has_keepers
+) -> None:
     if has_keepers:
-        keepers.opened(keepers.frozen(story))
+        keepers.open_with_shares(keepers.freeze_with_trustees(story))
     else:
         story.open_cycle()
         story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
@@ -235,7 +238,7 @@ def test_pages_and_letters_say_who_can_open_the_ballots(story: Story, client, si
                 ("resident02", "recorded"),
             )
         ]
-        letter = " ".join(letter_printing._said(story.round, story.clock.now())["notes"])
+        letter = " ".join(letter_printing._build_common_texts(story.round, story.clock.now())["notes"])
     texts = [letter]
     for login, url in pages:
         sign_in(login)
@@ -249,7 +252,7 @@ def test_pages_and_letters_say_who_can_open_the_ballots(story: Story, client, si
     assert "技术上能看到每个人选了什么" in client.get("/ballot-secrecy").text
 
 
-def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: Story, sees) -> None:
+def test_without_trustees_no_page_claims_ballots_are_unreadable(voting: VotingScenario, sees) -> None:
     with voting.app.test_request_context():
         pages = url_for("voting.vote", code=voting.round.code), url_for("front.own_data_page")
     for page in pages:
@@ -261,8 +264,10 @@ def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: 
         )
 
 
-def test_with_keepers_database_and_key_folder_together_open_nothing(story: Story, tmp_path: Path) -> None:
-    shares = opened(frozen_with_keepers(story))
+def test_with_trustees_backup_and_key_folder_hold_no_key_material(
+    story: VotingScenario, tmp_path: Path
+) -> None:
+    shares = open_with_shares(freeze_with_trustees(story))
     story.cast("resident01", story.codes[2])
     backup.back_up(story.app, tmp_path / "backup")
     shutil.copytree(story.app.extensions["settings"].keys, tmp_path / "keys")
@@ -277,7 +282,7 @@ def test_with_keepers_database_and_key_folder_together_open_nothing(story: Story
 
 
 @pytest.mark.postgres
-def test_nothing_of_postgresql_tells_in_which_order_ballots_came(voting: Story) -> None:
+def test_postgresql_row_metadata_does_not_reveal_casting_order(voting: VotingScenario) -> None:
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 10 + [[b]] * 10)
     voting.close()
@@ -289,7 +294,7 @@ def test_nothing_of_postgresql_tells_in_which_order_ballots_came(voting: Story) 
 
 
 @pytest.mark.each_database
-def test_many_sealed_ballots_go_in_many_acts(voting: Story, monkeypatch) -> None:
+def test_sealed_ballots_are_deleted_in_crash_safe_batches(voting: VotingScenario, monkeypatch) -> None:
     """After each of them the process may be lost: doctor finds nothing, and the next tick goes on."""
     a, b, _ = voting.codes
     voting.cast_many([[a]] * 15 + [[b]] * 7)

@@ -10,22 +10,22 @@ from micro_projects.disclosure.log.queries import entries_of
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from support import voids
-from support.plain_sql import refused
-from support.voting import Story
+from support.plain_sql import assert_sql_rejected
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def year(inside, clock, founded) -> Story:
-    story = Story(inside, clock, founded)
+def year(inside, clock, founded) -> VotingScenario:
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
     return story
 
 
-def selected_anew(story: Story, late: bool = False) -> str:
+def selected_anew(story: VotingScenario, late: bool = False) -> str:
     """The winner was let go, an objection to another voided the round, and the next is counted."""
     a, _b, c = story.codes
     notice = voids.adopted(story, [[a]] * 20)
@@ -41,14 +41,14 @@ def selected_anew(story: Story, late: bool = False) -> str:
     return a
 
 
-def overdue(story: Story, code: str) -> tuple[int, int]:
+def overdue(story: VotingScenario, code: str) -> tuple[int, int]:
     """How often that was disclosed, and whether the home page says it."""
     proposal = proposals.by_code(code)
     times = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
     return times, len(legacy_proposals.overdue_approvals(proposal.path, story.clock.now()))
 
 
-def test_the_void_rounds_notice_lets_nothing_be_approved_or_overdue(year: Story) -> None:
+def test_void_rounds_notice_neither_permits_approval_nor_starts_its_deadline(year: VotingScenario) -> None:
     code = selected_anew(year)
     with pytest.raises(Refused) as caught:
         voids.approve(year, code)
@@ -61,7 +61,7 @@ def test_the_void_rounds_notice_lets_nothing_be_approved_or_overdue(year: Story)
 
 
 @pytest.mark.each_database
-def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: Story) -> None:
+def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: VotingScenario) -> None:
     code = selected_anew(year, late=True)
     assert overdue(year, code) == (1, 0)
     year.adopt()
@@ -71,8 +71,8 @@ def test_an_approval_that_is_late_a_second_time_is_disclosed_again(year: Story) 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_takes_no_void_rounds_notice_for_the_next(year: Story) -> None:
+def test_database_rejects_approval_based_on_void_rounds_notice(year: VotingScenario) -> None:
     code = selected_anew(year)
     for state in ("approved", "refused"):
         statement = f"UPDATE proposal SET state = '{state}' WHERE id = :id"
-        refused(f"proposal_d3_{state}", statement, id=proposals.by_code(code).id)
+        assert_sql_rejected(f"proposal_d3_{state}", statement, id=proposals.by_code(code).id)

@@ -10,7 +10,7 @@ import pytest
 import sqlalchemy as sa
 from flask.testing import FlaskClient
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -18,7 +18,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.simulation import running as simulation
-from support.voting import Story
+from support.voting import VotingScenario
 
 PAGE = "/c/FT-LH/2026/simulation"
 FILE = """META
@@ -52,14 +52,14 @@ voter_id;vote
 """
 
 
-def sent(client: FlaskClient, text: str = FILE, name: str = "round.pb", **more: str) -> Any:
+def upload_round(client: FlaskClient, text: str = FILE, name: str = "round.pb", **more: str) -> Any:
     """The form with a file."""
     data = {"file": (io.BytesIO(text.encode()), name), "round": "", **more}
     return client.post(PAGE, data=data, content_type="multipart/form-data")
 
 
 @pytest.fixture
-def counted(frozen: Story) -> Story:
+def counted(frozen: VotingScenario) -> VotingScenario:
     """A counted round of ten ballots, whose records are public."""
     frozen.to(frozen.round.opens_at)
     first, second, third = frozen.codes
@@ -68,19 +68,21 @@ def counted(frozen: Story) -> Story:
     return frozen
 
 
-def rows() -> tuple[int, int]:
+def count_log_and_audit_entries() -> tuple[int, int]:
     """How much is disclosed, and how much was looked at."""
-    looked = sa.select(sa.func.count()).where(JournalEntry.act == "round.simulate")
+    looked = sa.select(sa.func.count()).where(AuditEntry.act == "round.simulate")
     return db.session.scalar(sa.select(sa.func.count()).select_from(LogEntry)) or 0, db.session.scalar(
         looked
     ) or 0
 
 
-def test_a_file_side_by_side(frozen: Story, client: FlaskClient, sign_in: Callable[[str], None]) -> None:
+def test_uploaded_round_is_compared_across_rules_without_disclosure(
+    frozen: VotingScenario, client: FlaskClient, sign_in: Callable[[str], None]
+) -> None:
     sign_in("moderator")
     assert client.get(PAGE).status_code == 200
-    disclosed, looked = rows()
-    answer = sent(client)
+    disclosed, looked = count_log_and_audit_entries()
+    answer = upload_round(client)
     text = answer.get_data(as_text=True)
     assert answer.status_code == 200, text
     assert answer.headers["Cache-Control"] == "no-store"
@@ -88,13 +90,13 @@ def test_a_file_side_by_side(frozen: Story, client: FlaskClient, sign_in: Callab
     assert "长廊" in text
     assert "大家可能会投得不一样" in text
     db.session.rollback()
-    assert rows() == (disclosed, looked + 1)
-    entry = db.session.scalars(sa.select(JournalEntry).where(JournalEntry.act == "round.simulate")).one()
+    assert count_log_and_audit_entries() == (disclosed, looked + 1)
+    entry = db.session.scalars(sa.select(AuditEntry).where(AuditEntry.act == "round.simulate")).one()
     assert entry.facts == '{"source":"file"}'
 
 
-def test_last_rounds_ballots_by_every_rule(
-    counted: Story, client: FlaskClient, sign_in: Callable[[str], None]
+def test_counted_round_is_simulated_under_every_rule(
+    counted: VotingScenario, client: FlaskClient, sign_in: Callable[[str], None]
 ) -> None:
     code = counted.round.code
     sign_in("officer")
@@ -121,12 +123,16 @@ def test_last_rounds_ballots_by_every_rule(
     assert all(outcome.counted.data.budget == source.data.budget // 2 for outcome in half)
 
 
-def test_never_while_people_vote_or_ballots_wait(
-    voting: Story, client: FlaskClient, sign_in: Callable[[str], None]
+def test_simulation_is_refused_while_round_is_under_way(
+    voting: VotingScenario, client: FlaskClient, sign_in: Callable[[str], None]
 ) -> None:
     sign_in("moderator")
     voting.cast("resident01", voting.codes[0])
-    for answer in (client.get(PAGE), sent(client), client.post(PAGE, data={"round": voting.round.code})):
+    for answer in (
+        client.get(PAGE),
+        upload_round(client),
+        client.post(PAGE, data={"round": voting.round.code}),
+    ):
         assert answer.status_code == 409
         assert "这段时间不能比较计票规则" in answer.get_data(as_text=True)
     with pytest.raises(Refused) as refused:
@@ -134,17 +140,17 @@ def test_never_while_people_vote_or_ballots_wait(
     assert refused.value.refusal.code == "not_of_here"
     by = voting.actor("moderator")
     with pytest.raises(Refused) as refused:
-        simulation.looked(by, voting.cycle, "file", voting.clock.now())
+        simulation.record_simulation(by, voting.cycle, "file", voting.clock.now())
     assert refused.value.refusal.code == "round_under_way"
 
 
-def test_only_for_those_who_prepare_rounds(
-    frozen: Story, client: FlaskClient, sign_in: Callable[[str], None]
+def test_simulation_is_available_only_to_round_staff(
+    frozen: VotingScenario, client: FlaskClient, sign_in: Callable[[str], None]
 ) -> None:
     assert client.get(PAGE).status_code == 302
     sign_in("resident01")
     assert client.get(PAGE).status_code == 403
-    assert sent(client).status_code == 403
+    assert upload_round(client).status_code == 403
     assert "比较计票规则" not in client.get("/c/FT-LH/2026/rounds").get_data(as_text=True)
     sign_in("worker1")
     assert "比较计票规则" in client.get("/c/FT-LH/2026/rounds").get_data(as_text=True)
@@ -162,8 +168,8 @@ def test_only_for_those_who_prepare_rounds(
         (FILE, {"budget": "lots"}, 422, "金额"),
     ],
 )
-def test_what_cannot_be_compared_says_why(
-    frozen: Story,
+def test_invalid_simulation_input_is_refused_with_reason(
+    frozen: VotingScenario,
     client: FlaskClient,
     sign_in: Callable[[str], None],
     text: str,
@@ -172,13 +178,13 @@ def test_what_cannot_be_compared_says_why(
     said: str,
 ) -> None:
     sign_in("moderator")
-    answer = sent(client, text, **more)
+    answer = upload_round(client, text, **more)
     assert answer.status_code == status
     assert said in answer.get_data(as_text=True)
 
 
-def test_a_round_of_few_ballots_is_no_source(
-    story: Story, client: FlaskClient, sign_in: Callable[[str], None]
+def test_round_with_unpublished_ballots_cannot_be_simulated(
+    story: VotingScenario, client: FlaskClient, sign_in: Callable[[str], None]
 ) -> None:
     story.open_cycle(records_from=30)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})

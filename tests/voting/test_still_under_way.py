@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 
 from makers import conditions
-from makers.objecting import newest
+from makers.objecting import latest_notice
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -20,12 +20,12 @@ from micro_projects.proposals.proposal.machine import MACHINE
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.voting import CONDITIONS, Story
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
+def freeze_with_one_left_off(story: VotingScenario) -> tuple[Proposal, Proposal]:
     """One is on the ballot; the other was still deliberated when that was fixed."""
     story.open_cycle()
     first, late = created = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
@@ -36,23 +36,25 @@ def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
     return first, late
 
 
-def advance(story: Story, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
+def advance(story: VotingScenario, proposal: Proposal, met: tuple[str, ...] = CONDITIONS) -> Notice:
     with begin_write() as now:
         journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
         story.meet([proposal], met, now)
     return story.disclose("D2", [proposal])
 
 
-def uphold(story: Story, proposal: Proposal) -> None:
+def uphold(story: VotingScenario, proposal: Proposal) -> None:
     with begin_write() as now:
-        upheld = (newest(proposal, "D2"), "substance", story.actor("district"), now)
+        upheld = (latest_notice(proposal, "D2"), "substance", story.actor("district"), now)
         disclosure_hooks.apply_upheld_objection("proposal", proposal.id, *upheld)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("upheld_first", [False, True])
-def test_what_is_on_notice_when_the_last_text_ends_gets_its_vote(story: Story, upheld_first: bool) -> None:
-    first, late = frozen_without(story)
+def test_proposal_on_notice_gets_new_round_after_void_leaves_no_others(
+    story: VotingScenario, upheld_first: bool
+) -> None:
+    first, late = freeze_with_one_left_off(story)
     if upheld_first:
         uphold(story, first)
     d2 = advance(story, late)
@@ -65,10 +67,10 @@ def test_what_is_on_notice_when_the_last_text_ends_gets_its_vote(story: Story, u
     assert (story.round.number, story.codes) == (2, [late.code])
 
 
-def test_what_is_deliberated_then_stays_before_the_council(story: Story) -> None:
-    first, late = frozen_without(story)
+def test_proposal_in_deliberation_stays_on_council_agenda_after_void(story: VotingScenario) -> None:
+    first, late = freeze_with_one_left_off(story)
     with begin_write() as now:
-        conditions.opine(story.actor("officer"), late, late.estimate, now)
+        conditions.give_opinions(story.actor("officer"), late, late.estimate, now)
     voids.void(story)
     uphold(story, first)
     story.pass_days(1)
@@ -76,8 +78,8 @@ def test_what_is_deliberated_then_stays_before_the_council(story: Story) -> None
     assert ([motion.code for motion in due], story.cycle.state) == ([late.code], "open")
 
 
-def test_what_never_gets_ready_holds_the_cycle_no_longer_than_a_ballot_would_wait(story: Story, sees) -> None:
-    first, late = frozen_without(story)
+def test_unready_proposal_keeps_cycle_open_only_until_freeze_deadline(story: VotingScenario, sees) -> None:
+    first, late = freeze_with_one_left_off(story)
     d2 = advance(story, late, ("risk", "legality"))
     voids.void(story)
     uphold(story, first)
@@ -89,7 +91,7 @@ def test_what_never_gets_ready_holds_the_cycle_no_longer_than_a_ballot_would_wai
     assert "顺延" in sees("resident01", "/letters")
 
 
-def too_little_left(story: Story) -> tuple[Proposal, Proposal]:
+def too_little_left(story: VotingScenario) -> tuple[Proposal, Proposal]:
     """The winner is approved and the round void; what is left pays neither for the loser nor for one deliberated."""
     story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
     costs = {"长者饭堂": 85_000, "健身角": 15_000, "夜间照明": 20_000}
@@ -98,14 +100,14 @@ def too_little_left(story: Story) -> tuple[Proposal, Proposal]:
     advance(story, wins)
     story.to(places.due_after(advance(story, loses).posted_at, story.pack.freeze_days))
     notice = voids.adopted(story, [[wins.code]] * 17)
-    voids.take_up_last(story, objection := voids.object_to(story, notice, loses.code))
+    voids.acknowledge_at_deadline(story, objection := voids.object_to(story, notice, loses.code))
     story.to(notice.gate_unconfirmed_at)
     voids.approve(story, wins.code)
     voids.uphold(story, objection)
     return loses, late
 
 
-def test_that_a_round_is_not_repeated_is_disclosed_once(story: Story, sees) -> None:
+def test_decision_not_to_repeat_round_is_disclosed_once(story: VotingScenario, sees) -> None:
     loses, late = too_little_left(story)
     story.pass_days(1)
     assert (loses.state, late.state) == ("not_funded", "deliberating")
@@ -118,8 +120,8 @@ def test_that_a_round_is_not_repeated_is_disclosed_once(story: Story, sees) -> N
 
 
 @pytest.mark.each_database
-def test_a_cycle_does_not_end_while_a_notice_of_deliberation_runs(story: Story) -> None:
-    first, late = frozen_without(story)
+def test_a_cycle_does_not_end_while_a_notice_of_deliberation_runs(story: VotingScenario) -> None:
+    first, late = freeze_with_one_left_off(story)
     d2 = advance(story, late)
     voids.void(story)
     uphold(story, first)

@@ -22,7 +22,7 @@ from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -40,12 +40,12 @@ ASKS_FOR_VOTES = (
 )
 
 
-def said_on(client, phrase, paths=FRONT):
+def pages_containing(client, phrase, paths=FRONT):
     """The pages that say it."""
     return [path for path in paths if phrase in client.get(path).text]
 
 
-def resolve(story: Story, *choices: str) -> None:
+def resolve(story: VotingScenario, *choices: str) -> None:
     due = hooks.proposals_due(story.round.place_id, story.clock.now())
     with begin_write() as now:
         for item, choice in zip(due, choices, strict=True):
@@ -53,7 +53,7 @@ def resolve(story: Story, *choices: str) -> None:
     story.to(story.clock.now())
 
 
-def nobody_is_asked_to_vote(story: Story, client) -> None:
+def assert_no_page_invites_voting(story: VotingScenario, client) -> None:
     own = f"/rounds/{story.round.code}"
     pages = (
         *FRONT,
@@ -65,12 +65,14 @@ def nobody_is_asked_to_vote(story: Story, client) -> None:
         f"{own}/reconciliation",
         f"/proposals/{story.codes[0]}",
     )
-    assert said_on(client, "议事会逐项表决", pages) == list(pages)
-    assert {phrase: found for phrase in ASKS_FOR_VOTES if (found := said_on(client, phrase, pages))} == {}
+    assert pages_containing(client, "议事会逐项表决", pages) == list(pages)
+    assert {
+        phrase: found for phrase in ASKS_FOR_VOTES if (found := pages_containing(client, phrase, pages))
+    } == {}
 
 
 @pytest.fixture
-def by_council(story: Story) -> Story:
+def by_council(story: VotingScenario) -> VotingScenario:
     """450,000 to decide over, by the council as the pack says."""
     story.open_cycle(resolve_by="council", pool=500_000_00)
     story.advance({"长者饭堂": 300_000, "夜间照明": 200_000, "健身角": 100_000})
@@ -78,13 +80,13 @@ def by_council(story: Story) -> Story:
     return story
 
 
-def test_the_councils_budget_is_not_called_that_of_a_residents_vote(by_council: Story, client) -> None:
+def test_log_labels_council_round_budget_as_council_decision(by_council: VotingScenario, client) -> None:
     page = client.get("/log/QH/entries").text
     assert "议事会逐项表决的预算¥450,000.00" in page
     assert "居民投票的预算" not in page
 
 
-def test_only_a_ballot_that_was_cast_is_called_received(voting: Story, client, sign_in) -> None:
+def test_ballot_received_message_appears_only_after_casting(voting: VotingScenario, client, sign_in) -> None:
     with begin_write() as now:
         late = voting.actor("worker1").id
         db.session.add(
@@ -94,39 +96,43 @@ def test_only_a_ballot_that_was_cast_is_called_received(voting: Story, client, s
         )
     for login in ("worker1", "resident01"):
         sign_in(login)
-        assert said_on(client, RECEIVED) == []
+        assert pages_containing(client, RECEIVED) == []
     voting.cast("resident01", voting.codes[0])
-    assert said_on(client, f"您的{RECEIVED}") == list(FRONT)
+    assert pages_containing(client, f"您的{RECEIVED}") == list(FRONT)
 
 
-def test_a_vote_that_has_not_begun_is_not_called_running(frozen: Story, client, sign_in) -> None:
+def test_due_but_unopened_round_is_shown_as_starting_soon(frozen: VotingScenario, client, sign_in) -> None:
     frozen.clock.move_to(frozen.round.opens_at + timedelta(seconds=1))
     sign_in("resident01")
-    assert said_on(client, "投票马上开始") == list(FRONT)
-    assert said_on(client, RECEIVED) == []
+    assert pages_containing(client, "投票马上开始") == list(FRONT)
+    assert pages_containing(client, RECEIVED) == []
 
 
-def test_a_household_is_told_of_its_ballot(story: Story, client, sign_in) -> None:
+def test_household_member_sees_that_household_ballot_was_received(
+    story: VotingScenario, client, sign_in
+) -> None:
     story.open_cycle(unit="household")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
     story.to(story.round.opens_at)
     sign_in("resident02")
-    assert said_on(client, "一人一票", ("/", "/c/FT-LH", f"/rounds/{story.round.code}")) == []
+    assert pages_containing(client, "一人一票", ("/", "/c/FT-LH", f"/rounds/{story.round.code}")) == []
     story.cast("resident01", story.codes[0])
-    assert said_on(client, f"您家的{RECEIVED}") == list(FRONT)
+    assert pages_containing(client, f"您家的{RECEIVED}") == list(FRONT)
 
 
 @pytest.mark.parametrize("days", [-1, 1, 40], ids=["before the days of voting", "in them", "after them"])
-def test_where_the_council_resolves_nobody_is_asked_to_vote(by_council: Story, client, sign_in, days) -> None:
+def test_council_round_pages_do_not_invite_residents_to_vote(
+    by_council: VotingScenario, client, sign_in, days
+) -> None:
     by_council.to(by_council.round.opens_at + timedelta(days=days))
     sign_in("resident01")
-    nobody_is_asked_to_vote(by_council, client)
+    assert_no_page_invites_voting(by_council, client)
     assert "第1轮议事会表决" in client.get("/c/FT-LH").text
 
 
-def test_nor_does_an_author_read_of_a_residents_vote_on_their_desk(
-    by_council: Story, client, sign_in
+def test_authors_task_list_does_not_mention_residents_vote_in_council_round(
+    by_council: VotingScenario, client, sign_in
 ) -> None:
     sign_in("resident01")
     tasks = client.get("/desk").text
@@ -134,15 +140,17 @@ def test_nor_does_an_author_read_of_a_residents_vote_on_their_desk(
     assert "居民投票" not in tasks
 
 
-def test_nor_after_too_few_have_voted_twice(voting: Story, client, sign_in) -> None:
+def test_pages_stop_inviting_votes_once_low_turnout_passes_round_to_council(
+    voting: VotingScenario, client, sign_in
+) -> None:
     voting.close()
     assert voting.close().resolve_by == "council"
     sign_in("resident01")
-    nobody_is_asked_to_vote(voting, client)
+    assert_no_page_invites_voting(voting, client)
     assert "第1轮居民投票" in client.get("/c/FT-LH").text
 
 
-def test_the_councils_result_says_of_each_project_why(by_council: Story, client, sign_in) -> None:
+def test_council_result_gives_reason_for_each_project(by_council: VotingScenario, client, sign_in) -> None:
     resolve(by_council, "carry", "carry", "lose")
     page = client.get(f"/rounds/{by_council.round.code}/result").text
     reasons = (
@@ -157,7 +165,7 @@ def test_the_councils_result_says_of_each_project_why(by_council: Story, client,
     assert [line.partition("：")[2] for line in attached.splitlines()] == list(reasons)
     posted = client.get(f"/notices/{notice.code}").text
     assert ("结果说明" in posted, "得票" in posted) == (True, False)
-    assert said_on(client, "议事会的表决结果正在公示") == list(FRONT)
+    assert pages_containing(client, "议事会的表决结果正在公示") == list(FRONT)
     sign_in("resident01")
     inbox_text = client.get("/letters").text
     assert "议事会表决，您的提案“长者饭堂”入选了" in inbox_text
@@ -165,7 +173,9 @@ def test_the_councils_result_says_of_each_project_why(by_council: Story, client,
 
 
 @pytest.mark.parametrize("channels", ["paper", "paper booth letter_code"])
-def test_a_round_without_the_web_takes_no_ballot_there(story: Story, client, sign_in, channels) -> None:
+def test_round_without_web_channel_refuses_web_ballots(
+    story: VotingScenario, client, sign_in, channels
+) -> None:
     story.open_cycle(channels=channels, receipts=False)
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -179,12 +189,14 @@ def test_a_round_without_the_web_takes_no_ballot_there(story: Story, client, sig
         assert (answer.status_code, "这张选票没有计入" in answer.text) == (403, True)
     assert queries.turnout(story.round.id) == {}
     pages = (*FRONT, own, f"{own}/vote")
-    assert said_on(client, "带身份证到社区服务窗口领一张纸质选票", pages) == list(pages)
-    assert said_on(client, f'href="{own}/vote"', (*pages, "/desk", "/letters", f"{own}/recorded")) == []
+    assert pages_containing(client, "带身份证到社区服务窗口领一张纸质选票", pages) == list(pages)
+    assert (
+        pages_containing(client, f'href="{own}/vote"', (*pages, "/desk", "/letters", f"{own}/recorded")) == []
+    )
     assert "请带身份证到社区窗口投" in client.get("/letters").text
 
 
-def test_nobody_is_sent_to_a_counter_that_takes_no_ballot(story: Story, client, sign_in) -> None:
+def test_web_only_round_does_not_mention_paper_voting(story: VotingScenario, client, sign_in) -> None:
     story.open_cycle(channels="web")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -195,7 +207,9 @@ def test_nobody_is_sent_to_a_counter_that_takes_no_ballot(story: Story, client, 
 
 
 @pytest.mark.parametrize("channel", ["web", "paper"])
-def test_a_voting_letter_names_no_way_that_the_round_lacks(story: Story, client, sign_in, channel) -> None:
+def test_voting_letter_mentions_only_enabled_channels(
+    story: VotingScenario, client, sign_in, channel
+) -> None:
     story.open_cycle(channels=f"{channel} letter_code")
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -212,32 +226,34 @@ def test_a_voting_letter_names_no_way_that_the_round_lacks(story: Story, client,
 
 
 @pytest.mark.parametrize("ballots", [19, 20])
-def test_records_are_promised_only_where_they_are_published(voting: Story, client, ballots) -> None:
+def test_round_page_mentions_ballot_records_only_when_published(
+    voting: VotingScenario, client, ballots
+) -> None:
     voting.cast_many([voting.codes[:1]] * ballots)
     own = f"/rounds/{voting.close().code}"
     assert ("匿名投票记录都公示" in client.get(own).text) == (ballots == 20)
 
 
-def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, sign_in) -> None:
+def test_paper_voter_is_not_invited_to_vote_again(voting: VotingScenario, client, sign_in) -> None:
     with begin_write() as now:
         casting.hand_in(voting.round, papers.entry_of(voting, "resident01").id, now)
     sign_in("resident01")
     own = f"/rounds/{voting.round.code}"
-    assert said_on(client, f"您的{RECEIVED}") == list(FRONT)
+    assert pages_containing(client, f"您的{RECEIVED}") == list(FRONT)
     pages = (*FRONT, own, f"{own}/recorded", f"{own}/vote")
-    assert said_on(client, "纸质选票已经交来", pages) == list(pages[3:])
+    assert pages_containing(client, "纸质选票已经交来", pages) == list(pages[3:])
     for phrase in ("改投", "重新投", "再投一次"):
-        assert said_on(client, phrase, pages) == []
+        assert pages_containing(client, phrase, pages) == []
 
 
-def test_a_ballot_is_still_recorded_where_too_few_voted(voting: Story, sees) -> None:
+def test_my_votes_page_lists_ballot_from_low_turnout_round(voting: VotingScenario, sees) -> None:
     voting.cast("resident01", voting.codes[0])
     voting.close()
     assert voting.close().resolve_by == "council"
     assert "其中 1 轮登记了您的选票" in sees("resident01", "/rounds/mine")
 
 
-def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees) -> None:
+def test_past_cycle_page_drops_no_cycle_message_once_new_cycle_opens(story: VotingScenario, sees) -> None:
     story.open_cycle()
     with begin_write() as now:
         journal.apply_transition(story.cycle, CYCLE, "end", by=CLOCK_ACTOR, at=now)
@@ -247,7 +263,7 @@ def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees)
     assert "还没有启动本年度" not in sees("moderator", "/c/FT-LH/2026")
 
 
-def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client) -> None:
+def test_community_page_offers_objection_to_current_stages_notice(story: VotingScenario, client) -> None:
     story.open_cycle()
     (proposal,) = story.advance({"长者饭堂": 60_000})
     story.disclose("D1", [story.propose("夜间照明", 45_000)])
@@ -257,9 +273,7 @@ def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client)
     assert offered[1] == notices.newest(proposal.id, "D2")[0].code
 
 
-def test_where_the_council_resolves_nobody_is_called_to_a_booth_or_sent_a_code(
-    story: Story, client, sign_in
-) -> None:
+def test_council_round_refuses_booths_and_voting_letters(story: VotingScenario, client, sign_in) -> None:
     story.open_cycle(resolve_by="council")
     story.advance({"长者饭堂": 60_000})
     own = f"/rounds/{story.freeze().code}"
@@ -274,8 +288,8 @@ def test_where_the_council_resolves_nobody_is_called_to_a_booth_or_sent_a_code(
 @pytest.mark.parametrize(
     ("channels", "where"), [("web booth", "投票点"), ("web booth letter_code", "社区窗口")]
 )
-def test_who_has_no_phone_is_sent_where_ballots_are_taken(
-    story: Story, client, sign_in, channels: str, where: str
+def test_voting_notification_names_available_offline_channels(
+    story: VotingScenario, client, sign_in, channels: str, where: str
 ) -> None:
     story.open_cycle(channels=channels)
     story.advance({"长者饭堂": 60_000})
@@ -285,7 +299,7 @@ def test_who_has_no_phone_is_sent_where_ballots_are_taken(
     assert f"可以在手机上投，也可以到{where}投。" in client.get("/letters").text
 
 
-def test_a_round_without_a_ballot_chooses_nothing_whatever_turnout_is_asked(story: Story) -> None:
+def test_round_with_no_ballots_goes_to_council_even_without_minimum_turnout(story: VotingScenario) -> None:
     story.open_cycle(min_turnout=0, rule="greedy")
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
@@ -299,8 +313,8 @@ def test_a_round_without_a_ballot_chooses_nothing_whatever_turnout_is_asked(stor
 
 
 @pytest.mark.parametrize(("resolve_by", "offered"), [("council", False), ("residents", True)])
-def test_grounds_for_voiding_fit_who_resolves(
-    story: Story, client, sign_in, resolve_by: str, offered: bool
+def test_ballot_related_void_grounds_are_offered_only_for_residents_votes(
+    story: VotingScenario, client, sign_in, resolve_by: str, offered: bool
 ) -> None:
     story.open_cycle(resolve_by=resolve_by)
     story.advance({"长者饭堂": 60_000})
@@ -313,16 +327,16 @@ def test_grounds_for_voiding_fit_who_resolves(
     } == {offered}
 
 
-def test_a_public_result_is_not_described_as_being_counted(voting: Story, client) -> None:
+def test_counted_round_is_not_shown_as_still_counting(voting: VotingScenario, client) -> None:
     for number in range(1, 18):
         voting.cast(f"resident{number:02d}", voting.codes[0])
     assert voting.close().state == "counted"
-    assert said_on(client, "正在计票") == []
-    assert said_on(client, "计票已经完成") == list(FRONT)
-    assert said_on(client, f"/rounds/{voting.round.code}/result") == list(FRONT)
+    assert pages_containing(client, "正在计票") == []
+    assert pages_containing(client, "计票已经完成") == list(FRONT)
+    assert pages_containing(client, f"/rounds/{voting.round.code}/result") == list(FRONT)
 
 
-def test_a_community_without_projects_offers_no_finished_ones(voting: Story, client) -> None:
+def test_a_community_without_projects_offers_no_finished_ones(voting: VotingScenario, client) -> None:
     page = client.get("/c/FT-LH").text
     assert "看办过的" not in page
     assert "还没有项目" in page

@@ -17,17 +17,19 @@ from micro_projects.kernel.tlog import merkle
 from micro_projects.voting.rounds import queries
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 
 
-def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"):
+def uphold(
+    story: VotingScenario, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"
+):
     """The statements of the decision."""
     with begin_write() as now:
         objection = objections.file_objection(
-            story.actor(who), notice, objections.Said(against, "不合规定"), now
+            story.actor(who), notice, objections.ObjectionInput(against, "不合规定"), now
         )
     by = next(
         officer
@@ -36,12 +38,12 @@ def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "�
     )
     with begin_write() as now:
         deciding.acknowledge(by, objection, now)
-    with counted() as statements, begin_write() as now:
+    with record_statements() as statements, begin_write() as now:
         deciding.decide(by, objection, outcome, answer, now)
     return statements
 
 
-def sheets(kind: str) -> dict[str, list[str]]:
+def proposals_by_notice(kind: str) -> dict[str, list[str]]:
     posted = db.session.scalars(select(Notice).where(Notice.kind == kind).order_by(Notice.id))
     return {notice.code[11:]: [line.code[-3:] for line in notices.subjects(notice.id)] for notice in posted}
 
@@ -50,17 +52,19 @@ def parts(notice: Notice) -> dict[str, bytes]:
     return {part.name: part.body for part in notices.parts(notices.entry_of(notice))}
 
 
-def three(story: Story):
+def post_notice_for_three(story: VotingScenario):
     story.open_cycle()
     created = [story.propose(title, 10_000) for title in "甲乙丙"]
     return created, story.disclose("D1", created)
 
 
 @pytest.mark.parametrize(("outcome", "words"), [("fact", "公示内容有误"), ("procedure", "公示程序有误")])
-def test_what_stood_on_one_sheet_stands_on_one_again(story: Story, client, outcome: str, words: str) -> None:
-    created, first = three(story)
+def test_upheld_objection_reposts_all_proposals_in_one_notice(
+    story: VotingScenario, client, outcome: str, words: str
+) -> None:
+    created, first = post_notice_for_three(story)
     uphold(story, first, None, outcome)
-    assert sheets("D1") == {"D1": ["001", "002", "003"], "D1.2": ["001", "002", "003"]}
+    assert proposals_by_notice("D1") == {"D1": ["001", "002", "003"], "D1.2": ["001", "002", "003"]}
     second, _ = notices.newest(created[0].id, "D1")
     assert notices.entry_of(second).supersedes == first.log_index
     facts = json.loads(parts(second)["facts"])
@@ -73,33 +77,36 @@ def test_what_stood_on_one_sheet_stands_on_one_again(story: Story, client, outco
     assert {proposal.state for proposal in created} == {"deliberating"}
 
 
-def test_what_was_corrected_before_is_corrected_where_it_stands_now(story: Story) -> None:
-    created, first = three(story)
+def test_notice_wide_correction_supersedes_each_proposals_latest_notice(story: VotingScenario) -> None:
+    created, first = post_notice_for_three(story)
     uphold(story, first, created[1].ref, "fact", "乙的位置写错了。")
     uphold(story, first, None, "fact", "估价都少了一位。", who="resident03")
-    assert sheets("D1") == {
+    assert proposals_by_notice("D1") == {
         "D1": ["001", "002", "003"],
         "D1.2": ["002"],
         "D1.3": ["001", "003"],
         "D1.4": ["002"],
     }
     corrects = {
-        code: notices.entry_of(notices.notice(f"FT-LH-2026-{code}")).supersedes for code in sheets("D1")
+        code: notices.entry_of(notices.notice(f"FT-LH-2026-{code}")).supersedes
+        for code in proposals_by_notice("D1")
     }
     assert corrects["D1.3"] == first.log_index
     assert corrects["D1.4"] == notices.notice("FT-LH-2026-D1.2").log_index
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
-def test_ten_times_the_proposals_take_few_statements_more(story: Story, outcome: str) -> None:
-    _, first = three(story)
+def test_upholding_objection_query_count_barely_grows_with_proposals(
+    story: VotingScenario, outcome: str
+) -> None:
+    _, first = post_notice_for_three(story)
     more = [story.propose(f"项目{n}", 10_000) for n in range(30)]
     taken = [uphold(story, notice, None, outcome) for notice in (first, story.disclose("D1", more))]
     few, many = (sum("INSERT INTO journal" not in statement for statement in each) for each in taken)
     assert many <= few + 5
 
 
-def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) -> None:
+def test_corrected_result_notice_reuses_files_without_recount(voting: VotingScenario) -> None:
     voting.cast_many([[voting.codes[0]]] * 16)
     voting.close()
     round_ = voting.adopt()
@@ -113,9 +120,9 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
     assert was == now
 
 
-def test_within_a_run_of_entries_the_log_is_whole_for_whoever_asks(story: Story) -> None:
-    created, _ = three(story)
-    with begin_write() as now, disclosing.many():
+def test_log_size_and_root_are_current_inside_batched_append(story: VotingScenario) -> None:
+    created, _ = post_notice_for_three(story)
+    with begin_write() as now, disclosing.batch_log_writes():
         where = {"place_id": created[0].place_id, "path": created[0].path, "at": now}
         entries = [disclosing.disclose("proposal.moved", build_message("公开"), **where) for _ in created]
         log = disclosing.current_log()

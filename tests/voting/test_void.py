@@ -20,18 +20,18 @@ from micro_projects.voting.rounds import queries
 from micro_projects.web.formatting import short_day
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
-from support.voting import CONDITIONS, Story
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting: Story) -> None:
+def test_objection_to_void_rounds_result_does_not_affect_next_round(voting: VotingScenario) -> None:
     a, _b, c = voting.codes
     notice = voids.adopted(voting, [[a]] * 20)
     first, second = voids.object_to(voting, notice), voids.object_to(voting, notice, c, "resident03")
     voids.uphold(voting, first)
     voting.to(second.due_at)  # its handler decided the first: it goes to the next office
-    voids.take_up_last(voting, second)
+    voids.acknowledge_at_deadline(voting, second)
     voids.adopted(voting, [[a]] * 20)
     voids.uphold(voting, second)
     voting.pass_days(1)
@@ -39,7 +39,7 @@ def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting
     assert [round_.state for round_ in queries.of_cycle(voting.cycle.id)] == ["void", "adopted"]
 
 
-def void_after_approval(story: Story, conditions_of_rival: bool = True) -> list[str]:
+def void_after_approval(story: VotingScenario, conditions_of_rival: bool = True) -> list[str]:
     """The first two exclude each other; the first is approved, then an objection to the third voids the round."""
     story.open_cycle()
     made = story.advance({"长者饭堂": 60_000, "健身角": 30_000})
@@ -50,14 +50,16 @@ def void_after_approval(story: Story, conditions_of_rival: bool = True) -> list[
     story.freeze()
     notice = voids.adopted(story, [[a]] * 20)
     objection = voids.object_to(story, notice, c)
-    voids.take_up_last(story, objection)
+    voids.acknowledge_at_deadline(story, objection)
     story.to(notice.gate_unconfirmed_at)
     voids.approve(story, a)
     voids.uphold(story, objection)
     return [a, b, c]
 
 
-def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: Story, sees) -> None:
+def test_approved_proposal_survives_void_and_keeps_its_group_off_next_ballot(
+    story: VotingScenario, sees
+) -> None:
     a, b, c = codes = void_after_approval(story)
     story.pass_days(1)
     assert (story.round.number, story.codes) == (2, [c])
@@ -82,7 +84,9 @@ def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: 
 
 
 @pytest.mark.parametrize(("step", "ends"), [("advance", "deferred"), ("void", "not_funded")])
-def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, step: str, ends: str) -> None:
+def test_readvanced_rival_of_approved_proposal_stays_off_next_ballot(
+    story: VotingScenario, sees, step: str, ends: str
+) -> None:
     """It missed the first ballot and was advanced again; or an earlier release put it back."""
     _a, b, c = void_after_approval(story, conditions_of_rival=step == "void")
     with begin_write() as now:
@@ -100,14 +104,14 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     ]
 
 
-def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_else(story: Story, sees) -> None:
+def test_lone_excluded_proposal_requeued_by_older_release_ends_unfunded(story: VotingScenario, sees) -> None:
     story.open_cycle()
     a, b = (proposal.code for proposal in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000}))
     with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()
     notice = voids.adopted(story, [[a]] * 20)
-    voids.take_up_last(story, objection := voids.object_to(story, notice, b))
+    voids.acknowledge_at_deadline(story, objection := voids.object_to(story, notice, b))
     story.to(notice.gate_unconfirmed_at)
     voids.approve(story, a)
     voids.uphold(story, objection)
@@ -121,7 +125,9 @@ def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_els
     assert not [finding.what for check in CHECKS for finding in check()]
 
 
-def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: Story, client, sees) -> None:
+def test_voters_are_notified_of_void_and_pages_say_ballots_do_not_count(
+    voting: VotingScenario, client, sees
+) -> None:
     own, a, first = f"/rounds/{voting.round.code}", voting.codes[0], voting.round
     voting.cast("resident02", a)
     voting.pass_days(1)
@@ -138,7 +144,7 @@ def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: St
     assert (refused.status_code, "都不算数" in refused.text, "仍然有效" in refused.text) == (409, True, False)
 
 
-def test_nor_do_workers_read_that_it_has_closed(voting: Story, client, sees) -> None:
+def test_paper_pages_of_void_round_say_void_not_closed(voting: VotingScenario, client, sees) -> None:
     own = f"/rounds/{voting.round.code}"
     papers.handed_in(voting, ["resident21"])
     voids.void(voting)
@@ -149,7 +155,7 @@ def test_nor_do_workers_read_that_it_has_closed(voting: Story, client, sees) -> 
     assert (refused.status_code, "这一轮的选票都不算数" in refused.text) == (409, True)
 
 
-def test_after_a_void_for_the_roll_there_is_time_to_put_it_right(voting: Story, sees) -> None:
+def test_void_for_roll_error_allows_time_to_correct_roll(voting: VotingScenario, sees) -> None:
     first, until = voting.round, places.due_after(voting.clock.now(), 3)
     voids.void(voting, "roll")
     voting.to(until - timedelta(minutes=1))
@@ -163,7 +169,7 @@ def test_after_a_void_for_the_roll_there_is_time_to_put_it_right(voting: Story, 
     assert (voting.round.number, voting.round.roll_size) == (2, first.roll_size - 1)
 
 
-def test_the_cycles_page_follows_the_second_round(voting: Story, sees) -> None:
+def test_cycle_page_shows_progress_of_repeat_round(voting: VotingScenario, sees) -> None:
     a = voting.codes[0]
     first = voids.adopted(voting, [[a]] * 20)
     voids.uphold(voting, voids.object_to(voting, first))
@@ -177,7 +183,7 @@ def test_the_cycles_page_follows_the_second_round(voting: Story, sees) -> None:
     assert "入选的项目正在审定和实施" in sees("resident02", "/c/FT-LH/2026")
 
 
-def test_and_goes_back_to_deliberating_when_the_councils_vote_is_void(story: Story, sees) -> None:
+def test_cycle_page_returns_to_deliberation_when_council_vote_is_voided(story: VotingScenario, sees) -> None:
     story.open_cycle()
     (proposal,) = story.advance({"长者饭堂": 60_000})
     voids.uphold(story, voids.object_to(story, notices.newest(proposal.id, "D2")[0]))
@@ -185,7 +191,7 @@ def test_and_goes_back_to_deliberating_when_the_councils_vote_is_void(story: Sto
     assert "正在商量" in sees("resident02", "/c/FT-LH/2026")
 
 
-def test_a_void_that_puts_nothing_back_promises_no_vote(voting: Story, sees) -> None:
+def test_void_with_no_proposals_left_announces_no_repeat_vote(voting: VotingScenario, sees) -> None:
     notice = voids.adopted(voting, [[code] for code in voting.codes for _ in range(7)])
     first, other = voids.object_to(voting, notice), voids.object_to(voting, notice, "", "resident03")
     voids.uphold(voting, first, "substance")

@@ -10,13 +10,13 @@ import pytest
 
 from micro_projects.kernel.money import Money
 from micro_projects.voting.ballots import list as ballot_list
-from micro_projects.voting.ballots.list import Sought
+from micro_projects.voting.ballots.list import ProjectFilter
 from micro_projects.voting.ballots.queries import BallotLine
 from micro_projects.voting.rounds import queries, receipts
 from micro_projects.web.formatting import last_minute
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -40,17 +40,17 @@ def ticked(html: str) -> set[str]:
 @pytest.mark.parametrize(
     ("sought", "found"),
     [
-        (Sought(), {1, 2, 3}),
-        (Sought(words="长者"), {2, 3}),
-        (Sought(words="长者 二楼"), {3}),
-        (Sought(words="r-001"), {1}),
-        (Sought(grid="第2网格"), {1, 3}),
-        (Sought(kind="works"), {1}),
-        (Sought(cost=45_000_00), {1, 3}),
-        (Sought(words="没有的"), set()),
+        (ProjectFilter(), {1, 2, 3}),
+        (ProjectFilter(words="长者"), {2, 3}),
+        (ProjectFilter(words="长者 二楼"), {3}),
+        (ProjectFilter(words="r-001"), {1}),
+        (ProjectFilter(grid="第2网格"), {1, 3}),
+        (ProjectFilter(kind="works"), {1}),
+        (ProjectFilter(cost=45_000_00), {1, 3}),
+        (ProjectFilter(words="没有的"), set()),
     ],
 )
-def test_what_a_filter_finds(sought: Sought, found: set[int]) -> None:
+def test_ballot_filter_matches_expected_projects(sought: ProjectFilter, found: set[int]) -> None:
     assert {line.place for line in LINES if sought.finds(line)} == found
 
 
@@ -58,19 +58,19 @@ def test_what_a_filter_finds(sought: Sought, found: set[int]) -> None:
     ("grid", "other"),
     [("网格1", "网格12"), ("1号网格", "11号网格"), ("一网格", "十一网格"), ("网格十", "网格十二")],
 )
-def test_a_grid_is_not_found_in_the_number_of_another(grid: str, other: str) -> None:
+def test_grid_filter_does_not_match_longer_grid_number(grid: str, other: str) -> None:
     places = (f"{grid}东门", f"{grid} 3栋", f"{other}东门")
     lines = [BallotLine(1, "R-001", "路灯", Money.yuan(900), "", "works", place) for place in places]
-    assert [Sought(grid=grid).finds(line) for line in lines] == [True, True, False]
+    assert [ProjectFilter(grid=grid).finds(line) for line in lines] == [True, True, False]
 
 
-def test_a_filter_that_makes_no_sense_filters_nothing() -> None:
-    assert ballot_list.sought("", "", "spaceship", "-5") == Sought()
+def test_invalid_filter_values_are_ignored() -> None:
+    assert ballot_list.build_filter("", "", "spaceship", "-5") == ProjectFilter()
 
 
-def test_the_order_stays_while_the_ballot_is_filled_in_and_is_drawn_anew_otherwise() -> None:
+def test_submitted_ballot_order_is_kept_and_invalid_order_is_reshuffled() -> None:
     drawn = ballot_list.order("", LINES, Random(4))
-    assert ballot_list.order(ballot_list.order_said(drawn), LINES, Random(5)) == drawn
+    assert ballot_list.order(ballot_list.encode_order(drawn), LINES, Random(5)) == drawn
     for invalid in ("1 2", "1 2 2", "1 2 9", "x y z"):
         assert {line.code for line in ballot_list.order(invalid, LINES, Random(1))} == {
             "R-001",
@@ -79,16 +79,18 @@ def test_the_order_stays_while_the_ballot_is_filled_in_and_is_drawn_anew_otherwi
         }
 
 
-def test_every_order_is_equally_likely() -> None:
+def test_every_ballot_order_is_equally_likely() -> None:
     chance, seen = Random(2026), {}
     for _ in range(6000):
-        order = ballot_list.order_said(ballot_list.order("", LINES, chance))
+        order = ballot_list.encode_order(ballot_list.order("", LINES, chance))
         seen[order] = seen.get(order, 0) + 1
     assert len(seen) == 6
     assert all(850 < times < 1150 for times in seen.values())
 
 
-def test_filtering_and_comparing_lose_nothing(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_filtering_and_comparing_keep_choices_and_order(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     address, (a, b, c) = f"/rounds/{voting.round.code}/vote", voting.codes
     sign_in("resident01")
     first = client.get(address).text
@@ -112,8 +114,8 @@ def test_filtering_and_comparing_lose_nothing(client: Client, voting: Story, sig
     assert not queries.turnout(voting.round.id)
 
 
-def test_no_page_of_the_ballot_names_a_choice_where_it_could_be_kept(
-    client: Client, voting: Story, sign_in: SignIn, caplog: pytest.LogCaptureFixture
+def test_choices_never_appear_in_urls_titles_headers_or_logs(
+    client: Client, voting: VotingScenario, sign_in: SignIn, caplog: pytest.LogCaptureFixture
 ) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
     sign_in("resident01")
@@ -139,8 +141,8 @@ def test_no_page_of_the_ballot_names_a_choice_where_it_could_be_kept(
 RECEIPT = re.compile(r'receipt-code"[^>]*>([0-9A-Z-]{29})<')
 
 
-def test_a_program_is_answered_with_the_receipt_and_a_browsers_script_is_led_on(
-    client: Client, voting: Story, sign_in: SignIn
+def test_non_browser_client_gets_receipt_directly_and_browser_is_redirected(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, chosen = f"/rounds/{voting.round.code}/ballot", {"choices": voting.codes[0], "word": "玉兰花"}
     sign_in("resident01")
@@ -155,8 +157,8 @@ def test_a_program_is_answered_with_the_receipt_and_a_browsers_script_is_led_on(
     assert queries.turnout(voting.round.id) == {"web": 1}
 
 
-def test_the_receipt_is_that_of_the_sealed_ballot_and_reloading_shows_the_same(
-    client: Client, voting: Story, sign_in: SignIn
+def test_receipt_matches_latest_ballot_and_survives_reload(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
     sign_in("resident01")
@@ -184,8 +186,8 @@ def test_the_receipt_is_that_of_the_sealed_ballot_and_reloading_shows_the_same(
     )  # counted: it would tell
 
 
-def test_one_page_sent_twice_is_one_ballot_with_one_receipt(
-    client: Client, voting: Story, sign_in: SignIn
+def test_ballot_form_submitted_twice_gives_same_receipt(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     """A double click without scripts, or "back" and once more: the code already copied down stays right."""
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
@@ -202,8 +204,8 @@ def test_one_page_sent_twice_is_one_ballot_with_one_receipt(
     assert codes.isdisjoint(RECEIPT.findall(client.get(f"{address}/ballot").text))
 
 
-def test_a_receipt_goes_with_the_sign_in_and_with_the_ballot_it_is_of(
-    client: Client, voting: Story, sign_in: SignIn
+def test_receipt_is_hidden_after_sign_out_or_ballot_replacement(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
     sign_in("resident01")
@@ -218,8 +220,8 @@ def test_a_receipt_goes_with_the_sign_in_and_with_the_ballot_it_is_of(
     assert client.get(f"{address}/ballot").headers["Location"] == f"{address}/recorded"
 
 
-def test_a_word_too_long_is_said_on_the_page_that_has_it(
-    client: Client, voting: Story, sign_in: SignIn
+def test_overlong_receipt_word_is_refused_with_choices_kept(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     address, a = f"/rounds/{voting.round.code}", voting.codes[0]
     sign_in("resident01")
@@ -230,7 +232,7 @@ def test_a_word_too_long_is_said_on_the_page_that_has_it(
     assert not queries.turnout(voting.round.id)
 
 
-def test_a_round_without_receipts_gives_none(story: Story, client: Client, sign_in: SignIn) -> None:
+def test_a_round_without_receipts_gives_none(story: VotingScenario, client: Client, sign_in: SignIn) -> None:
     story.open_cycle(receipts=False)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
@@ -244,10 +246,12 @@ def test_a_round_without_receipts_gives_none(story: Story, client: Client, sign_
     assert "您的选票已记录" in answer.text
 
 
-def test_the_page_of_a_project_on_the_ballot_asks_no_more_than_others(voting: Story, client: Client) -> None:
+def test_proposal_on_ballot_links_to_round_within_query_budget(
+    voting: VotingScenario, client: Client
+) -> None:
     on_it = next(iter(queries.terms(voting.round).costs))
     client.get(f"/proposals/{on_it}")  # what is read once per process is read here
-    with counted() as asked:
+    with record_statements() as asked:
         page = client.get(f"/proposals/{on_it}").text
     assert len(asked) <= 8
     closes = last_minute(voting.round.closes_at)

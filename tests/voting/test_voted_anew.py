@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from makers import conditions
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import Story
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion.council_actions import post_d2
@@ -14,17 +14,17 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal.moving import transition_proposal
 from micro_projects.web.transactions import begin_write
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("how", ["fact", "letter"])
-def test_a_vote_taken_anew_waits_for_its_own_notice(inside, clock, founded, how):
+def test_readvanced_proposal_waits_for_new_notice_before_ballot(inside, clock, founded, how):
     story = Story(inside, clock, founded).begin()
     visits = Objecting(story)
     proposal = story.advanced()
-    d2 = newest(proposal, "D2")
+    d2 = latest_notice(proposal, "D2")
     if how == "fact":
         first, second = (
             visits.takes_up(visits.objects(w, d2, proposal.code)) for w in ("resident02", "resident03")
@@ -60,7 +60,7 @@ def test_a_vote_taken_anew_waits_for_its_own_notice(inside, clock, founded, how)
 
 def advanced_anew(story: Story, visits: Objecting, proposal) -> str:
     """The first vote is void and a second is taken, of which no minutes stand; an objection that is still open."""
-    d2 = newest(proposal, "D2")
+    d2 = latest_notice(proposal, "D2")
     story.pass_days(20)
     first, second = (visits.takes_up(visits.letter(d2, proposal.code)) for _ in range(2))
     visits.decides(first, "procedure")
@@ -72,7 +72,7 @@ def advanced_anew(story: Story, visits: Objecting, proposal) -> str:
     return second
 
 
-def test_a_correction_of_the_old_notice_is_no_notice_of_the_new_vote(inside, clock, founded):
+def test_correction_of_old_notice_does_not_release_readvanced_proposal(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()
     visits.decides(advanced_anew(story, visits, proposal), "fact")
@@ -83,10 +83,10 @@ def test_a_correction_of_the_old_notice_is_no_notice_of_the_new_vote(inside, clo
     assert queries.by_id(proposal.id).state == "advanced"
 
 
-def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(inside, clock, founded):
+def test_proposal_deferred_before_new_notice_gives_notice_as_reason(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced(days=20)
-    visits.decides(visits.takes_up(visits.letter(newest(proposal, "D2"), proposal.code)), "procedure")
+    visits.decides(visits.takes_up(visits.letter(latest_notice(proposal, "D2"), proposal.code)), "procedure")
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "proposal.advance", proposal.id, "carry", story.as_("moderator"), now
@@ -97,19 +97,19 @@ def test_what_is_left_off_before_its_new_notice_is_not_said_to_lack_a_condition(
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_takes_no_earlier_notice_nor_its_correction_for_the_new_one(inside, clock, founded):
+def test_database_rejects_ballot_listing_based_on_old_or_corrected_notice(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()
     second = advanced_anew(story, visits, proposal)
-    refused("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
+    assert_sql_rejected("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
     visits.decides(second, "fact")
     visits.days(30)
     assert notices.newest(proposal.id, "D2")[1].released_at
-    refused("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
+    assert_sql_rejected("proposal_d2_on_ballot", "UPDATE proposal SET state = 'on_ballot'")
 
 
 @pytest.mark.parametrize(("outcome", "state"), [("procedure", "advanced"), ("substance", "deliberating")])
-def test_a_second_objection_to_the_old_notice_reaches_the_text_but_not_the_new_vote(
+def test_second_objection_to_old_notice_affects_text_but_not_new_council_vote(
     inside, clock, founded, outcome, state
 ):
     story = Story(inside, clock, founded).begin()
@@ -118,11 +118,12 @@ def test_a_second_objection_to_the_old_notice_reaches_the_text_but_not_the_new_v
     assert queries.by_id(proposal.id).state == state
 
 
-def test_the_correction_of_a_void_vote_lets_nothing_go(inside, clock, founded):
+def test_correction_notice_of_voided_council_vote_never_takes_effect(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()
     objections = [
-        visits.objects(who, newest(proposal, "D2"), proposal.code) for who in ("resident02", "resident03")
+        visits.objects(who, latest_notice(proposal, "D2"), proposal.code)
+        for who in ("resident02", "resident03")
     ]
     for at, outcome in zip(objections, ("fact", "procedure"), strict=True):
         visits.decides(visits.takes_up(at), outcome)

@@ -10,42 +10,42 @@ from micro_projects.extensions import db
 from micro_projects.voting import week
 from micro_projects.voting.booths import actions as booth_actions
 from micro_projects.voting.codes import actions as code_actions
-from micro_projects.voting.codes.queries import TO_PRINT, _recipients
+from micro_projects.voting.codes.queries import TO_PRINT, _select_recipients
 from micro_projects.voting.codes.rules import MOST_LETTERS
 from micro_projects.voting.paper import numbers, run_actions
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.transactions import begin_write
 from support import papers, voids
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
 
-def due(story: Story, login: str) -> set[str]:
-    return {item.what for item in week.desk(story.actor(login), story.clock.now())}
+def voting_tasks(story: VotingScenario, login: str) -> set[str]:
+    return {item.what for item in week.list_tasks(story.actor(login), story.clock.now())}
 
 
-def test_letters_ballots_and_booths_are_due_until_they_are_there(voting: Story) -> None:
-    assert not due(voting, "moderator")
-    waiting = list(db.session.scalars(_recipients(voting.round.id).where(TO_PRINT)))
+def test_letter_ballot_and_booth_tasks_are_listed_until_done(voting: VotingScenario) -> None:
+    assert not voting_tasks(voting, "moderator")
+    waiting = list(db.session.scalars(_select_recipients(voting.round.id).where(TO_PRINT)))
     assert waiting
-    assert due(voting, "worker1") == {week.LETTERS, week.BALLOTS, week.ANNOUNCE}
+    assert voting_tasks(voting, "worker1") == {week.LETTERS, week.BALLOTS, week.ANNOUNCE}
     worker, round_, now = voting.actor("worker1"), voting.round, voting.clock.now()
     with begin_write() as at:
         booth_actions.open_shift(worker, round_, "南门", now, now + timedelta(hours=6), at)
         for first in range(0, len(waiting), MOST_LETTERS):
             run = {entry: f"{entry:018d}" for entry in waiting[first : first + MOST_LETTERS]}
             code_actions.issue(worker, round_, run, at)
-    assert due(voting, "worker1") == {week.BALLOTS, week.BOOTH}
+    assert voting_tasks(voting, "worker1") == {week.BALLOTS, week.BOOTH}
 
 
-def test_the_moderator_is_asked_to_convene_where_too_few_voted(voting: Story, sees) -> None:
+def test_moderator_gets_council_task_after_low_turnout(voting: VotingScenario, sees) -> None:
     voting.close()
     assert voting.close().resolve_by == "council"
     assert "请议事会逐项表决FT-LH-2026-R1的项目" in sees("moderator", "/desk")
 
 
-def test_and_for_a_motion_to_void_once_the_council_may_vote_on_it(voting: Story, sees) -> None:
+def test_moderator_gets_void_motion_task_after_district_consents(voting: VotingScenario, sees) -> None:
     voids.void(voting)
     voting.pass_days(1)
     with begin_write() as now:
@@ -56,13 +56,13 @@ def test_and_for_a_motion_to_void_once_the_council_may_vote_on_it(voting: Story,
     assert "请议事会表决FT-LH-2026-R2的作废动议" in sees("moderator", "/desk")
 
 
-def test_ballots_that_are_only_ordered_are_still_to_be_printed(voting: Story) -> None:
+def test_print_task_stays_while_ballots_are_only_ordered(voting: VotingScenario) -> None:
     with begin_write() as now:
         run_actions.order(voting.actor("worker1"), voting.round, 10, now)
-    assert week.BALLOTS in due(voting, "worker1")
+    assert week.BALLOTS in voting_tasks(voting, "worker1")
 
 
-def test_entering_is_one_task_however_many_runs_were_never_counted(voting: Story, sees) -> None:
+def test_paper_entry_task_appears_once_despite_uncounted_print_runs(voting: VotingScenario, sees) -> None:
     voting.cast_many([voting.codes[:1]] * 20)
     papers.handed_in(voting, ["resident01"], spare=0)
     by = voting.actor("worker1")

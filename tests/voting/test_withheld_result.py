@@ -17,7 +17,7 @@ from micro_projects.voting import commands
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support import examined
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -25,13 +25,13 @@ RECORDS = ("records.csv", "records.pb", "round.json")
 
 
 @pytest.fixture
-def notice(voting: Story) -> Notice:
+def notice(voting: VotingScenario) -> Notice:
     voting.cast_many([[voting.codes[0]]] * 20)
     voting.close()
     return queries.notice_of(voting.adopt().id)
 
 
-def withhold(story: Story, notice: Notice, *names: str) -> Redaction:
+def redact_parts(story: VotingScenario, notice: Notice, *names: str) -> Redaction:
     entry = notices.entry_of(notice)
     log = db.session.get_one(Log, entry.log_id)
     with begin_write() as now:
@@ -41,10 +41,12 @@ def withhold(story: Story, notice: Notice, *names: str) -> Redaction:
 
 
 @pytest.mark.each_database
-def test_its_files_and_explanations_are_gone_until_an_appeal_is_upheld(voting: Story, notice, inside) -> None:
+def test_redacted_result_files_return_410_until_appeal_is_upheld(
+    voting: VotingScenario, notice, inside
+) -> None:
     pages, own = Visits(inside, voting.clock), f"/rounds/{voting.round.code}"
     before = pages.sees("", f"{own}/result")
-    row = withhold(voting, notice, "explanations", *RECORDS)
+    row = redact_parts(voting, notice, "explanations", *RECORDS)
     for gone in (*RECORDS, "result/1"):
         assert "已经依法遮盖" in pages.sees("", f"{own}/{gone}", 410)
     page, links = pages.sees("", f"{own}/result"), pages.opens("", f"{own}/result").html
@@ -59,8 +61,8 @@ def test_its_files_and_explanations_are_gone_until_an_appeal_is_upheld(voting: S
     pages.sees("", f"{own}/records.pb")
 
 
-def test_the_command_writes_no_file_that_is_withheld(voting: Story, notice) -> None:
-    withhold(voting, notice, *RECORDS)
+def test_export_command_refuses_redacted_files(voting: VotingScenario, notice) -> None:
+    redact_parts(voting, notice, *RECORDS)
     runner, asked = voting.app.test_cli_runner(), ["export", voting.round.code, "--format"]
     for format_ in ("csv", "pb", "round"):
         done = runner.invoke(commands.round_group, [*asked, format_])
@@ -69,9 +71,9 @@ def test_the_command_writes_no_file_that_is_withheld(voting: Story, notice) -> N
     assert runner.invoke(commands.round_group, [*asked, "json"]).exit_code == 0
 
 
-def test_a_corrected_result_leaves_them_out(voting: Story, notice, client) -> None:
+def test_corrected_result_notice_omits_redacted_files(voting: VotingScenario, notice, client) -> None:
     before = examined.findings()
-    withhold(voting, notice, *RECORDS)
+    redact_parts(voting, notice, *RECORDS)
     uphold(voting, notice, voting.round.ref, "fact")
     corrected = queries.notice_of(voting.round.id)
     assert {*parts(corrected)} == {"text", "facts", "said-1", "explanations", "result.json"}
@@ -79,16 +81,18 @@ def test_a_corrected_result_leaves_them_out(voting: Story, notice, client) -> No
     assert examined.findings() == before
 
 
-def test_so_does_a_second_correction_where_all_were_withheld(voting: Story, notice) -> None:
-    withhold(voting, notice, "explanations", "result.json", *RECORDS)
+def test_second_correction_still_omits_redacted_files(voting: VotingScenario, notice) -> None:
+    redact_parts(voting, notice, "explanations", "result.json", *RECORDS)
     for _ in range(2):
         uphold(voting, queries.notice_of(voting.round.id), voting.round.ref, "fact")
         assert {*parts(queries.notice_of(voting.round.id))} == {"text", "facts", "said-1"}
 
 
-def test_a_withheld_correction_takes_no_words_of_a_proposal_that_are_as_long(voting: Story, notice) -> None:
+def test_redacting_correction_does_not_hide_proposal_text_of_same_length(
+    voting: VotingScenario, notice
+) -> None:
     proposal = proposals.by_code(voting.codes[0])
     wish = proposals.version(proposal.id, proposal.version).wish
     uphold(voting, notice, voting.round.ref, "fact", "x" * len(wish.encode()))
-    withhold(voting, queries.notice_of(voting.round.id), "facts", "said-1")
+    redact_parts(voting, queries.notice_of(voting.round.id), "facts", "said-1")
     assert withheld_words(proposal.place_id) == {}

@@ -10,7 +10,7 @@ from flask import Flask
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import Person
 from micro_projects.db import sqlite
-from micro_projects.db.transactions import once_written
+from micro_projects.db.transactions import after_commit
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.database_specific
 
 @pytest.mark.founded
 @pytest.mark.each_database
-def test_an_act_reads_again_what_the_act_before_it_left(inside: Flask) -> None:
+def test_write_transaction_reloads_rows_changed_by_another_session(inside: Flask) -> None:
     with begin_write():
         person = db.session.get_one(Person, 1)
         person.public_name = "先写的"
@@ -31,14 +31,14 @@ def test_an_act_reads_again_what_the_act_before_it_left(inside: Flask) -> None:
 
 
 @pytest.mark.founded
-def test_what_a_large_act_wrote_is_copied_into_sqlites_file_after_its_turn(inside: Flask) -> None:
+def test_sqlite_wal_is_checkpointed_after_large_commit(inside: Flask) -> None:
     if db.engine.dialect.name != "sqlite":
         pytest.skip("a server sees to that itself")
     file = Path(str(db.engine.url.database))
     before, at_commit = file.stat().st_size, []
     with begin_write() as now:
         journal.write_audit_entry(CLOCK_ACTOR, "made.up", None, now, long="x" * 6_000_000)
-        once_written(lambda: at_commit.append(file.stat().st_size))
+        after_commit(lambda: at_commit.append(file.stat().st_size))
     assert at_commit == [before]
     assert file.stat().st_size > before + 5_000_000
     with begin_write() as now:

@@ -12,7 +12,7 @@ from micro_projects.app import create_app
 from micro_projects.community.people.activation import printing
 from micro_projects.disclosure.sheets.printing import Proof
 from micro_projects.kernel.clock import ManualClock
-from micro_projects.kernel.hostnames import exchanged, host_of, readable
+from micro_projects.kernel.hostnames import host_of, readable, to_ascii_url
 
 CHINESE = "https://微实事.莲花.中国"
 REAL = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_SECRET_KEY": "k" * 32}
@@ -28,10 +28,10 @@ REAL = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_SECRET_KEY": "k" * 32}
         ("http://127.0.0.1:8000", "http://127.0.0.1:8000"),
     ],
 )
-def test_an_address_has_two_spellings(read: str, sent: str) -> None:
-    assert exchanged(read) == sent
+def test_url_converts_between_unicode_and_punycode(read: str, sent: str) -> None:
+    assert to_ascii_url(read) == sent
     assert readable(sent) == read
-    assert exchanged(sent) == sent
+    assert to_ascii_url(sent) == sent
 
 
 def served_at(app: Flask, settings: Settings, clock: ManualClock, address: str) -> Flask:
@@ -42,7 +42,7 @@ def served_at(app: Flask, settings: Settings, clock: ManualClock, address: str) 
 
 
 @pytest.mark.parametrize("address", [CHINESE, "http://[::1]:8000", "https://Projects.Example.cn"])
-def test_pages_answer_under_the_name_that_browsers_send(
+def test_only_configured_host_is_served(
     app: Flask, settings: Settings, clock: ManualClock, address: str
 ) -> None:
     served = served_at(app, settings, clock, address)
@@ -51,16 +51,16 @@ def test_pages_answer_under_the_name_that_browsers_send(
     assert served.test_client().get("/healthz", base_url="https://elsewhere.cn").status_code == 400
 
 
-def test_paper_has_the_name_that_people_type(app: Flask, settings: Settings, clock: ManualClock) -> None:
+def test_printouts_show_unicode_domain_name(app: Flask, settings: Settings, clock: ManualClock) -> None:
     served = served_at(app, settings, clock, CHINESE)
     proof = Proof(served.extensions["settings"].base_url, "QH", 7, bytes(32), 9, bytes(32), bytes(32))
     assert proof.short_address == f"{CHINESE}/v/QH/7"
     assert proof.address.isascii()
     with served.test_request_context():
-        assert CHINESE[8:] in printing._said(clock.now())["way"]
+        assert CHINESE[8:] in printing._build_instructions(clock.now())["way"]
 
 
-def test_what_is_no_domain_name_is_named() -> None:
+def test_invalid_domain_in_base_url_is_refused() -> None:
     with pytest.raises(WrongSetting, match="MICRO_PROJECTS_BASE_URL"):
         from_environment({"MICRO_PROJECTS_BASE_URL": f"https://{'微' * 80}.cn"})
     assert host_of("[::1") == ""
@@ -74,7 +74,7 @@ def test_production_is_https_only(tmp_path: object) -> None:
 
 
 @pytest.mark.parametrize("more", ["/projects", "/?from=city", "/#top"])
-def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: str) -> None:
+def test_base_url_with_anything_after_host_is_refused(tmp_path: object, more: str) -> None:
     environment = {
         "MICRO_PROJECTS_HOME": str(tmp_path),
         "MICRO_PROJECTS_BASE_URL": f"https://example.cn{more}",
@@ -85,7 +85,7 @@ def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: st
 
 @pytest.mark.founded
 @pytest.mark.parametrize(("proxies", "scheme"), [(1, "https"), (2, "https"), (2, "https, http")])
-def test_https_is_believed_whether_proxies_replace_the_scheme_or_add_theirs(
+def test_forwarded_https_is_trusted_whether_proxies_replace_or_append(
     app: Flask, settings: Settings, clock: ManualClock, proxies: int, scheme: str
 ) -> None:
     served = create_app(replace(settings, base_url="https://example.cn", trusted_proxies=proxies), clock)

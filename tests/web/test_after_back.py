@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.founded
 
 
-def test_a_photo_is_there_once_and_can_be_put_back(
+def test_resubmitted_photo_is_stored_once_and_can_be_readded_after_removal(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     proposal, visits = Story(inside, clock, founded).begin().submitted(), Visits(inside, clock)
@@ -35,15 +35,15 @@ def test_a_photo_is_there_once_and_can_be_put_back(
 
     def put() -> int:
         visits.presses("resident01", at, "/photos", photo=(BytesIO(picture()), "a.jpg"))
-        return len(photos.of(proposal.id))
+        return len(photos.list_photos(proposal.id))
 
     assert [put(), put()] == [1, 1]
     visits.presses("resident01", at, "/remove")
-    assert not photos.of(proposal.id)
+    assert not photos.list_photos(proposal.id)
     assert put() == 1
 
 
-def talk(story: Story) -> dict[str, str]:
+def forum_fields(story: Story) -> dict[str, str]:
     return {
         "form": "talk",
         "topic": "夜间施工吵不吵",
@@ -58,11 +58,11 @@ def talk(story: Story) -> dict[str, str]:
     }
 
 
-def test_what_was_shown_and_published_is_not_offered_again(
+def test_resubmitting_published_form_redirects_to_existing_record(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     story, visits = Story(inside, clock, founded).begin(), Visits(inside, clock)
-    typed = talk(story)
+    typed = forum_fields(story)
     first, again, other = (
         visits.sends("worker1", "/c/FT-LH/forums/new", once=page, **typed) for page in "aab"
     )
@@ -70,10 +70,10 @@ def test_what_was_shown_and_published_is_not_offered_again(
     assert db.session.scalar(sa.select(sa.func.count()).select_from(Forum)) == 2
 
 
-def test_other_words_from_the_same_page_are_another_act_however_often_they_were_shown(
+def test_different_text_from_same_form_creates_one_new_record(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
-    typed = talk(Story(inside, clock, founded).begin()) | {"once": "a"}
+    typed = forum_fields(Story(inside, clock, founded).begin()) | {"once": "a"}
     browser, at = Visits(inside, clock).browser("worker1"), "/c/FT-LH/forums/new"
     browser.confirms = False
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from micro_projects.web.i18n.lang_attributes import marked
+from micro_projects.web.i18n.lang_attributes import mark_chinese_text
 
 
 @pytest.mark.parametrize(
@@ -24,5 +24,5 @@ from micro_projects.web.i18n.lang_attributes import marked
         ("<textarea>路灯</textarea>", "<textarea>路灯</textarea>"),
     ],
 )
-def test_it_is_marked_and_nothing_else_changes(written: str, said: str) -> None:
-    assert marked(written) == said
+def test_chinese_text_gets_lang_attribute_and_rest_is_unchanged(written: str, said: str) -> None:
+    assert mark_chinese_text(written) == said

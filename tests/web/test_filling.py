@@ -18,7 +18,7 @@ pytestmark = [
 ]
 
 
-def test_what_was_broken_off_is_forgotten_and_can_be_begun_anew(app: Flask, founded: None) -> None:
+def test_interrupted_demo_database_can_be_cleared_and_recreated(app: Flask, founded: None) -> None:
     with app.app_context():
         assert filling.is_filled()
         db.session.remove()

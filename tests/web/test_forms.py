@@ -10,10 +10,10 @@ from flask import render_template_string, request
 from wtforms import BooleanField, DateField, DateTimeLocalField, DecimalField, IntegerField
 from wtforms.validators import InputRequired, NumberRange, Optional
 
-from micro_projects.community.delivery.forms import Choose
+from micro_projects.community.delivery.forms import PreferencesForm
 from micro_projects.community.people.forms import GiveRole
 from micro_projects.deliberation.council.sessions.forms import Suggest
-from micro_projects.disclosure.forms import Enter, EnterNumber
+from micro_projects.disclosure.forms import AssistedObjectionForm, EnterNumber
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.audits.forms import Filter
 from micro_projects.voting.keepers.forms import ReturnForm
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from flask import Flask
 
 
-class Odd(Form):
+class SampleForm(Form):
     """One field of each kind."""
 
     class Meta(Form.Meta):
@@ -54,18 +54,18 @@ GOOD = {"amount": "12.5", "on": "2026-03-10", "at": "2026-03-10T09:00"}
         ),
     ],
 )
-def test_what_nothing_reckons_with_is_an_error_of_its_field(app: Flask, field: str, typed: str) -> None:
+def test_unusable_number_or_date_is_an_error_on_its_field(app: Flask, field: str, typed: str) -> None:
     for change, wrong in ({}, False), ({field: typed}, True):
         with app.test_request_context(method="POST", data=GOOD | change):
-            form = Odd()
+            form = SampleForm()
             assert form.validate() is not wrong
             assert bool(form[field].errors) is wrong
             assert set(form.errors) <= {field}
 
 
-def test_a_term_of_five_years_that_begins_soon_and_a_role_for_good_are_no_wrong_years(app: Flask) -> None:
+def test_year_check_allows_long_terms_but_not_distant_start(app: Flask) -> None:
     with app.test_request_context(method="POST", data=GOOD | {"on": "2031-12-31", "at": "2027-01-10T09:00"}):
-        assert Odd().validate()
+        assert SampleForm().validate()
     with app.test_request_context(method="POST", data={"from_on": "2062-03-01", "until_on": "2099-12-31"}):
         form = GiveRole()
         form.role.choices = []
@@ -77,19 +77,17 @@ def test_a_term_of_five_years_that_begins_soon_and_a_role_for_good_are_no_wrong_
     ("form", "field", "typed", "read"),
     [
         (EnterNumber, "number", "０３５２６１", "035261"),
-        (Enter, "phone", "１３８００００００５１　", "13800000051"),
+        (AssistedObjectionForm, "phone", "１３８００００００５１　", "13800000051"),
         (Filter, "code", "ｆｔ－ｌｈ－2026", "FT-LH-2026"),
-        (Choose, "mail", "ａ＠ｅｘａｍｐｌｅ．ｃｎ", "a@example.cn"),
+        (PreferencesForm, "mail", "ａ＠ｅｘａｍｐｌｅ．ｃｎ", "a@example.cn"),
     ],
 )
-def test_numbers_and_codes_are_read_however_wide_they_were_typed(
-    app: Flask, form, field, typed, read
-) -> None:
+def test_full_width_numbers_and_codes_are_normalised(app: Flask, form, field, typed, read) -> None:
     with app.test_request_context(method="POST", data={field: typed}):
         assert form(request.form)[field].data == read
 
 
-def test_a_field_that_a_template_writes_itself_says_what_stands_in_it() -> None:
+def test_hand_written_template_fields_redisplay_their_value() -> None:
     """Else it is empty when its form is refused. `sent_to` has what was typed."""
     empty = re.compile(r'<textarea[^>]*></textarea>|<input class="input(?![^>]*(?:value=|type="file"))[^>]*>')
     found = {
@@ -104,10 +102,10 @@ def test_a_field_that_a_template_writes_itself_says_what_stands_in_it() -> None:
     }
 
 
-def test_our_own_errors_are_english_too(app: Flask) -> None:
+def test_custom_validation_errors_are_translated_to_english(app: Flask) -> None:
     typed = {"sum": "many", "days": "x", "on": "1066-10-14"}
     with app.test_request_context(method="POST", data=typed, headers={"Accept-Language": "en"}):
-        form = Needed()
+        form = RequiredFieldsForm()
         assert not form.validate()
         assert set(form.errors) >= set(typed)
         assert all(re.match("[A-Z]", str(error)) for errors in form.errors.values() for error in errors)
@@ -115,9 +113,7 @@ def test_our_own_errors_are_english_too(app: Flask) -> None:
 
 
 @pytest.mark.parametrize(("form", "field", "back"), [(Suggest, "text", True), (ReturnForm, "words", False)])
-def test_a_text_whose_form_is_gone_is_given_back_unless_it_is_a_share_of_a_key(
-    app: Flask, form, field, back
-) -> None:
+def test_refusal_page_echoes_submitted_text_except_key_shares(app: Flask, form, field, back) -> None:
     def too_late(_at):
         raise Refused(NOT_FOUND)
 
@@ -132,7 +128,7 @@ def test_a_text_whose_form_is_gone_is_given_back_unless_it_is_a_share_of_a_key(
     assert ("academic acid" in shown) is back
 
 
-class Needed(Form):
+class RequiredFieldsForm(Form):
     """Fields that must be filled in."""
 
     class Meta(Form.Meta):
@@ -160,12 +156,10 @@ class Needed(Form):
         ("on", "2026-02-30", "日期"),
     ],
 )
-def test_an_error_says_what_is_wrong_with_what_was_typed(
-    app: Flask, field: str, typed: str, said: str
-) -> None:
+def test_field_error_describes_the_invalid_input(app: Flask, field: str, typed: str, said: str) -> None:
     good = {"sum": "１，０００．５元", "days": "3", "on": "2026-03-10", "sure": "y"}
     with app.test_request_context(method="POST", data=good | {field: typed}):
-        form = Needed()
+        form = RequiredFieldsForm()
         assert not form.validate()
         assert list(form.errors) == [field]
         assert said in "".join(str(error) for error in form[field].errors)

@@ -11,7 +11,7 @@ from sqlalchemy.exc import OperationalError
 from makers.projects import Works
 from makers.visits import Visits
 from micro_projects.community.people.forms import SignIn
-from micro_projects.db.postgresql import Unanswered
+from micro_projects.db.postgresql import CommitOutcomeUnknown
 from micro_projects.founding.forms import Holidays
 from micro_projects.voting.keepers.forms import ReturnForm
 from micro_projects.web.forms import Form, pasted_rows
@@ -28,30 +28,31 @@ class Roll(Form):
     pasted = pasted_rows()
 
 
-def given_back(app: Flask, form: type[Form], page: str = "", acted: bool = False, **typed: str) -> str:
+def render_refusal(app: Flask, form: type[Form], page: str = "", acted: bool = False, **typed: str) -> str:
     with app.test_request_context(method="POST", data=typed, environ_base={ACTED: True} if acted else {}):
         g.csrf_valid = True
         form()
         return app.process_response(Response(f"<!--unsaid-->{page}", 409)).get_data(as_text=True)
 
 
-def test_only_what_the_page_does_not_show_and_was_not_saved(app: Flask) -> None:
-    assert SHOWN in given_back(app, Holidays, text=WRITTEN)
-    assert "没有保存" not in given_back(app, Holidays, "<textarea>放假</textarea>", text="放假")
-    assert "没有保存" not in given_back(app, Holidays, acted=True, text=WRITTEN)
+def test_text_is_echoed_only_when_unsaved_and_not_already_shown(app: Flask) -> None:
+    assert SHOWN in render_refusal(app, Holidays, text=WRITTEN)
+    assert "没有保存" not in render_refusal(app, Holidays, "<textarea>放假</textarea>", text="放假")
+    assert "没有保存" not in render_refusal(app, Holidays, acted=True, text=WRITTEN)
 
 
-def test_nothing_secret(app: Flask) -> None:
-    assert given_back(app, ReturnForm, words="academic acid acne") == ""
-    assert given_back(app, Roll, pasted="张三\t11010519491231002X") == ""
+def test_secrets_and_id_numbers_are_never_echoed(app: Flask) -> None:
+    assert render_refusal(app, ReturnForm, words="academic acid acne") == ""
+    assert render_refusal(app, Roll, pasted="张三\t11010519491231002X") == ""
     assert (
-        given_back(app, SignIn, login="张三", password="一句很长很好记的话", code="12 34", why="moved") == ""
+        render_refusal(app, SignIn, login="张三", password="一句很长很好记的话", code="12 34", why="moved")
+        == ""
     )
-    assert "readonly>证件……丢了<" in given_back(app, Holidays, text="证件11010519491231002X丢了")
+    assert "readonly>证件……丢了<" in render_refusal(app, Holidays, text="证件11010519491231002X丢了")
 
 
 @pytest.mark.founded
-def test_a_quotation_while_none_is_taken(inside, clock, founded) -> None:
+def test_quotation_text_is_echoed_when_bidding_is_not_open(inside, clock, founded) -> None:
     works, visits = Works(inside, clock, founded), Visits(inside, clock)
     works.begin()
     at = f"/projects/{works.born().code}/quote"
@@ -60,7 +61,7 @@ def test_a_quotation_while_none_is_taken(inside, clock, founded) -> None:
 
 
 @pytest.mark.founded
-def test_a_receipt_loaded_again_does_not_deny_that_the_quotation_was_saved(inside, clock, founded) -> None:
+def test_reloading_quotation_receipt_does_not_claim_it_was_unsaved(inside, clock, founded) -> None:
     works, visits = Works(inside, clock, founded), Visits(inside, clock)
     works.begin()
     at = f"/projects/{works.born().registered(1, 2, 3).procuring().code}/quote"
@@ -71,24 +72,24 @@ def test_a_receipt_loaded_again_does_not_deny_that_the_quotation_was_saved(insid
 
 
 @pytest.mark.founded
-def test_who_is_refused_before_any_form_is_read(inside, clock, founded) -> None:
+def test_text_is_echoed_on_403_but_not_for_foreign_csrf_token(inside, clock, founded) -> None:
     visits, at = Visits(inside, clock), "/projects/FT-LH-2026-001/replace"
     assert SHOWN in visits.sends("resident01", at, 403, reason=WRITTEN)
     assert "没有保存" not in visits.sends("resident01", at, 400, reason=WRITTEN, csrf_token="of another site")
 
 
-def test_a_number_that_is_nobodys_comes_back_whole(app: Flask) -> None:
-    assert "发票26952000000012345678开错了" in given_back(
+def test_invoice_number_is_echoed_unmasked_unlike_id_number(app: Flask) -> None:
+    assert "发票26952000000012345678开错了" in render_refusal(
         app, Holidays, text="发票26952000000012345678开错了"
     )
-    assert "readonly>证件……丢了<" in given_back(
+    assert "readonly>证件……丢了<" in render_refusal(
         app, Holidays, text="证件１１０１０５１９４９１２３１００２ｘ丢了"
     )
 
 
 @pytest.mark.logs_errors
-@pytest.mark.parametrize(("cause", "denied"), [(OSError(), True), (Unanswered(), False)])
-def test_when_the_database_is_away(app: Flask, cause: Exception, denied: bool) -> None:
+@pytest.mark.parametrize(("cause", "denied"), [(OSError(), True), (CommitOutcomeUnknown(), False)])
+def test_text_is_echoed_when_database_is_unavailable(app: Flask, cause: Exception, denied: bool) -> None:
     with app.test_request_context(method="POST", data={"wish": WRITTEN}):
         g.csrf_valid = True
         answer = app.make_response(app.handle_user_exception(OperationalError("COMMIT", {}, cause)))
@@ -104,14 +105,14 @@ def sent_from(app: Flask, client: Client, site: str = "", **typed: str):
     return client.post(ASKS, data=typed, headers=came)
 
 
-def test_an_expired_form_of_our_own_page(app: Flask, client: Client) -> None:
+def test_expired_form_echoes_text_only_for_same_site_referer(app: Flask, client: Client) -> None:
     typed = {"csrf_token": "of yesterday", "back-text": WRITTEN, "words": "acid acne", "pasted": "张三\t一"}
     ours = sent_from(app, client, **typed)
     assert (ours.status_code, SHOWN in ours.text, ours.text.count("<textarea")) == (400, True, 1)
     assert "<textarea" not in sent_from(app, client, "https://elsewhere.example", **typed).text
 
 
-def test_who_is_signed_in_no_more_gets_it_back_before_signing_in(app: Flask, client: Client) -> None:
+def test_text_is_echoed_before_sign_in_when_session_expired(app: Flask, client: Client) -> None:
     response = sent_from(app, client, text=WRITTEN)
     assert (response.status_code, SHOWN in response.text) == (400, True)
     assert f'class="button" href="/sign-in?next={ASKS}"' in response.text
@@ -120,7 +121,7 @@ def test_who_is_signed_in_no_more_gets_it_back_before_signing_in(app: Flask, cli
 
 @pytest.mark.founded
 @pytest.mark.parametrize("signs_out", [False, True])
-def test_not_to_the_next_after_signing_out(inside, clock, founded, signs_out: bool) -> None:
+def test_text_is_not_echoed_after_explicit_sign_out(inside, clock, founded, signs_out: bool) -> None:
     visits = Visits(inside, clock)
     client = visits.browser("resident01")
     client.post("/sign-out")  # who sat here before
@@ -136,12 +137,12 @@ def test_not_to_the_next_after_signing_out(inside, clock, founded, signs_out: bo
     assert (SHOWN in sent_from(inside, client, **form).text) is not signs_out
 
 
-def test_signing_out_counts_when_the_sign_in_had_run_out(app: Flask, client: Client) -> None:
+def test_sign_out_stops_echo_even_if_session_had_expired(app: Flask, client: Client) -> None:
     client.post("/sign-out")
     assert "<textarea" not in sent_from(app, client, csrf_token="of before", once="before", text=WRITTEN).text
 
 
-def test_signing_out_leaves_nothing_that_tells_one_browser_from_another(app: Flask, client: Client) -> None:
+def test_sign_out_cookie_does_not_identify_browser(app: Flask, client: Client) -> None:
     def left_with(browser: Client) -> list[str]:
         cookies = browser.post("/sign-out").headers.getlist("Set-Cookie")
         return [cookie.partition(";")[0] for cookie in cookies if cookie.startswith("left=")]
@@ -157,7 +158,7 @@ def environment(environment: dict[str, str], request: pytest.FixtureRequest) -> 
 
 
 @pytest.mark.parametrize("environment", [{"MICRO_PROJECTS_BASE_URL": "http://127.0.0.1:8443"}], indirect=True)
-def test_also_under_a_port_that_nginx_does_not_pass_on(client: Client) -> None:
+def test_text_is_echoed_when_proxy_drops_port_from_host(client: Client) -> None:
     def sent(came: str):
         return client.post(
             ASKS, base_url="http://127.0.0.1", data={"text": WRITTEN}, headers={"Referer": came}

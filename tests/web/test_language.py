@@ -26,7 +26,7 @@ pytestmark = pytest.mark.founded
         ("garbage;;q=x", "", "zh-CN"),
     ],
 )
-def test_which_language(client, asked, cookie, lang):
+def test_language_comes_from_cookie_then_browser_then_default(client, asked, cookie, lang):
     if cookie:
         client.post("/preferences", data={"lang": cookie})
     page = client.get("/help", headers={"Accept-Language": asked} if asked else {})
@@ -44,7 +44,7 @@ WAITING = "有%(pay)d笔款等着交给银行，%(lines)d笔流水等着核对�
         (11, 21, "11 payments wait for the bank, 21 lines wait for a decision."),
     ],
 )
-def test_english_words_follow_their_number(app, pay: int, lines: int, english: str) -> None:
+def test_english_plurals_agree_with_each_number(app, pay: int, lines: int, english: str) -> None:
     counted = {"pay": pay, "lines": lines}
     with app.test_request_context(headers={"Accept-Language": "en"}):
         assert gettext(WAITING, **counted) == english
@@ -52,7 +52,7 @@ def test_english_words_follow_their_number(app, pay: int, lines: int, english: s
         assert render_template_string("{{ _(said, **counted) }}", said=WAITING, counted=counted) == english
 
 
-def test_what_somebody_wrote_has_no_forms(app) -> None:
+def test_plural_syntax_in_user_text_is_left_alone(app) -> None:
     with app.test_request_context(headers={"Accept-Language": "en"}):
         assert render_template_string("{{ _(own) }}", own="{this|that}") == "{this|that}"
         assert gettext("%(n)d天", n=1) == "1 day"

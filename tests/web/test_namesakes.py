@@ -13,7 +13,7 @@ from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as places
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
-from micro_projects.kernel.text import told_apart
+from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
@@ -40,26 +40,30 @@ def offered(visits: Visits, who: str, path: str, name: str) -> dict[str, str]:
     return found
 
 
-def test_only_what_several_bear_is_marked() -> None:
-    assert told_apart(["王伟", "李静", "王伟"], ["甲", "乙", "丙"]) == ["王伟（甲）", "李静", "王伟（丙）"]
+def test_only_duplicate_names_get_a_qualifier() -> None:
+    assert disambiguate_names(["王伟", "李静", "王伟"], ["甲", "乙", "丙"]) == [
+        "王伟（甲）",
+        "李静",
+        "王伟（丙）",
+    ]
 
 
-def test_a_resident_finds_their_own_community(visits: Visits) -> None:
+def test_same_named_communities_are_listed_with_subdistrict(visits: Visits) -> None:
     visits.sends("", "/register", name="何在测", national_id="NEW0000002", phone="13800000052")
     assert offered(visits, "", "/register/address", "place")["DH-LH"].endswith("（东湖街道）")
     assert offered(visits, "", "/library", "place")["DH-LH"].endswith("（东湖街道）")
 
 
-def test_an_auditor_the_grid_that_is_meant(visits: Visits) -> None:
+def test_audit_form_distinguishes_same_named_grids(visits: Visits) -> None:
     assert "DH-LH-1" in offered(visits, "auditor", "/audits/new", "place")
 
 
-def test_an_auditor_every_community_before_the_many_grids(visits: Visits) -> None:
+def test_audit_form_lists_communities_before_grids(visits: Visits) -> None:
     grids = [code.count("-") == 2 for code in offered(visits, "auditor", "/audits/new", "place")]
     assert grids == sorted(grids)
 
 
-def test_an_administrator_whose_term_ends(visits: Visits, founded) -> None:
+def test_end_role_form_distinguishes_same_named_staff_by_login(visits: Visits, founded) -> None:
     workers = [founded.actor(login, visits.clock.now()).id for login in ("worker1", "worker2")]
     with begin_write():
         db.session.execute(update(Person).where(Person.id.in_(workers)).values(public_name="李静"))

@@ -3,19 +3,19 @@
 from flask import Flask, request, url_for
 
 
-def test_a_default_value_is_not_shared_between_requests(app: Flask) -> None:
+def test_url_defaults_are_not_shared_between_requests(app: Flask) -> None:
     app.url_default_functions = {None: [lambda endpoint, values: values.update(q=request.args["q"])]}
     for word in ("one", "two"):
         with app.test_request_context(f"/?q={word}"):
             assert url_for("front.home") == f"/?q={word}"
 
 
-def test_the_clock_and_commands_get_the_same_path_without_a_request(app: Flask) -> None:
+def test_url_for_gives_relative_path_outside_a_request(app: Flask) -> None:
     with app.app_context():
         assert url_for("front.cycle", place="FT-LH", year=2026, after=None) == "/c/FT-LH/2026"
 
 
-def test_a_program_may_add_a_view_that_is_a_coroutine(app: Flask) -> None:
+def test_async_views_are_supported(app: Flask) -> None:
     async def view() -> None:
         """Flask runs it by way of asgiref, which that program brings along."""
 

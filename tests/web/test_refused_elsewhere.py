@@ -11,14 +11,16 @@ from micro_projects.community.places import queries as places
 from micro_projects.demo.founding import OTHER
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 
 
 @pytest.mark.parametrize("form", ["cycles/new", "forums/new", "council/new", "2026/groups"])
-def test_a_form_sent_empty_shows_another_community_nothing(inside: Flask, clock, founded, form: str) -> None:
-    Story(inside, clock, founded).open_cycle()
+def test_empty_post_from_another_communitys_staff_does_not_reveal_form(
+    inside: Flask, clock, founded, form: str
+) -> None:
+    VotingScenario(inside, clock, founded).open_cycle()
     with begin_write() as now:
         stranger = founded.actor("moderator9", now).id
         add_role_holding(CLOCK_ACTOR, places.community(OTHER).id, stranger, "admin", now.date(), None, now)

@@ -44,11 +44,11 @@ def test_a_path_with_nul_is_not_found(echo):
     assert echo.get("/a%00b").status_code == 404
 
 
-def test_a_raw_body_is_left_unread_though_it_claims_to_be_a_form(echo):
+def test_skip_form_parsing_leaves_form_encoded_body_unread(echo):
     assert echo.post("/raw", data=b"a=1", content_type="application/x-www-form-urlencoded").data == b"a=1"
 
 
-def test_no_view_treats_whatever_is_not_get_as_a_submission():
+def test_no_view_treats_every_non_get_request_as_submission():
     """HEAD carries no CSRF token: compare the method with "POST"."""
     views = (ROOT / "micro_projects").rglob("*views.py")
     assert not [

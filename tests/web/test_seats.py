@@ -15,8 +15,8 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web import concurrency_limit
-from micro_projects.web.concurrency_limit import SEATS, Seated, acquire_slot
-from support.work import called
+from micro_projects.web.concurrency_limit import SEATS, SlotHoldingStream, acquire_slot
+from support.work import count_calls
 
 pytestmark = pytest.mark.database_specific
 
@@ -27,8 +27,8 @@ def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def all_taken() -> Iterator[list[Seated]]:
-    held = [Seated(_pieces()) for _ in range(SEATS)]
+def all_taken() -> Iterator[list[SlotHoldingStream]]:
+    held = [SlotHoldingStream(_pieces()) for _ in range(SEATS)]
     for stream in held:
         stream.sit()
     yield held
@@ -41,7 +41,7 @@ def _pieces() -> Generator[bytes, None, None]:
     yield b"last"
 
 
-def _free() -> bool:
+def _is_slot_free() -> bool:
     """Whether another thread finds a seat."""
     found: list[bool] = []
 
@@ -58,40 +58,42 @@ def _free() -> bool:
     return found[0]
 
 
-def test_a_seat_is_given_back_however_it_ends(all_taken: list[Seated]) -> None:
-    assert not _free()
+def test_slot_is_released_on_completion_close_and_error(all_taken: list[SlotHoldingStream]) -> None:
+    assert not _is_slot_free()
     stream = all_taken[0]
     assert list(stream) == [b"first", b"last"]  # read to its end
-    assert _free()
+    assert _is_slot_free()
     stream.close()
     stream.close()  # once is enough: no seat more than there are
-    again = Seated(_pieces())
+    again = SlotHoldingStream(_pieces())
     again.sit()
     next(again)
-    assert not _free()
+    assert not _is_slot_free()
     again.close()  # the reader has gone
-    assert _free()
+    assert _is_slot_free()
 
     def broken() -> Generator[bytes, None, None]:
         yield b"first"
         raise OSError("the disk has gone")
 
-    failing = Seated(broken())
+    failing = SlotHoldingStream(broken())
     failing.sit()
     with pytest.raises(OSError, match="gone"):
         list(failing)
-    assert _free()
+    assert _is_slot_free()
 
 
-def test_within_a_seat_there_is_no_second_one(all_taken: list[Seated]) -> None:
+def test_nested_acquire_uses_one_slot(all_taken: list[SlotHoldingStream]) -> None:
     all_taken.pop().close()
     with acquire_slot(), acquire_slot():
-        assert not _free()
-    assert _free()
+        assert not _is_slot_free()
+    assert _is_slot_free()
 
 
 @pytest.mark.founded
-def test_who_finds_none_is_told_when_to_come_back(inside: Flask, all_taken: list[Seated]) -> None:
+def test_request_without_free_slot_gets_503_with_retry_after(
+    inside: Flask, all_taken: list[SlotHoldingStream]
+) -> None:
     sign_due(inside)
     client = inside.test_client()
     busy = client.get("/disclosures/QH/0.pdf")
@@ -100,18 +102,18 @@ def test_who_finds_none_is_told_when_to_come_back(inside: Flask, all_taken: list
     assert client.get("/disclosures/QH/0").status_code == 200  # pages need none
     all_taken.pop().close()
     assert client.get("/disclosures/QH/0.pdf").status_code == 200
-    assert _free()
+    assert _is_slot_free()
 
 
 @pytest.mark.founded
 @pytest.mark.each_database
 @pytest.mark.parametrize("address", ["/evidence/FT-LH/2026.zip", "/open-data/district.zip"])
-def test_an_archive_is_made_only_on_a_seat_and_while_it_is_sent(
-    inside: Flask, clock, founded, client, all_taken: list[Seated], address: str
+def test_archive_holds_slot_only_while_streaming(
+    inside: Flask, clock, founded, client, all_taken: list[SlotHoldingStream], address: str
 ) -> None:
     Story(inside, clock, founded).begin()
     sign_due(inside)
-    with called() as ran:
+    with count_calls() as ran:
         known = {"If-None-Match": client.head(address).headers["ETag"]}
         assert client.get(address, headers=known).status_code == 304
         assert client.get(address).status_code == 503
@@ -120,8 +122,8 @@ def test_an_archive_is_made_only_on_a_seat_and_while_it_is_sent(
     assert not ran[producing.dataset.__code__]
     all_taken.pop().close()
     begun = client.get(address)
-    assert (begun.status_code, begun.content_length, _free()) == (200, None, False)
+    assert (begun.status_code, begun.content_length, _is_slot_free()) == (200, None, False)
     assert zipfile.ZipFile(io.BytesIO(begun.data)).testzip() is None
-    assert _free()
+    assert _is_slot_free()
     client.get(address).close()  # the reader has gone
-    assert _free()
+    assert _is_slot_free()

@@ -16,7 +16,7 @@ from micro_projects.demo.visitor import Page
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refusal, Refused
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.web.idempotency import FORGOTTEN, KEPT, PAGE, SAME, SentBefore
+from micro_projects.web.idempotency import FORGOTTEN, KEPT, PAGE, SAME, DuplicateSubmission
 from micro_projects.web.models import SentForm
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
@@ -43,7 +43,7 @@ def drafts() -> int:
     return db.session.scalar(sa.select(sa.func.count()).select_from(Proposal)) or 0
 
 
-def test_what_a_form_adds_is_there_once(
+def test_form_submitted_twice_creates_one_record(
     inside: Flask, clock: ManualClock, founded: Founded, client: Client
 ) -> None:
     Story(inside, clock, founded).begin()
@@ -66,7 +66,9 @@ def test_what_a_form_adds_is_there_once(
 
 
 @pytest.mark.each_database
-def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock: ManualClock) -> None:
+def test_only_successful_submissions_are_remembered_and_they_expire(
+    inside: Flask, clock: ManualClock
+) -> None:
     def press() -> None:
         with (
             inside.test_request_context("/", method="POST", data={"once": "a", "text": "好"}),
@@ -81,7 +83,7 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
             press()
     refusing = False
     press()
-    with pytest.raises(SentBefore):
+    with pytest.raises(DuplicateSubmission):
         press()
     clock.forward(KEPT + timedelta(hours=1))
     with inside.test_request_context("/", method="POST", data={"once": "b"}), begin_write(once=PAGE):
@@ -90,7 +92,9 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
 
 
 @pytest.mark.each_database
-def test_a_busy_days_forms_and_tries_go_a_few_with_each_new_one(inside: Flask, clock: ManualClock) -> None:
+def test_expired_submissions_and_sign_in_attempts_are_pruned_in_batches(
+    inside: Flask, clock: ManualClock
+) -> None:
     def left() -> list[int | None]:
         return [
             db.session.scalar(sa.select(sa.func.count()).select_from(model))

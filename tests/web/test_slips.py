@@ -42,7 +42,7 @@ SLIPS: dict[str, dict[str, Any]] = {
 
 
 @pytest.mark.parametrize("template", SLIPS)
-def test_no_slip_runs_into_the_next_or_over_itself(template: str) -> None:
+def test_printed_slips_with_longest_text_do_not_overlap(template: str) -> None:
     (page,) = pypdfium2.PdfDocument(typeset(template, FRAME | SLIPS[template], dated=AT))
     count, letters = len(SLIPS[template]["slips"]), page.get_textpage()
     shown = [(letters.get_text_range(n, 1), letters.get_charbox(n)) for n in range(letters.count_chars())]

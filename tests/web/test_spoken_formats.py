@@ -18,7 +18,7 @@ from micro_projects.web.formatting import build_tel_url, format_rough_money, for
         (0, "0元", "¥0"),
     ],
 )
-def test_a_sum_is_shortened_but_never_rounded(fen, chinese, english):
+def test_spoken_amount_is_shortened_without_rounding(fen, chinese, english):
     assert [format_spoken_money(Money(fen), lang=lang) for lang in ("zh", "en")] == [chinese, english]
 
 
@@ -31,10 +31,10 @@ def test_a_sum_is_shortened_but_never_rounded(fen, chinese, english):
         ("暂无", ""),
     ],
 )
-def test_the_first_number_is_dialled(written, url):
+def test_tel_link_uses_first_phone_number(written, url):
     assert build_tel_url(written) == url
 
 
-def test_a_rounded_headline_says_so():
+def test_rounded_amount_is_marked_as_approximate():
     formatted = [format_rough_money(Money(fen), lang="zh") for fen in (365_550_28, 200_000_00, 40_50)]
     assert formatted == ["约36.56万元", "20万元", "40.50元"]

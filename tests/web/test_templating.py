@@ -18,13 +18,13 @@ def said(app):
     return say
 
 
-def test_a_value_stays_text_in_macros_and_loops(said):
+def test_message_values_are_escaped_in_macros_and_loops(said):
     assert said(["<b>王</b>", "100%"]) == (
         "<li>&lt;b&gt;王&lt;/b&gt;，您好。</li>1 人还不知道。<li>100%，您好。</li>2 人还不知道。"
     )
 
 
-def test_in_the_readers_language(said):
+def test_macro_messages_use_request_language(said):
     english = said(["Li", "Wang"], "lang=en")
     assert "1 person has not been notified yet." in english
     assert "2 people have not been notified yet." in english
@@ -32,7 +32,7 @@ def test_in_the_readers_language(said):
 
 @pytest.mark.parametrize("cookie", ["", "lang=en"])
 @pytest.mark.parametrize("typed", ['<a href="x">点这里</a> & 别的', "持股30%", "%(name)s %s", ""])
-def test_somebodys_words_in_the_place_of_a_message_stay_text(app, cookie, typed):
+def test_user_text_passed_to_gettext_is_escaped(app, cookie, typed):
     """A reason or a check's item is one of ours, to be translated, or what somebody typed."""
     with app.test_request_context("/", headers={"Cookie": cookie}):
         assert app.jinja_env.from_string("{{ _(typed) }}").render(typed=typed) == escape(typed)
@@ -49,7 +49,7 @@ def test_somebodys_words_in_the_place_of_a_message_stay_text(app, cookie, typed)
         "npgettext('button', '%(name)s', '%(name)s', 2, name=typed)",
     ],
 )
-def test_so_they_do_with_a_number_or_a_context(app, cookie, call):
+def test_user_text_passed_to_plural_or_context_gettext_is_escaped(app, cookie, call):
     typed = '<a href="x">点这里</a> & 别的'
     with app.test_request_context("/", headers={"Cookie": cookie}):
         assert app.jinja_env.from_string("{{ " + call + " }}").render(typed=typed) == escape(typed)

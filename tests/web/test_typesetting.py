@@ -18,7 +18,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from micro_projects.web.pdf import compiler, documents
-from micro_projects.web.pdf.render import on_one_side, pages, printable, typeset, unprintable
+from micro_projects.web.pdf.render import pages, printable, typeset, typeset_on_one_page, unprintable
 
 AT = datetime.fromisoformat("2026-03-02T09:00+08:00")
 
@@ -50,7 +50,7 @@ ORDINARY = document(
 )
 
 
-def test_the_same_bytes_twice_and_in_another_process() -> None:
+def test_pdf_bytes_are_reproducible_across_processes() -> None:
     pdf = typeset("document", ORDINARY, dated=AT)
     assert typeset("document", ORDINARY, dated=AT) == pdf
     code = (
@@ -72,7 +72,7 @@ def test_the_same_bytes_twice_and_in_another_process() -> None:
     assert typeset("document", {**ORDINARY, "title": "别的"}, dated=AT) != pdf
 
 
-def test_everything_is_there_in_reading_order() -> None:
+def test_pdf_text_is_complete_and_in_reading_order() -> None:
     text = read(typeset("document", ORDINARY, dated=AT))
     order = "会议纪要 会议定于 时间 19:00 地点 议题 序号 楼道灯 ¥12,000.00 第一段 第二段 更正 其他 召集人 FT-LH-2026-S01 第1页，共1页"
     places = [text.index(word) for word in order.split()]
@@ -93,7 +93,7 @@ HOSTILE = (
 
 
 @pytest.mark.parametrize("text", HOSTILE)
-def test_what_a_person_typed_is_only_text(text: str) -> None:
+def test_typst_markup_in_user_text_is_printed_literally(text: str) -> None:
     everywhere = document(
         documents.lead(text),
         documents.heading(text),
@@ -110,7 +110,7 @@ def test_what_a_person_typed_is_only_text(text: str) -> None:
     assert "莲花" not in shown
 
 
-def test_nothing_of_the_machine_is_read() -> None:
+def test_user_text_cannot_read_server_files() -> None:
     """The template cannot leave its folder, whatever the data says."""
     shown = read(typeset("document", document(documents.prose('#read("../../config.py")')), dated=AT))
     assert "SECRET_KEY" not in shown
@@ -141,13 +141,13 @@ def test_nothing_of_the_machine_is_read() -> None:
         ("〓", "〓"),
     ],
 )
-def test_characters_without_a_shape_are_left_out_and_unknown_ones_marked(typed: str, on_paper: str) -> None:
+def test_invisible_characters_are_dropped_and_missing_glyphs_marked(typed: str, on_paper: str) -> None:
     assert printable(typed) == on_paper
     assert bool(unprintable(typed)) == ("〓" in on_paper and typed != "〓")
     assert squeezed(on_paper) in read(typeset("document", document(documents.lead(typed)), dated=AT))
 
 
-def test_a_sheet_says_which_characters_it_lacks() -> None:
+def test_pdf_lists_characters_missing_from_font() -> None:
     shown = read(typeset("document", document(documents.lead("王𠮷和𠮷田")), dated=AT))
     assert "字库没有（U+20BB7）" in shown
     assert "字库没有" not in read(typeset("document", document(documents.lead("王小明")), dated=AT))
@@ -169,7 +169,7 @@ def test_a_very_long_word_stays_on_the_page() -> None:
     assert max(rights) < float(reader.pages[0].mediabox.width)
 
 
-def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() -> None:
+def test_wide_code_wraps_without_overlapping_amount() -> None:
     credit_code, receipt, salt = (
         "91440300DEM000003A",
         "5TYZ-8ZFM-DRA1-CGKT-W1EP-EJ2H-2PNR-EE0R",
@@ -198,7 +198,7 @@ def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() ->
     assert all(code in read(pdf) for code in (credit_code, receipt, salt))
 
 
-def test_a_table_with_too_many_columns_for_the_page_says_each_value_with_its_label() -> None:
+def test_too_wide_table_is_printed_as_labelled_values() -> None:
     values = {"表决的事情": "同意提案《三号楼前坡道加装扶手和防滑条》交付居民表决。"}
     values |= {f"第{n}种表决人数": str(n) for n in range(1, 10)}
     table = documents.table("表决结果", [(label, "text") for label in values], [list(values.values())] * 7)
@@ -236,7 +236,7 @@ def test_any_text_at_all_can_be_printed(texts: list[str]) -> None:
     assert pdf.startswith(b"%PDF-1.7")
 
 
-def test_fonts_are_inside_as_subsets_and_the_file_keeps_its_promises() -> None:
+def test_pdf_embeds_font_subsets_and_declares_pdfa_and_pdfua() -> None:
     pdf = typeset("document", ORDINARY, dated=AT)
     reader = pypdf.PdfReader(BytesIO(pdf))
     fonts = [font.get_object() for font in reader.pages[0]["/Resources"]["/Font"].values()]  # type: ignore[index]
@@ -261,7 +261,7 @@ def test_fonts_are_inside_as_subsets_and_the_file_keeps_its_promises() -> None:
     assert len(pdf) < 60_000
 
 
-def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:
+def test_slight_overflow_is_shrunk_to_one_page_but_long_text_is_not() -> None:
     def rows(n: int) -> dict[str, Any]:
         return document(
             documents.table("", [("序号", "number"), ("内容", "text")], [[k, "楼道灯坏了"] for k in range(n)])
@@ -270,13 +270,13 @@ def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:
     sizes = {n: pages(typeset("document", rows(n), dated=AT)) for n in (20, 90)}
     assert sizes[20] == 1
     just_over = next(n for n in range(20, 60) if pages(typeset("document", rows(n), dated=AT)) == 2)
-    assert pages(on_one_side("document", rows(just_over), dated=AT)) == 1
-    long = on_one_side("document", rows(90), dated=AT)
+    assert pages(typeset_on_one_page("document", rows(just_over), dated=AT)) == 1
+    long = typeset_on_one_page("document", rows(90), dated=AT)
     assert pages(long) == len(pypdf.PdfReader(BytesIO(long)).pages) == sizes[90] > 1
     assert long == typeset("document", rows(90), dated=AT)
 
 
-def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkeypatch) -> None:
+def test_subprocess_typesetting_gives_same_bytes_and_reports_failure(monkeypatch) -> None:
     here = typeset("document", ORDINARY, dated=AT)
     monkeypatch.setattr(compiler, "own_process", True)
     assert typeset("document", ORDINARY, dated=AT) == here
@@ -288,7 +288,7 @@ def test_a_process_of_its_own_gives_the_same_bytes_and_says_when_it_fails(monkey
 @pytest.mark.parametrize(
     "long", ["！" * 90, "…" * 90, "）!" * 60, "жш" * 70, "①★" * 50, "很长的名目" * 16], ids=range(6)
 )
-def test_no_run_of_signs_and_no_label_leaves_the_page(long: str, size: str) -> None:
+def test_long_symbol_runs_and_labels_stay_within_margins(long: str, size: str) -> None:
     columns = [("说明", "text"), ("内容", "text")]
     pieces = (
         documents.lead(long),

@@ -10,8 +10,8 @@ import pytest
 
 from makers import conditions
 from makers.council import Council
-from makers.neighbours import exchanged
-from makers.oversight import Watched
+from makers.neighbours import create_partner_and_need
+from makers.oversight import SupervisionScenario
 from makers.pictures import picture
 from makers.projects import SUPERVISOR, Works
 from makers.proposals import TEXT, Story
@@ -31,7 +31,7 @@ from micro_projects.web.optimistic_lock import CHANGED, SHOWN
 from micro_projects.web.transactions import begin_write
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
-TOLD = "和您看到的不一样了"
+STALE_MESSAGE = "和您看到的不一样了"
 
 
 @pytest.fixture
@@ -44,16 +44,16 @@ def story(inside, clock, founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def told_then_done(visits: Visits, who: str, old, end: str, **typed):
+def assert_stale_then_resubmit(visits: Visits, who: str, old, end: str, **typed):
     """The old page's press is refused in words; the page that says so does it."""
     conflict_page = visits.presses(who, old, end, 409, **typed)
-    assert TOLD in conflict_page.text
+    assert STALE_MESSAGE in conflict_page.text
     assert "请修改以下内容" not in conflict_page.text
     return visits.presses(who, conflict_page, end, **typed)
 
 
 @pytest.mark.each_database
-def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock, founded, visits) -> None:
+def test_signing_minutes_corrected_since_page_load_is_refused(inside, clock, founded, visits) -> None:
     council = Council(inside, clock, founded)
     council.convene("楼道堆物")
     council.open()
@@ -64,7 +64,7 @@ def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock,
         minutes_actions.suggest(council.member(3), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
     conflict_page = visits.presses("moderator", old, "/sign", 409)
-    assert TOLD in conflict_page.text
+    assert STALE_MESSAGE in conflict_page.text
     assert "五分钟" in conflict_page.text
     assert not any(line.at for line in sessions.sign_lines(council.session.id))
     visits.presses("moderator", conflict_page, "/sign")
@@ -84,26 +84,26 @@ def amended(story: Story, proposal, title: str = "座椅和凉亭") -> None:
         ("worker1", "risk", "/confirm", {}),
     ],
 )
-def test_a_word_on_one_text_is_not_kept_for_the_next(story, visits, who, page, end, typed) -> None:
+def test_form_on_proposal_amended_since_page_load_is_refused(story, visits, who, page, end, typed) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
     amended(story, proposal, "座椅")
     old = visits.opens(who, f"/proposals/{proposal.code}/{page}")
     amended(story, proposal)
-    told_then_done(visits, who, old, end or page, **typed)
+    assert_stale_then_resubmit(visits, who, old, end or page, **typed)
 
 
-def test_a_risk_is_assessed_of_the_text_that_was_read(story, visits) -> None:
+def test_risk_assessment_of_since_amended_proposal_is_refused(story, visits) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now, ["risk"])
     old = visits.opens("worker1", f"/proposals/{proposal.code}/risk/assess")
     amended(story, proposal)
-    told_then_done(visits, "worker1", old, "/assess")
+    assert_stale_then_resubmit(visits, "worker1", old, "/assess")
 
 
-def test_a_form_given_back_for_a_mistake_is_still_about_what_it_was(story, visits) -> None:
+def test_form_redisplayed_after_error_keeps_original_version_token(story, visits) -> None:
     proposal = story.deliberating()
     old = visits.opens("officer", f"/proposals/{proposal.code}/opinion/price")
     amended(story, proposal)
@@ -116,19 +116,19 @@ def corrected(story: Story, proposal, **words: str) -> None:
         version_actions.correct(story.as_("resident01"), proposal, replace(TEXT, **words), now)
 
 
-def test_nobody_seconds_what_was_written_anew_since_they_read_it(story, visits) -> None:
+def test_seconding_proposal_edited_since_page_load_is_refused(story, visits) -> None:
     proposal = story.submitted()
     at = f"/proposals/{proposal.code}"
     old, tab = visits.opens("resident09", at), visits.opens("resident01", f"{at}/correct")
     corrected(story, proposal, title="把花园改成停车位")
-    assert TOLD in visits.presses("resident09", old, "/second", 409).text
+    assert STALE_MESSAGE in visits.presses("resident09", old, "/second", 409).text
     assert proposals.by_code(proposal.code).seconds == 0
-    told_then_done(visits, "resident01", tab, "/correct", title="花园里添座椅")
+    assert_stale_then_resubmit(visits, "resident01", tab, "/correct", title="花园里添座椅")
     visits.presses("resident09", at, "/second")
     assert proposals.by_code(proposal.code).seconds == 1
 
 
-def test_nor_does_a_worker_enter_a_second_for_it(story, visits) -> None:
+def test_assisted_seconding_of_since_edited_proposal_is_refused(story, visits) -> None:
     proposal = story.submitted()
     people = (story.as_(f"resident{n}").person_id for n in (11, 12, 13))
     first, other, third = (proposals.entry_of(person, proposal.place_id).code for person in people)
@@ -137,35 +137,35 @@ def test_nor_does_a_worker_enter_a_second_for_it(story, visits) -> None:
     name = persons.secret(story.as_("resident13").person_id, "name")
     sheet = visits.presses("worker1", f"/c/FT-LH/counter/seconds/{proposal.code}", proposal.code, names=name)
     corrected(story, proposal, title="把花园改成停车位")
-    told_then_done(visits, "worker1", asked, "/second-for", resident=first)
-    told_then_done(visits, "worker1", served, "/second")
-    told_then_done(visits, "worker1", sheet, proposal.code, enter="1", entry=third)
+    assert_stale_then_resubmit(visits, "worker1", asked, "/second-for", resident=first)
+    assert_stale_then_resubmit(visits, "worker1", served, "/second")
+    assert_stale_then_resubmit(visits, "worker1", sheet, proposal.code, enter="1", entry=third)
     db.session.expire_all()
     assert proposals.by_code(proposal.code).seconds == 3
 
 
-def test_a_screening_is_prepared_of_the_text_that_was_read(story, visits) -> None:
+def test_screening_preparation_of_since_edited_proposal_is_refused(story, visits) -> None:
     proposal = story.seconded()
     old = visits.opens("worker1", f"/proposals/{proposal.code}/screening")
     corrected(story, proposal, title="把花园改成停车位")
-    told_then_done(visits, "worker1", old, "/prepare", note="看过现场，没有不合条款的地方。")
+    assert_stale_then_resubmit(visits, "worker1", old, "/prepare", note="看过现场，没有不合条款的地方。")
 
 
-def test_what_is_submitted_is_what_was_shown_and_so_is_what_is_seconded_there(story, visits) -> None:
+def test_stale_submit_page_can_neither_submit_nor_second(story, visits) -> None:
     other = story.submitted()
     at = f"/proposals/{story.draft(who='resident09').code}"
     old = visits.presses("resident09", f"{at}/edit", "/edit", go_on="1")
     corrected(story, other, wish="改成停车位，装两张座椅。")
-    assert TOLD in visits.presses("resident09", old, "/second", 409).text
+    assert STALE_MESSAGE in visits.presses("resident09", old, "/second", 409).text
     visits.presses("resident09", f"{at}/submit", "/second")
     visits.presses("resident09", f"{at}/edit", "/edit", title="另一个标签页里写的", go_on="1")
     conflict_page = visits.presses("resident09", old, "/submit", 409)
-    assert TOLD in conflict_page.text
+    assert STALE_MESSAGE in conflict_page.text
     assert "另一个标签页里写的" in conflict_page.text
     assert visits.presses("resident09", conflict_page, "/submit").path.endswith("/receipt")
 
 
-def test_a_program_that_names_no_page_means_what_is_there(story, visits) -> None:
+def test_post_without_version_token_applies_to_current_version(story, visits) -> None:
     proposal = story.submitted()
     corrected(story, proposal, title="花园里添座椅")
     assert visits.sends("resident09", f"/proposals/{proposal.code}/second") == f"/proposals/{proposal.code}"
@@ -180,19 +180,19 @@ def handed_in_again(works: Works, by: str) -> None:
     works.delivered(1)
 
 
-def test_a_look_at_one_delivery_does_not_pass_the_next(inside, clock, founded, visits) -> None:
+def test_stale_inspection_form_cannot_pass_redelivered_milestone(inside, clock, founded, visits) -> None:
     works = Works(inside, clock, founded)
     works.begin()
     works.oversee()
     works.to_execution().delivered(1)
     old = visits.opens(SUPERVISOR, f"/projects/{works.code}/milestones/1/inspect")
     handed_in_again(works, SUPERVISOR)
-    told_then_done(visits, SUPERVISOR, old, "/inspect", passed="yes")
+    assert_stale_then_resubmit(visits, SUPERVISOR, old, "/inspect", passed="yes")
     assert projects.milestone(works.project.id, 1).state == "inspected"
 
 
-def test_nor_when_a_phone_sends_it_days_later(inside, clock, founded, visits) -> None:
-    works = Watched(inside, clock, founded)
+def test_delayed_phone_inspection_cannot_pass_redelivered_milestone(inside, clock, founded, visits) -> None:
+    works = SupervisionScenario(inside, clock, founded)
     works.begin()
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     first, other = works.seated()[:2]
@@ -213,7 +213,7 @@ def test_nor_when_a_phone_sends_it_days_later(inside, clock, founded, visits) ->
     assert projects.milestone(works.project.id, 1).state == "inspected"
 
 
-def test_answer_and_report_are_of_the_draft_that_was_read(inside, clock, founded, visits) -> None:
+def test_audit_response_and_report_on_replaced_draft_are_refused(inside, clock, founded, visits) -> None:
     today = clock.now().date()
     days = {"since": -300, "until": 0, "ends": 60}
     opened = {name: (today + timedelta(days=n)).isoformat() for name, n in days.items()}
@@ -224,33 +224,31 @@ def test_answer_and_report_are_of_the_draft_that_was_read(inside, clock, founded
     old, auditors = visits.opens("officer", at), visits.opens("auditor", at)
     visits.sends("auditor", f"{at}/resume")
     visits.sends("auditor", f"{at}/hear", draft="两份合同是拆分的")
-    told_then_done(visits, "officer", old, "/respond", text="没有意见")
-    assert TOLD in visits.presses("auditor", auditors, "/report", 409).text
-    assert TOLD in visits.presses("auditor", auditors, "/resume", 409).text
+    assert_stale_then_resubmit(visits, "officer", old, "/respond", text="没有意见")
+    assert STALE_MESSAGE in visits.presses("auditor", auditors, "/report", 409).text
+    assert STALE_MESSAGE in visits.presses("auditor", auditors, "/resume", 409).text
     mistaken = visits.presses("auditor", auditors, "/report", 422, report="")
     assert "两份合同是拆分的" in mistaken.text
     assert "正在审计" in visits.presses("auditor", mistaken, "/resume").text  # its other forms are new
 
 
-def test_a_finding_is_not_answered_again_by_who_has_not_read_why_it_was_sent_back(
-    inside, clock, founded, visits
-) -> None:
-    works = Watched(inside, clock, founded)
+def test_stale_answer_to_finding_sent_back_meanwhile_is_refused(inside, clock, founded, visits) -> None:
+    works = SupervisionScenario(inside, clock, founded)
     works.begin()
     finding = works.drawn().found()
     old = visits.opens("officer", f"/findings/{finding.code}")
     works.answered(finding)
     with begin_write() as now:
         finding_actions.send_back(works.as_(works.seated()[0]), finding, "还是松的", now)
-    told_then_done(visits, "officer", old, "/answer", text="已经拧紧")
+    assert_stale_then_resubmit(visits, "officer", old, "/answer", text="已经拧紧")
 
 
-def test_a_need_is_rated_as_it_was_done_when_the_page_was_read(founded, visits) -> None:
-    exchanged()
+def test_stale_rating_of_need_completed_again_is_refused(founded, visits) -> None:
+    create_partner_and_need()
     at = f"/needs/{db.session.scalar(db.select(Need)).code}"
     visits.sends("contractor4", f"{at}/finish", text="理过了")
     old = visits.opens("resident30", at)
     visits.sends("worker1", f"{at}/reply", done="0")
     visits.sends("contractor4", f"{at}/take")
     visits.sends("contractor4", f"{at}/finish", text="今天又去了一次")
-    told_then_done(visits, "resident30", old, "/reply", done="0")
+    assert_stale_then_resubmit(visits, "resident30", old, "/reply", done="0")

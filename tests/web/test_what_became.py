@@ -12,13 +12,13 @@ from sqlalchemy.exc import OperationalError
 from makers.pictures import picture
 from makers.visits import Visits
 from micro_projects.community.files import storage
-from micro_projects.community.files.preparing import prepare_photo, taken
-from micro_projects.db.postgresql import Unanswered
+from micro_projects.community.files.preparing import discard_on_failure, prepare_photo
+from micro_projects.db.postgresql import CommitOutcomeUnknown
 from micro_projects.kernel import base32
 from micro_projects.neighbourhood.service_requests import visiting
 from micro_projects.web.transactions import begin_write
 
-LOST = OperationalError("COMMIT", {}, Unanswered())
+LOST = OperationalError("COMMIT", {}, CommitOutcomeUnknown())
 
 
 def page(app: Flask, error: Exception) -> str:
@@ -28,7 +28,7 @@ def page(app: Flask, error: Exception) -> str:
 
 @pytest.mark.founded
 @pytest.mark.logs_errors
-def test_the_page_after_an_act(inside: Flask) -> None:
+def test_error_page_says_whether_change_was_saved_or_unknown(inside: Flask) -> None:
     inside.testing = False
     with inside.test_request_context("/"):
         assert "什么也没有改动" in page(inside, RuntimeError())
@@ -44,7 +44,7 @@ def test_the_page_after_an_act(inside: Flask) -> None:
 
 @pytest.mark.founded
 @pytest.mark.logs_errors
-def test_a_report_that_was_only_counted_is_not_said_to_be_saved(inside: Flask) -> None:
+def test_error_page_does_not_call_rate_limit_write_a_saved_change(inside: Flask) -> None:
     inside.testing = False
     with inside.test_request_context("/"):
         visiting.count_report("192.0.2.1")
@@ -52,10 +52,12 @@ def test_a_report_that_was_only_counted_is_not_said_to_be_saved(inside: Flask) -
 
 
 @pytest.mark.parametrize(("error", "stays"), [(RuntimeError(), False), (LOST, True)])
-def test_a_photo_stays_when_a_row_may_name_it(inside: Flask, error: Exception, stays: bool) -> None:
+def test_uploaded_photo_is_kept_when_commit_may_have_succeeded(
+    inside: Flask, error: Exception, stays: bool
+) -> None:
     with inside.test_request_context("/"):
         photo = prepare_photo(BytesIO(picture()))
-        with pytest.raises(type(error)), taken(photo):
+        with pytest.raises(type(error)), discard_on_failure(photo):
             raise error
         assert storage.folder(photo.token).exists() is stays
 
@@ -71,7 +73,7 @@ def test_a_photo_stays_when_a_row_may_name_it(inside: Flask, error: Exception, s
         ("/account/phone", {"national_id": "NEW0000001", "phone": "13800000051"}),
     ],
 )
-def test_a_wrong_try_is_not_said_to_be_saved(
+def test_error_page_does_not_call_failed_attempt_a_saved_change(
     inside, clock, founded, path: str, typed: dict[str, str]
 ) -> None:
     def fail(_app: Flask, template: Template, **_: object) -> None:

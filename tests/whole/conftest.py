@@ -28,5 +28,5 @@ def clock(request: pytest.FixtureRequest, run_folder: Path) -> ManualClock:
 
     if request.node.get_closest_marker("seeded"):
         request.getfixturevalue("database_url")
-        return ManualClock(seed.left(run_folder))
+        return ManualClock(seed.current_time(run_folder))
     return ManualClock(START)

@@ -80,7 +80,7 @@ def _target(func: ast.expr, modules: dict[str, str]) -> Iterator[str]:
         yield modules[func.id]
 
 
-def _asks(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[str] = frozenset()) -> bool:
+def _calls_permit(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[str] = frozenset()) -> bool:
     """Whether a function calls `permit`, itself or through one of its own file."""
     file, _, own = name.partition(" ")
     top = parsed((PACKAGE / file).relative_to(ROOT)).body
@@ -89,22 +89,26 @@ def _asks(name: str, known: dict[str, ast.FunctionDef], seen: frozenset[str] = f
         called = getattr(node.func, "id", "") if isinstance(node, ast.Call) else ""
         if called == "permit":
             return True
-        if called in here and called not in seen and _asks(f"{file} {called}", known, seen | {own, called}):
+        if (
+            called in here
+            and called not in seen
+            and _calls_permit(f"{file} {called}", known, seen | {own, called})
+        ):
             return True
     return False
 
 
-def test_every_act_asks_who_may() -> None:
+def test_every_externally_called_action_checks_permission() -> None:
     known = actions()
     assert len(known) > 40
     outside = called_from_outside() & set(known)
     assert len(outside) > 20
-    silent = {name for name in outside if not _asks(name, known)}
+    silent = {name for name in outside if not _calls_permit(name, known)}
     assert silent - set(WITHOUT) == set(), "call permit(by, …) first, or say above why not"
     assert set(WITHOUT) - silent == set(), "these ask now, or are not called: take their line away"
 
 
-def test_the_acts_asked_for_are_in_a_table() -> None:
+def test_every_permission_name_used_is_declared() -> None:
     """What `permit` and `may` name as text is in some package's access.ACTS."""
     from micro_projects import registry
 

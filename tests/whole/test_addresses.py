@@ -19,7 +19,9 @@ _LAST = re.compile(r"\d+(?=\D*$)")
 
 
 @pytest.mark.parametrize("login", ["", "worker1", "officer", "auditor"])
-def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_odd_ids_and_page_keys_never_cause_server_error(
+    app: Flask, login: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Every other key is tried where the first one was read: elsewhere the page is the same."""
     read: list[str] = []
     get = ImmutableMultiDict.get
@@ -55,7 +57,7 @@ def test_no_number_is_a_fault(app: Flask, login: str, monkeypatch: pytest.Monkey
 
 
 @pytest.mark.parametrize("number", ["2147483648", "9" * 40])
-def test_a_number_too_large_for_any_table_is_a_missing_page(app: Flask, number: str) -> None:
+def test_oversized_id_in_url_returns_404(app: Flask, number: str) -> None:
     client = app.test_client()
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     for path in (
@@ -68,7 +70,7 @@ def test_a_number_too_large_for_any_table_is_a_missing_page(app: Flask, number: 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_what_a_database_cannot_hold_is_no_fault(app: Flask) -> None:
+def test_nul_and_out_of_range_url_values_cause_no_server_error(app: Flask) -> None:
     expected = {
         "/proposals/%00": 404,
         "/c/FT%00LH": 404,
@@ -82,7 +84,7 @@ def test_what_a_database_cannot_hold_is_no_fault(app: Flask) -> None:
     assert {path: client.get(path).status_code for path in expected} == expected
 
 
-def test_a_kept_file_under_no_token_is_gone(app: Flask) -> None:
+def test_invalid_upload_token_returns_409(app: Flask) -> None:
     client = app.test_client()
     client.post("/sign-in", data={"login": "admin", "password": PASSWORD, "next": ""})
     assert client.post("/people/add/confirm", data={"token": "长" * 300}).status_code == 409
@@ -103,7 +105,7 @@ def test_another_host_is_refused(app: Flask) -> None:
         "/\t/x",
     ],
 )
-def test_nobody_is_sent_elsewhere(app: Flask, away: str) -> None:
+def test_next_parameter_cannot_redirect_off_site(app: Flask, away: str) -> None:
     client = app.test_client()
     signed = client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": away})
     chosen = client.post("/preferences", data={"language": "en", "next": away})

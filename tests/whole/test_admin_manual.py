@@ -7,7 +7,7 @@ import click
 import pytest
 
 from config import Settings
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from support.code import ROOT
 
 DOCS = ROOT / "docs"
@@ -28,7 +28,7 @@ def test_every_command_and_option_is_documented():
     documented = {
         re.sub(r" [A-Z]+", "", usage): set(re.findall(r"`(-[\w-]+)", flags)) for usage, flags in rows
     }
-    actual = dict(list_commands(attach()))
+    actual = dict(list_commands(register_commands()))
     assert set(documented) == set(actual)
     for name in set(actual) - PARSE_THEIR_OWN_ARGUMENTS:
         assert documented[name] == actual[name], name
@@ -41,7 +41,7 @@ def test_every_setting_is_documented():
 
 
 @pytest.mark.parametrize("name", ["install", "first-setup", "rehearsal"])
-def test_the_chinese_page_gives_the_same_commands(name):
+def test_chinese_and_english_manuals_give_same_commands(name):
     english, chinese = (
         re.findall(r"```sh\n(.*?)```", (DOCS / "admin" / f"{name}{suffix}").read_text(), re.S)
         for suffix in (".md", ".zh-CN.md")

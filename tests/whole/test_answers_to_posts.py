@@ -12,14 +12,14 @@ from flask import Flask
 from support.sent_again import LISTED
 
 
-def test_every_other_form_leads_on(app: Flask) -> None:
+def test_every_post_view_redirects_unless_listed(app: Flask) -> None:
     posts = {r.endpoint for r in app.url_map.iter_rules() if "POST" in (r.methods or ())}
     posts = {name for name in posts if not name.startswith("api_v1.")}  # JSON, not forms
-    stay = {name for name in posts if not leads_on(app.view_functions[name], 3, set())}
+    stay = {name for name in posts if not redirects(app.view_functions[name], 3, set())}
     assert stay == set(LISTED)
 
 
-def leads_on(view: Any, depth: int, seen: set[Any]) -> bool:
+def redirects(view: Any, depth: int, seen: set[Any]) -> bool:
     """Whether a view, or a function of pages that it calls, redirects."""
     view = inspect.unwrap(view)
     if view in seen:
@@ -30,21 +30,22 @@ def leads_on(view: Any, depth: int, seen: set[Any]) -> bool:
     names = {f.id for f in called if isinstance(f, ast.Name)}
     parts = {f.attr for f in called if isinstance(f, ast.Attribute)}
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
-    if names & {"redirect", "leave_for"} or any(map(_goes_on, ast.walk(tree))):
+    if names & {"redirect", "leave_for"} or any(map(_is_redirecting_form_handler, ast.walk(tree))):
         return True
     return depth > 0 and any(
-        leads_on(function, depth - 1, seen) for function in _called(view, names, parts, modules)
+        redirects(function, depth - 1, seen)
+        for function in _find_called_functions(view, names, parts, modules)
     )
 
 
-def _goes_on(node: ast.AST) -> bool:
+def _is_redirecting_form_handler(node: ast.AST) -> bool:
     """`handle_form`, unless what comes then is a page."""
     if not (isinstance(node, ast.Call) and ast.unparse(node.func) == "handle_form"):
         return False
     return "make_response" not in ast.unparse(node.args[3])
 
 
-def _called(view: Any, names: set[str], parts: set[str], modules: set[str]) -> list[Any]:
+def _find_called_functions(view: Any, names: set[str], parts: set[str], modules: set[str]) -> list[Any]:
     known = view.__globals__
     found = [known[name] for name in names if inspect.isfunction(known.get(name))]
     for module in (known[name] for name in modules if inspect.ismodule(known.get(name))):

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal.models import Proposal
 pytestmark = pytest.mark.database_specific
 
 
-def test_built_once_asked_often(inside):
+def test_cached_statement_is_built_once_and_bound_per_call(inside):
     built = []
 
     @built_once
@@ -40,13 +40,13 @@ def test_built_once_asked_often(inside):
     ("path", "found"),
     [("", True), ("a_", True), ("a%", False), ("A_", False), ("a_b/", True), ("a_b/c", False)],
 )
-def test_every_character_means_itself(inside, path, found):
+def test_prefix_match_treats_like_wildcards_literally(inside, path, found):
     below = built_once(lambda path: select(starts_with(literal("a_b/"), path)))
     assert bool(db.session.scalar(*below(path))) is found
 
 
 @pytest.mark.each_database
-def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
+def test_actors_with_same_roles_share_statement_but_not_values(inside):
     built = []
 
     @built_once
@@ -67,7 +67,7 @@ def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
 
 
 @pytest.mark.each_database
-def test_paths_are_bound_and_keywords_are_looked_at(inside):
+def test_statement_is_cached_per_path_count_and_keyword_value(inside):
     built = []
 
     @built_once
@@ -82,7 +82,7 @@ def test_paths_are_bound_and_keywords_are_looked_at(inside):
     assert built == [(1, False), (2, False), (1, True)]
 
 
-def test_every_instant_is_bound_as_one(inside):
+def test_datetime_parameters_of_cached_statements_are_bound_as_utc(inside):
     """A parameter has the type of what it is compared with. Without one, SQLite would get local time for UTC."""
     code = built_once(select).__code__
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("micro_projects.")]
@@ -112,7 +112,7 @@ def test_every_instant_is_bound_as_one(inside):
     assert not untyped
 
 
-def at_once(work, threads=8):
+def run_in_threads(work, threads=8):
     """What each of several threads gets that begin together, and that Python turns between as often as it can."""
     together, usual = Barrier(threads), sys.getswitchinterval()
 
@@ -128,22 +128,22 @@ def at_once(work, threads=8):
         sys.setswitchinterval(usual)
 
 
-def test_threads_that_name_a_part_for_the_first_time_together_mean_one_row():
+def test_concurrent_get_alias_calls_return_same_object():
     for number in range(60):
-        aliases = at_once(partial(get_alias, Proposal, f"first named {number}"))
+        aliases = run_in_threads(partial(get_alias, Proposal, f"first named {number}"))
         assert all(alias is get_alias(Proposal, f"first named {number}") for alias in aliases)
 
 
-def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_not_the_tables():
+def test_concurrent_first_use_of_alias_resolves_its_own_columns():
     """Any alias that is shared: also those within a statement that is built once, and SQLAlchemy's own."""
     *_, last = Proposal.__table__.c
     for _ in range(60):
         alias = Proposal.__table__.alias("other")
         own = alias.c[last.name]
-        assert all(column is own for column in at_once(partial(alias.corresponding_column, last)))
+        assert all(column is own for column in run_in_threads(partial(alias.corresponding_column, last)))
 
 
-def test_a_statement_that_is_narrowed_while_another_thread_first_asks_it_stays_another_one(inside):
+def test_adding_filter_during_concurrent_first_execution_keeps_queries_distinct(inside):
     """Wherever Python may turn to the other thread: after each call of a built-in function."""
     subquery = select(literal(1).label("n")).subquery()
     nothing = subquery.c.n > 1

@@ -12,7 +12,7 @@ from cryptography.exceptions import InvalidTag
 from flask import Flask
 
 from makers.neighbours import COUNSEL, MEDIATOR, OTHER, PARTY, SECRETS
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
 from micro_projects.community.people.vault import Vault
@@ -41,7 +41,7 @@ def signed_in(app: Flask, login: str):  # type: ignore[no-untyped-def]
     return client
 
 
-def told(body: bytes) -> list[str]:
+def find_secrets(body: bytes) -> list[str]:
     """The secrets in an answer, packed or not."""
     parts = [body]
     if body.startswith(b"PK"):
@@ -56,7 +56,7 @@ def tokens() -> tuple[str, str]:
     ).one()
 
 
-def test_whoever_holds_every_office_finds_nothing_on_any_page(app: Flask, founded: Founded) -> None:
+def test_user_with_every_role_sees_no_mediation_content(app: Flask, founded: Founded) -> None:
     """One who is administrator, auditor, officer, worker and mediator at once, in the whole district."""
     with app.app_context(), begin_write() as now:
         person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
@@ -70,7 +70,7 @@ def test_whoever_holds_every_office_finds_nothing_on_any_page(app: Flask, founde
     for path in [*(address.path for address in addresses(app) if address.path), *searched]:
         answer = client.get(path)
         walked += answer.status_code == 200
-        if told(answer.data) and not path.startswith("/search"):
+        if find_secrets(answer.data) and not path.startswith("/search"):
             found.append(path)
         if path.startswith("/search"):
             assert mediation.encode() not in answer.data
@@ -101,22 +101,22 @@ def test_whoever_holds_every_office_finds_nothing_on_any_page(app: Flask, founde
         assert client.post(f"/mediations/{mediation}/{act_}", data=sent).status_code == 404
 
 
-def test_those_concerned_read_it(app: Flask) -> None:
+def test_parties_mediator_and_counsel_can_read_their_cases(app: Flask) -> None:
     with app.app_context():
         mediation, question = tokens()
     for login in (PARTY, OTHER, MEDIATOR):
-        assert told(signed_in(app, login).get(f"/mediations/{mediation}").data) == list(SECRETS[:2])
+        assert find_secrets(signed_in(app, login).get(f"/mediations/{mediation}").data) == list(SECRETS[:2])
     for login in (PARTY, COUNSEL):
         answer = signed_in(app, login).get(f"/legal/{question}")
-        assert told(answer.data) == [SECRETS[2]]
+        assert find_secrets(answer.data) == [SECRETS[2]]
         assert answer.headers["Cache-Control"] == "no-store"
 
 
-def test_the_database_without_its_key_tells_neither_what_nor_who(app: Flask) -> None:
+def test_database_without_key_reveals_no_mediation_content_or_parties(app: Flask) -> None:
     with app.app_context():
         file = Path(str(db.engine.url.database))
         kept = b"".join(part.read_bytes() for part in file.parent.glob(f"{file.name}*") if part.is_file())
-        assert not told(kept)
+        assert not find_secrets(kept)
         for table in CONFIDENTIAL:
             led = {key.column.table.name for column in table.__table__.columns for key in column.foreign_keys}
             assert led <= {"place", "mediation"}
@@ -126,8 +126,8 @@ def test_the_database_without_its_key_tells_neither_what_nor_who(app: Flask) -> 
         assert case.key is not None
         with pytest.raises(InvalidTag):
             Vault(os.urandom(32)).open(case.key, "mediation", part.person)
-        acts = db.select(JournalEntry).where(
-            JournalEntry.act.startswith("mediation.") | JournalEntry.act.startswith("legal.")
+        acts = db.select(AuditEntry).where(
+            AuditEntry.act.startswith("mediation.") | AuditEntry.act.startswith("legal.")
         )
         rows = db.session.scalars(acts).all()
         assert len(rows) >= 5

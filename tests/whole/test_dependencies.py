@@ -13,7 +13,7 @@ def read_lock(name):
     return re.findall(r"^([a-z0-9-]+)\S*==(\S+)", (ROOT / "requirements" / name).read_text(), re.M)
 
 
-def test_the_wheel_admits_the_locked_versions_and_later_fixes():
+def test_wheel_ranges_allow_locked_versions_and_later_patches():
     declared = [Requirement(line) for line in ProjectMetadata(str(ROOT), PluginManager()).core.dependencies]
     ranges = {requirement.name: requirement.specifier for requirement in declared}
     locked = [(name, version) for name, version in read_lock("run.txt") if name in ranges]
@@ -28,7 +28,7 @@ def test_no_discontinued_package_is_locked():
     assert not {"pi-heif"} & {name for name, _ in read_lock("test.txt")}
 
 
-def test_the_lists_that_share_an_environment_agree():
+def test_docs_and_test_lock_files_pin_same_versions():
     tested, documentation = read_lock("test.txt"), read_lock("docs.txt")
     names = {name for name, _ in tested}
     assert {pin for pin in documentation if pin[0] in names} <= set(tested)

@@ -33,12 +33,12 @@ def schema(code: str) -> dict[str, Any]:
     return loaded
 
 
-def test_each_kind_has_its_schema_and_each_schema_its_kind() -> None:
+def test_disclosure_kinds_and_schemas_match_one_to_one() -> None:
     assert len(CODES) == len(set(CODES))
     assert {path.stem for path in SCHEMAS.glob("*.json")} == {*CODES, *FORMS}
 
 
-def test_a_kind_no_package_lists_is_a_mistake() -> None:
+def test_unknown_or_duplicate_disclosure_kind_raises() -> None:
     kinds = Kinds()
     kinds.register(DisclosureKind("a.b", "甲", "乙", "x"))
     assert kinds["a.b"].name == "甲"
@@ -48,27 +48,27 @@ def test_a_kind_no_package_lists_is_a_mistake() -> None:
         kinds.register(DisclosureKind("a.b", "丙", "乙", "x"))
 
 
-def objects(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
+def walk_subschemas(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
     """Every schema inside one, with the property it is of."""
     if isinstance(node, list):
         for item in node:
-            yield from objects(item, key)
+            yield from walk_subschemas(item, key)
     elif isinstance(node, dict):
         yield key, node
         for word, inner in node.items():
             if word in ("properties", "$defs"):
                 for name, subschema in inner.items():
-                    yield from objects(subschema, name if word == "properties" else "")
+                    yield from walk_subschemas(subschema, name if word == "properties" else "")
             elif word in ("items", "oneOf", "anyOf", "additionalProperties"):
-                yield from objects(inner, key)
+                yield from walk_subschemas(inner, key)
 
 
 @pytest.mark.parametrize("code", [*CODES, *FORMS])
-def test_a_schema_is_sound_closed_and_speaks_both_languages(code: str) -> None:
+def test_schema_is_valid_closed_and_bilingual(code: str) -> None:
     root = schema(code)
     jsonschema_rs.meta.validate(root)
     assert root["$id"] == f"urn:micro-projects:schema:{code}"
-    for _key, subschema in objects(root):
+    for _key, subschema in walk_subschemas(root):
         if "properties" in subschema:
             assert subschema.get("additionalProperties") is False, subschema.get("title")
             assert set(subschema.get("required", ())) <= set(subschema["properties"])
@@ -83,7 +83,7 @@ def test_a_schema_is_sound_closed_and_speaks_both_languages(code: str) -> None:
                 assert re.search("[\u4e00-\u9fff].* / .*[A-Za-z]", text), text
 
 
-def test_each_key_and_code_has_a_word_on_the_pages() -> None:
+def test_every_schema_key_and_code_has_display_label() -> None:
     silent = set()
     labels = Codes()
     for module in modules("disclosures"):
@@ -91,7 +91,7 @@ def test_each_key_and_code_has_a_word_on_the_pages() -> None:
             labels.register(key, table)
     for code in CODES:
         root = schema(code)
-        for key, subschema in objects(root):
+        for key, subschema in walk_subschemas(root):
             silent |= {
                 f"{code}: {name}" for name in subschema.get("properties", ()) if name not in {*LABELS, "part"}
             }
@@ -106,7 +106,7 @@ def test_each_key_and_code_has_a_word_on_the_pages() -> None:
     assert not silent
 
 
-def test_the_pages_in_docs_are_what_the_packages_list() -> None:
+def test_generated_disclosure_docs_are_up_to_date() -> None:
     pages = disclosures.pages()
     assert {path for path in pages if not path.exists() or path.read_text() != pages[path]} == set(), MAKE
     assert set((disclosures.REFERENCE / "disclosures").iterdir()) == set(pages) - {
@@ -114,13 +114,13 @@ def test_the_pages_in_docs_are_what_the_packages_list() -> None:
     }
 
 
-def test_the_schemas_know_every_field_of_a_proposal() -> None:
+def test_generated_proposal_schemas_are_up_to_date() -> None:
     schemas = disclosures.schemas()
     assert len(schemas) == 3
     assert [path.name for path, text in schemas.items() if path.read_text() != text] == [], MAKE
 
 
-def test_each_kind_is_written_where_it_is_made() -> None:
+def test_every_disclosure_kind_is_used_in_source() -> None:
     """By its code, or by the first word of one that is put together (``f"money.{act}"``)."""
     strings = set()
     for path in files(".py", under=("micro_projects",)):
@@ -137,7 +137,7 @@ def test_each_kind_is_written_where_it_is_made() -> None:
     assert not silent
 
 
-def test_each_step_is_disclosed_by_itself_or_by_another_kind() -> None:
+def test_every_proposal_and_project_transition_is_disclosed() -> None:
     for machine, module in ((PROPOSAL, proposal_steps), (PROJECT, project_steps)):
         stepped = proposal_steps.STEPPED if module is proposal_steps else project_steps.MOVED
         acts = {step.act for step in machine.steps}
@@ -146,7 +146,7 @@ def test_each_step_is_disclosed_by_itself_or_by_another_kind() -> None:
         assert set(module.TOLD_BY.values()) <= set(CODES)
 
 
-def test_a_schema_refuses_what_it_does_not_know() -> None:
+def test_schema_rejects_unknown_missing_and_mistyped_fields() -> None:
     good = {"reason": "换了承接单位", "resume_on": "2026-05-06"}
     assert not faults("project.suspend", good)
     assert faults("project.suspend", good | {"name": "张三丰"})
@@ -154,11 +154,11 @@ def test_a_schema_refuses_what_it_does_not_know() -> None:
     assert faults("money.open", {"cycle": "FT-LH-2026", "postings": [{"fen": "3"}]})
 
 
-def test_the_pages_in_docs_never_take_the_english_of_a_button() -> None:
+def test_generated_docs_do_not_use_button_translations() -> None:
     translations = disclosures.english()
     assert (translations["更正"], translations["不同意"]) == ("Correction", "Disagree")
 
 
 @pytest.mark.parametrize("kind", ["committee.set", "partner.signed"])
-def test_the_first_day_after_a_term_is_not_called_its_last(kind: str) -> None:
+def test_term_end_label_says_date_is_exclusive(kind: str) -> None:
     assert "当天不再有效" in LABELS_AT[kind]["until_on"]

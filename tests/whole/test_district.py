@@ -16,7 +16,7 @@ from support.databases import Databases
 pytestmark = pytest.mark.played
 
 
-def test_a_district_filled_in_bulk_is_whole_and_signed(
+def test_benchmark_district_passes_doctor_and_is_signed(
     databases: Databases, run_folder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.syspath_prepend(str(ROOT / "benchmarks"))

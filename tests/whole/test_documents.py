@@ -10,7 +10,7 @@ DECISIONS = ROOT / "docs" / "decisions"
 
 
 @pytest.mark.parametrize("name", ["run", "test"])
-def test_each_dependency_has_its_line(name: str) -> None:
+def test_every_dependency_is_documented(name: str) -> None:
     wanted = re.findall(r"^[a-z0-9][a-z0-9-]*", (ROOT / "requirements" / f"{name}.in").read_text(), re.M)
     page = (DECISIONS / "dependencies.md").read_text()
     section = page.split("\n## ")[1 if name == "run" else 2]
@@ -18,12 +18,12 @@ def test_each_dependency_has_its_line(name: str) -> None:
     assert sorted(lines) == sorted(wanted)
 
 
-def test_each_decision_is_listed() -> None:
+def test_every_decision_record_is_in_index() -> None:
     listed = set(re.findall(r"\]\(([a-z0-9-]+\.md)\)", (DECISIONS / "README.md").read_text()))
     assert listed == {path.name for path in DECISIONS.glob("*.md")} - {"README.md"}
 
 
-def test_links_between_documents_lead_somewhere() -> None:
+def test_documentation_has_no_broken_relative_links() -> None:
     broken = []
     for page in [*ROOT.glob("*.md"), *(ROOT / "docs").rglob("*.md"), *(ROOT / "benchmarks").glob("*.md")]:
         for target in re.findall(r"\]\(([^)#:\s]+)(?:#[^)]*)?\)", page.read_text()):
@@ -32,7 +32,7 @@ def test_links_between_documents_lead_somewhere() -> None:
     assert not broken
 
 
-def test_every_module_that_a_page_or_comment_names_is_there() -> None:
+def test_modules_named_in_docs_and_comments_exist() -> None:
     """``codes/typing.py`` stands for any path that ends so."""
     ends = {"/".join(path.parts[start:]) for path in tracked() for start in range(len(path.parts))}
     pages = [path for path in tracked() if path.suffix == ".md" and path.parts[0] != "tests"]

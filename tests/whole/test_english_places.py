@@ -24,7 +24,7 @@ READERS = ("worker1", "resident01", "admin", "finance", "officer", "moderator", 
 OWN = ("/desk", "/account", "/account/data")
 
 
-def test_no_english_page_reads_a_places_chinese_name(app: Flask) -> None:
+def test_english_pages_do_not_show_chinese_area_names(app: Flask) -> None:
     with app.app_context(), begin_write():
         db.session.execute(update(Place).values(name=MARK + Place.name))
     clients = [app.test_client() for _ in READERS]

@@ -11,7 +11,7 @@ from support.client import Client
 pytestmark = [pytest.mark.seeded, pytest.mark.xdist_group("played")]
 
 
-def test_five_plain_links_with_what_is_open(client: Client) -> None:
+def test_community_page_links_to_five_service_areas(client: Client) -> None:
     page = client.get("/c/FT-LH").get_data(as_text=True)
     part = page.split("社区常用服务")[1].split("</dl>")[0]
     tiles = re.findall(r'<dt>(.+?)</dt><dd><a href="(.+?)">(.+?)</a>', part)

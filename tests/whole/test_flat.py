@@ -12,9 +12,9 @@ pytestmark = pytest.mark.seeded
 STEPS = 100
 
 
-def test_no_page_walks_through_a_cycles_proposals(app, database_url, monkeypatch):
+def test_page_query_cost_does_not_grow_with_proposal_count(app, database_url, monkeypatch):
     monkeypatch.syspath_prepend(str(ROOT / "benchmarks"))
-    from pages import ENDED, PAGES, in_bulk, more
+    from pages import ENDED, PAGES, add_proposals, in_bulk
 
     client, taken = app.test_client(), count()
     with app.app_context():
@@ -30,7 +30,7 @@ def test_no_page_walks_through_a_cycles_proposals(app, database_url, monkeypatch
         return (next(taken) - before) * STEPS
 
     def costs(proposals):
-        in_bulk(database_url, lambda connection: more(connection, proposals))
+        in_bulk(database_url, lambda connection: add_proposals(connection, proposals))
         return {name: cost(path) for name, path in (PAGES | ENDED).items()}
 
     few, many = costs(50), costs(2_000)

@@ -16,7 +16,7 @@ PAGE = '<!doctype html><html lang="zh-CN"><head><title>公示</title></head><bod
 
 
 @pytest.mark.each_database
-def test_databases_share_nothing(databases: Databases, database_kind: str) -> None:
+def test_fresh_databases_are_isolated(databases: Databases, database_kind: str) -> None:
     def fill(url: str) -> None:
         engine = create_engine(url)
         with engine.begin() as connection:
@@ -34,7 +34,7 @@ def test_databases_share_nothing(databases: Databases, database_kind: str) -> No
     assert counts == [2, 2]
 
 
-def test_the_network_is_out_of_reach() -> None:
+def test_external_network_access_is_blocked_in_tests() -> None:
     with pytest.raises(AssertionError, match="reached for the network"):
         socket.create_connection(("192.0.2.1", 80), timeout=1)
 
@@ -57,5 +57,5 @@ def test_the_network_is_out_of_reach() -> None:
         ("还差%(days)s天", "left in the text: %(days)s"),
     ],
 )
-def test_pages_are_inspected(body: str, said: str | None) -> None:
+def test_html_checker_reports_expected_problems(body: str, said: str | None) -> None:
     assert faults(PAGE.format(body), HEADERS) == ([said] if said else [])

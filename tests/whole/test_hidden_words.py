@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import ROLES
 from micro_projects.deliberation.conduct import queries, review_actions, review_queries
@@ -32,7 +32,7 @@ def hide_all(founded):
     """What was said, by its words; all of it reported and hidden."""
     hidden = {}
     for n, contribution in enumerate(db.session.scalars(select(Contribution)).all()):
-        content = review_queries.said(contribution.kind, contribution.said_id)
+        content = review_queries.get_contribution_text(contribution.kind, contribution.said_id)
         hidden[content.text] = contribution.kind, content.url
         if queries.hidden(contribution.kind, [contribution.said_id]):
             continue
@@ -58,7 +58,7 @@ def unpacked(body):
         return b"".join(unpacked(packed.read(name)) for name in packed.namelist())
 
 
-def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, founded, client):
+def test_officer_is_linked_to_every_log_part_quoting_hidden_content(app, founded, client):
     with app.app_context():
         hidden = [text.encode() for text in hide_all(founded) if text]
         parts = db.session.execute(select(ContentPart.index, ContentPart.name, ContentPart.body)).all()
@@ -67,7 +67,7 @@ def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, fo
         }
         officer = founded.actor("officer", app.extensions["clock"].now()).id
         pages = db.session.scalars(
-            select(Letter.url).where(Letter.person_id == officer, Letter.msgid == QUOTED)
+            select(Notification.url).where(Notification.person_id == officer, Notification.msgid == QUOTED)
         ).all()
     people = People(client).as_("officer")
     led = {found[0]: (int(found[1]), found[2]) for page in pages for found in LEADS.findall(people.get(page))}
@@ -78,7 +78,7 @@ def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, fo
     assert not [page for page in pages if LEADS.search(people.as_("resident01").get(page))]
 
 
-def test_whoever_holds_every_office_finds_them_nowhere(app, founded):
+def test_user_with_every_role_sees_hidden_content_on_no_page(app, founded):
     with app.app_context():
         hidden = hide_all(founded)
         with begin_write() as now:

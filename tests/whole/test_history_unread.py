@@ -18,7 +18,7 @@ pytestmark = pytest.mark.usefixtures("inside")
 FINANCE = Actor(1, "", (Holding("finance", 2, "QH/FT/"),), ())
 
 
-def plan(work: Callable[[], object]) -> str:
+def explain_queries(work: Callable[[], object]) -> str:
     """The steps of all that it asks, one a line."""
     asked = []
 
@@ -35,30 +35,30 @@ def plan(work: Callable[[], object]) -> str:
     )
 
 
-def test_the_clock_asks_no_project_that_is_over_for_its_evaluation(clock):
-    assert "ix_project_state" not in plan(lambda: clock_queries.to_begin(clock.now()))
+def test_evaluation_job_does_not_scan_finished_projects(clock):
+    assert "ix_project_state" not in explain_queries(lambda: clock_queries.to_begin(clock.now()))
 
 
-def test_finance_reads_neither_every_payments_posting_nor_others_lines():
-    assert "(act=?)" not in plan(lambda: desk_queries.to_order(FINANCE))
-    steps = plan(lambda: desk_queries.to_decide(FINANCE))
+def test_finance_tasks_do_not_scan_all_ledger_entries_or_bank_lines():
+    assert "(act=?)" not in explain_queries(lambda: desk_queries.to_order(FINANCE))
+    steps = explain_queries(lambda: desk_queries.to_decide(FINANCE))
     assert "SCAN bank_line" not in steps
     assert "(line_id=? AND undone_at=?)" in steps
 
 
-def test_the_sitemap_walks_through_no_keys():
-    steps = plan(sitemap_queries.filled)
+def test_sitemap_does_not_scan_subjects_or_notices():
+    steps = explain_queries(sitemap_queries.list_nonempty_parts)
     assert "SCAN subject" not in steps
     assert "SCAN notice" not in steps
 
 
-def test_the_flags_find_seconds_and_denied_lines_by_index(clock):
+def test_audit_flags_find_seconds_and_bank_lines_by_index(clock):
     window = flag_queries.Window(1, "FT-LH-2026", clock.now())
-    assert "SCAN journal" not in plan(lambda: flag_queries.counts(["QH/"], [window]))
-    steps = plan(lambda: money_queries.money(["QH/"], clock.now()))
+    assert "SCAN journal" not in explain_queries(lambda: flag_queries.counts(["QH/"], [window]))
+    steps = explain_queries(lambda: money_queries.load_financial_rows(["QH/"], clock.now()))
     assert steps.count("SCAN bank_line") == 1
 
 
-def test_the_flags_count_the_marks_of_a_round_without_sorting_them():
-    steps = plan(lambda: supervision.channels(["QH/"]))
+def test_audit_flags_count_voter_marks_without_sorting():
+    steps = explain_queries(lambda: supervision.channels(["QH/"]))
     assert "GROUP BY" not in steps.partition("UNION ALL")[0]

@@ -7,7 +7,7 @@ from micro_projects.kernel.hooks import Declaration
 from support.code import ROOT
 
 
-def test_every_declaration_is_documented_and_implemented(app):
+def test_every_hook_is_documented_and_implemented(app):
     declared = [
         hook
         for module in registry.modules("hookspecs")
@@ -22,7 +22,7 @@ def test_every_declaration_is_documented_and_implemented(app):
     assert {hook.name for hook in declared if not hook.functions} == {"proposal_refused", "result_adopted"}
 
 
-def test_the_examples_in_the_guide_are_in_the_files_they_name():
+def test_hook_guide_examples_match_source():
     guide = (ROOT / "docs/development/hooks.md").read_text(encoding="utf-8")
     examples = re.findall(r"```python\n# (\S+)\n(.*?)```", guide, re.S)
     assert len(examples) == guide.count("```python") > 0

@@ -10,7 +10,7 @@ from support.code import ROOT
 IMPORT = re.compile(r'{%-? (?:from|import) "([^"]+)"([^%]*)%}')
 
 
-def test_macros_are_given_the_context_exactly_where_they_name_something_of_it(app):
+def test_macros_are_imported_with_context_only_when_they_need_it(app):
     environment = app.jinja_env
 
     @cache

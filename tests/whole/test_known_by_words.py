@@ -36,23 +36,23 @@ from micro_projects.web.i18n.messages import AgendaDue, build_message
     ],
     ids=["supplement", "only over", "letter of an entry", "typed motion", "replaced firm", "as resolved"],
 )
-def test_words_that_stored_rows_are_found_by_are_as_they_were_stored(compared: str, stored: str) -> None:
+def test_message_ids_used_to_find_stored_rows_are_unchanged(compared: str, stored: str) -> None:
     assert compared == stored, "to reword it, find the rows by the old words too"
 
 
-def test_supplements_begin_as_the_guards_expect_and_notices_in_full_do_not() -> None:
+def test_only_supplementary_notices_start_with_prefix_triggers_expect() -> None:
     supplements = [*SUPPLEMENT.values(), *SUPPLEMENT_OF_SEVERAL.values()]
     results = [RESULT, IN_HOUSEHOLDS[RESULT], RESULT_COUNCIL, RESULT_WITH_OFFICE]
     every = [*supplements, D1_TEXT, D2_TEXT, D2_WITHOUT_VOTE, *results]
     assert [message for message in every if message.startswith(SUPPLEMENT_BEGINS)] == supplements
 
 
-def test_of_the_reasons_offered_for_leaving_the_roll_one_says_died_in_either_language(inside: Flask) -> None:
+def test_only_one_roll_removal_reason_matches_death_pattern_in_each_language(inside: Flask) -> None:
     assert [reason for reason in REASONS if DIED.fullmatch(reason)] == ["去世"]
     assert [reason for reason in REASONS if DIED.fullmatch(in_english(reason))] == ["去世"]
 
 
-def test_what_is_told_apart_after_translation_differs_in_english_too(inside: Flask) -> None:
+def test_messages_compared_after_translation_stay_distinct_in_english(inside: Flask) -> None:
     voted = {front.VOTED.what, front.HOUSEHOLD_VOTED.what}
     others = {offer.what for offer in vars(front).values() if isinstance(offer, front.Offer)} - voted
     assert not set(map(in_english, voted)) & set(map(in_english, others))
@@ -64,7 +64,7 @@ def test_a_message_id_stored_by_an_older_release_still_reads_in_english(inside: 
 
 
 @pytest.mark.parametrize(("year", "same"), [(2026, True), (2027, False)])
-def test_a_motion_called_in_its_former_wording_is_still_due(year: int, same: bool) -> None:
+def test_motion_stored_with_former_wording_still_matches_due_motion(year: int, same: bool) -> None:
     former = "同意按公布的规则包和日程，启动%(year)d年民生微实事周期。"
     item = AgendaItem(subject_id=1, text=former, text_facts='{"year":2026}', text_zh=former % {"year": 2026})
     text = build_message(OPENING_MOTION, year=year)

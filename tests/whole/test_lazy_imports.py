@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from support.code import ROOT
 
 
@@ -25,7 +25,7 @@ def test_a_standalone_command_imports_no_database_code(arguments):
 def test_help_lists_every_command():
     output, _ = run_python("scripts/console.py", "--help")
     listed = [line.split()[0] for line in output.partition("Commands:\n")[2].splitlines()]
-    assert listed == sorted(attach().commands)
+    assert listed == sorted(register_commands().commands)
 
 
 def test_a_command_of_a_feature_package_is_found():

@@ -28,7 +28,7 @@ voter_id;vote
 """
 
 
-def as_the_machine_has_it(call: ast.Call) -> bool:
+def uses_default_encoding(call: ast.Call) -> bool:
     name, given = getattr(call.func, "attr", ""), len(call.args)
     modes = [argument.value for argument in call.args if isinstance(argument, ast.Constant)]
     opens = (name, given) in (("open", 1), ("fdopen", 2)) and modes in (["r"], ["a"], ["w"], ["x"])
@@ -36,16 +36,16 @@ def as_the_machine_has_it(call: ast.Call) -> bool:
     return as_text and "encoding" not in {word.arg for word in call.keywords}
 
 
-def test_every_text_file_is_given_its_encoding() -> None:
+def test_text_files_are_always_opened_with_explicit_encoding() -> None:
     assert [
         f"{path}:{node.lineno}"
         for path in files(".py", under=("micro_projects", "scripts", "migrations"))
         for node in nodes(path)
-        if isinstance(node, ast.Call) and as_the_machine_has_it(node)
+        if isinstance(node, ast.Call) and uses_default_encoding(node)
     ] == []
 
 
-def test_the_database_lies_in_a_home_of_any_name_or_the_name_is_refused(tmp_path: Path) -> None:
+def test_home_folder_with_special_characters_works_or_is_refused(tmp_path: Path) -> None:
     home = tmp_path / "民生 微实事 50%#1"
     assert (
         Path(make_url(from_environment({"MICRO_PROJECTS_HOME": str(home)}).database_url).database).parent
@@ -60,7 +60,7 @@ def test_the_database_lies_in_a_home_of_any_name_or_the_name_is_refused(tmp_path
     assert make_url(kept.database_url).database == str(tmp_path / "a")
 
 
-def test_a_command_says_what_gbk_has_no_sign_for(tmp_path: Path) -> None:
+def test_command_escapes_characters_missing_from_gbk(tmp_path: Path) -> None:
     (tmp_path / "round.pb").write_text(ROUND, encoding="utf-8")
 
     def run_tally(encoding: str, *more: str) -> str:

@@ -9,7 +9,7 @@ from support.code import ROOT
 CODE = ROOT / "micro_projects"
 
 
-def test_every_folder_is_on_the_map() -> None:
+def test_architecture_page_lists_every_package() -> None:
     tree = (ROOT / "docs/development/architecture.md").read_text().split("```")[1]
     shown = set(re.findall(r"\w+", tree))
     folders = {path.parent.relative_to(CODE).parts for path in CODE.glob("**/__init__.py")}

@@ -17,7 +17,7 @@ from support.code import ROOT
 LARGE = ("numpy", "openpyxl", "pypinyin", "rjieba")
 
 
-def test_a_start_loads_no_library_that_few_pages_need(tmp_path):
+def test_startup_does_not_import_large_optional_libraries(tmp_path):
     starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
     environment = {
         name: value for name, value in os.environ.items() if not name.startswith("MICRO_PROJECTS_")
@@ -42,18 +42,20 @@ printed.page_bytes()
 """
 
 
-def test_the_page_that_checks_reads_one_file_of_english():
+def test_verification_page_loads_only_one_translation_file():
     read = subprocess.run(
         [sys.executable, "-c", CHECKING], cwd=ROOT, capture_output=True, check=True, text=True
     )
     assert [Path(line).name for line in read.stdout.splitlines()] == ["check.po"]
 
 
-def test_that_file_has_all_the_words_of_the_page_that_checks():
-    assert printed.words("en", script=False) == {key: in_english(message) for key, message in WORDS.items()}
+def test_verification_page_catalogue_covers_all_its_messages():
+    assert printed.get_messages("en", script=False) == {
+        key: in_english(message) for key, message in WORDS.items()
+    }
 
 
-def test_a_program_that_runs_command_after_command_keeps_nothing_of_them(environment, monkeypatch):
+def test_repeated_cli_commands_release_their_applications(environment, monkeypatch):
     for name, value in environment.items():
         monkeypatch.setenv(name, value)
     references = []

@@ -44,7 +44,7 @@ BINARY = {
 }
 
 
-def test_nothing_leaks() -> None:
+def test_tracked_files_contain_no_local_paths_package_servers_or_secrets() -> None:
     found = []
     for path in tracked():
         if path.suffix not in BINARY:
@@ -56,7 +56,7 @@ def test_nothing_leaks() -> None:
     assert found == []
 
 
-def test_locks_hold_hashes_and_no_address() -> None:
+def test_lock_files_have_hashes_and_no_urls() -> None:
     for lock in (ROOT / "requirements").glob("*.txt"):
         text = lock.read_text()
         assert "://" not in text
@@ -66,7 +66,7 @@ def test_locks_hold_hashes_and_no_address() -> None:
         assert text.count("--hash=sha256:") >= len(pins)
 
 
-def test_what_runs_is_what_is_tested() -> None:
+def test_runtime_pins_are_subset_of_test_pins() -> None:
     def pins(name: str) -> set[str]:
         return set(re.findall(r"^[a-z0-9][^ ;\\]*", (ROOT / "requirements" / name).read_text(), re.M))
 

@@ -14,7 +14,7 @@ import pytest
 from support.code import files, parsed
 
 OURS = ("micro_projects", "config", "wsgi")
-STAY = {
+ALLOWED_PATCHES = {
     # these look at what every test does, and then call the real one
     "support/asleep.py": {"scheduler.awake", "scheduler.due_of"},
     "support/belonging.py": {"journal._row"},
@@ -57,11 +57,11 @@ def root(node: ast.expr) -> str:
     return getattr(node, "id", "")
 
 
-def last(call: ast.Call) -> str:
+def called_name(call: ast.Call) -> str:
     return getattr(call.func, "attr", getattr(call.func, "id", ""))
 
 
-def replaced(tree: ast.Module) -> Iterator[str]:
+def find_patches(tree: ast.Module) -> Iterator[str]:
     """What is patched or assigned and may be a function of ours; a patch of what is not imported may be."""
     source = imported(tree)
     for node in ast.walk(tree):
@@ -72,7 +72,7 @@ def replaced(tree: ast.Module) -> Iterator[str]:
             if source.get(root(node)) in OURS and not root(node).isupper() and "." in ast.unparse(node):
                 yield ast.unparse(node)
         elif isinstance(node, ast.Call) and len(node.args) > 1:
-            if last(node) not in ("setattr", "delattr", "setitem", "delitem"):
+            if called_name(node) not in ("setattr", "delattr", "setitem", "delitem"):
                 continue
             on, name, value = node.args[0], ast.unparse(node.args[1]).strip("'"), node.args[-1]
             constant = name.isupper() or isinstance(getattr(value, "value", None), int | float)
@@ -81,26 +81,30 @@ def replaced(tree: ast.Module) -> Iterator[str]:
                 yield f"{ast.unparse(on)}.{name}"
 
 
-def slept(node: ast.AST) -> Iterator[int]:
+def find_sleeps(node: ast.AST) -> Iterator[int]:
     """Lines that let time pass, but for those in a loop: it asks another process again, until that is ready."""
-    if isinstance(node, ast.Call) and last(node) in ("sleep", "wait_for_timeout"):
+    if isinstance(node, ast.Call) and called_name(node) in ("sleep", "wait_for_timeout"):
         yield node.lineno
     if not isinstance(node, ast.While | ast.For):
         for child in ast.iter_child_nodes(node):
-            yield from slept(child)
+            yield from find_sleeps(child)
 
 
-def every() -> dict[str, ast.Module]:
+def parse_test_files() -> dict[str, ast.Module]:
     paths = [path for path in files(".py", under=("tests",)) if path.parts[0] == "tests"]
     return {str(path.relative_to("tests")): parsed(path) for path in paths}
 
 
-def test_no_function_of_ours_is_replaced() -> None:
-    assert {name: found for name, tree in every().items() if (found := set(replaced(tree)))} == STAY
+def test_suite_patches_no_application_functions_beyond_allow_list() -> None:
+    assert {
+        name: found for name, tree in parse_test_files().items() if (found := set(find_patches(tree)))
+    } == ALLOWED_PATCHES
 
 
-def test_nobody_sleeps() -> None:
-    assert {name: lines for name, tree in every().items() if (lines := list(slept(tree)))} == {}
+def test_suite_has_no_sleeps_outside_polling_loops() -> None:
+    assert {
+        name: lines for name, tree in parse_test_files().items() if (lines := list(find_sleeps(tree)))
+    } == {}
 
 
 @pytest.mark.parametrize(
@@ -116,5 +120,5 @@ def test_nobody_sleeps() -> None:
         ("monkeypatch.setattr(os, 'fork', other)", False),
     ],
 )
-def test_a_replacement_is_known_however_it_is_written(line: str, found: bool) -> None:
-    assert any(replaced(ast.parse(f"import os\nfrom micro_projects import clockwork\n{line}"))) == found
+def test_patch_detector_recognises_each_patching_style(line: str, found: bool) -> None:
+    assert any(find_patches(ast.parse(f"import os\nfrom micro_projects import clockwork\n{line}"))) == found

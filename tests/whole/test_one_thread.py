@@ -11,7 +11,7 @@ from micro_projects.verification.verifying import shipping
 
 
 @contextmanager
-def others_parse(every: int) -> Iterator[None]:
+def parsing_during_gc(every: int) -> Iterator[None]:
     """As another thread may whenever garbage is looked for, which is after `every` new objects."""
 
     def parse(phase: str, info: object) -> None:
@@ -28,6 +28,6 @@ def others_parse(every: int) -> Iterator[None]:
     assert gc.isenabled()
 
 
-def test_the_first_bundle_finds_its_verifier_while_others_parse() -> None:
-    with others_parse(2000):
-        assert "micro_projects/verification/verifying/command.py" in shipping._sources.__wrapped__()
+def test_collecting_verifier_sources_survives_concurrent_ast_parsing() -> None:
+    with parsing_during_gc(2000):
+        assert "micro_projects/verification/verifying/command.py" in shipping._collect_sources.__wrapped__()

@@ -51,17 +51,17 @@ from micro_projects.voting.rounds import casting_queries, households
 from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.context import now
 
-ALL_OF_IT = re.compile(
+FULL_SCAN = re.compile(
     r"SCAN (journal|letter|roll_entry|log_entry|proposal|notice|posting|voting_code|dispatch|argument_mark|bank_\w+"
     r"|service_rating|contract|termination|payment_\w+|quotation|firm_mark|bidder_tie|legal_question)\b"
     r"|\(log_id[=<]\?\)|ix_journal_(helped_)?at|ix_objection_state|dispatch USING AUTOMATIC"
 )
 WORKER = Actor(1, "", (Holding("worker", 3, "QH/FT/FT-LH/"),), ())
-ASKED = {
-    "letters to send on": lambda: list(delivery.letters(now())),
+LOOKUPS = {
+    "letters to send on": lambda: list(delivery.list_due_notifications(now())),
     "staff to forget": lambda: db.session.scalars(own_data.select_forgotten_staff(now().date())).all(),
     "whether an account was closed": lambda: own_data.was_closed(1),
-    "which announcements are over": lambda: messages.over(["1-began"], now()),
+    "which announcements are over": lambda: messages.find_expired_announcements(["1-began"], now()),
     "whether somebody has acted": lambda: joining_actions.has_acted(1),
     "who set a payer's password": lambda: office_queries.password_set_by_others(1, now()),
     "who typed somebody's password": lambda: office_queries.password_typed_by_other(1),
@@ -70,36 +70,40 @@ ASKED = {
     "an entry's corrections": lambda: correcting.chain(SimpleNamespace(log_id=1, index=1)),
     "entries of a kind": lambda: page_queries.entries(1, None, 30, "redaction"),
     "the last redaction": evidence.last_redaction,
-    "whether a cycle has a bundle": lambda: evidence._begun(
+    "whether a cycle has a bundle": lambda: evidence._has_cycle_entries(
         SimpleNamespace(cycle_id=1), SimpleNamespace(log_id=1, size=9)
     ),
     "a bundle's data, with sessions of other years": lambda: open_data.of_cycle(
         1,
         also=[
-            evidence.guests(SimpleNamespace(cycle_id=1), SimpleNamespace(log=SimpleNamespace(id=1), size=9))
+            evidence.match_related_sessions(
+                SimpleNamespace(cycle_id=1), SimpleNamespace(log=SimpleNamespace(id=1), size=9)
+            )
         ],
     ),
     "who of some seconds it": lambda: proposal_queries.seconding(1, [1, 2]),
     "seconds to carry on": lambda: proposal_queries.seconding_entries(1, 3),
     "a proposal's authors": lambda: proposals.authors(1),
     "a community's notices": lambda: page_queries.listed("QH/FT/FT-LH/", now(), None, 30),
-    "what a worker must hang": lambda: desk.at_board(WORKER, now()),
+    "what a worker must hang": lambda: desk.list_board_tasks(WORKER, now()),
     "what the bank has not shown": lambda: bank.movements("QH/FT/FT-LH/"),
     "which refund may have come back": lambda: back_queries.refunds_out("QH/FT/FT-LH/", Money(1)),
     "what a payment that came back went out with": lambda: back_queries.went_out_with(
         SimpleNamespace(returned_id=1, booked_on=now().date())
     ),
-    "which order may have come back whole": lambda: back_queries._orders_out(
+    "which order may have come back whole": lambda: back_queries._find_returned_orders(
         "QH/FT/FT-LH/", SimpleNamespace(amount=Money(1), booked_on=now().date())
     ),
     "whose return was undone": lambda: back_queries.in_doubt([1]),
-    "which orders held a payment or a refund": lambda: attempt_queries._attempts({1: "P1"}, {1: "R1"}),
-    "which lines may be theirs": lambda: attempt_queries._booked(
+    "which orders held a payment or a refund": lambda: attempt_queries._load_attempts({1: "P1"}, {1: "R1"}),
+    "which lines may be theirs": lambda: attempt_queries._load_related_lines(
         "QH/FT/FT-LH/", [Attempts("P1", 1, Money(1), now().date(), {}, None)]
     ),
-    "what the bank may book as one sum": lambda: bank.whole_orders(1, []),
-    "what is withheld of a result": lambda: noticed.of(SimpleNamespace(id=1, state="adopted")),
-    "a round's codes": lambda: codes.account(1),
+    "what the bank may book as one sum": lambda: bank.lump_sum_orders(1, []),
+    "what is withheld of a result": lambda: noticed.load_result_notice(
+        SimpleNamespace(id=1, state="adopted")
+    ),
+    "a round's codes": lambda: codes.count_codes(1),
     "who of a few waits for a slip": lambda: slips.waiting(SimpleNamespace(id=1), [1, 2]),
     "who of a few waits for a code": lambda: activation.residents(3, now(), None, among=[1, 2]),
     "slips that were printed": lambda: slips.batches(1, now()),
@@ -108,9 +112,9 @@ ASKED = {
     "how communities did": lambda: indicators.of_year(2026),
     "whether an invoice was used": lambda: payments.invoice_use("91440300DEM000003A", "1"),
     "how a firm's invoices are kept": lambda: payments.numbered_like("91440300DEM000003A", "1"),
-    "which firms somebody is tied to": lambda: tie_queries.tied_firms(1, now()),
+    "which firms somebody is tied to": lambda: tie_queries.find_tied_contractor_ids(1, now()),
     "what the bank's statements cover": lambda: differences.coverage("QH/FT/FT-LH/"),
-    "what finance said once": lambda: explained.remembered(1),
+    "what finance said once": lambda: explained.list_saved_rules(1),
     "whether a letter comes too late": lambda: objections.moved_on(1, None),
     "strangers to forget": lambda: list(forgetting.forgotten(now())),
     "legal questions to forget": lambda: [list(job.due(now())) for job in confidential.JOBS],
@@ -134,17 +138,17 @@ def plan_of(work):
     return plan
 
 
-@pytest.mark.parametrize("what", ASKED)
-def test_it_is_found_by_an_index(inside, what):
-    assert [step for step in plan_of(ASKED[what]) if ALL_OF_IT.search(step)] == []
+@pytest.mark.parametrize("what", LOOKUPS)
+def test_lookup_uses_index_instead_of_scanning_large_table(inside, what):
+    assert [step for step in plan_of(LOOKUPS[what]) if FULL_SCAN.search(step)] == []
 
 
-def test_what_holds_a_cycle_is_looked_for_among_its_own_notices(inside):
+def test_unfinished_notices_query_searches_only_own_cycle(inside):
     """Each tick asks it of every cycle; notices without a period are never let go, and only get more."""
     assert [step for step in plan_of(lambda: notices.unfinished(1)) if "released_at" in step] == []
 
 
-def test_whose_a_photo_is_alone_is_not_looked_for_among_all_reported_words(inside):
+def test_file_access_check_does_not_scan_moderation_reviews(inside):
     def ask():
         with pytest.raises(Refused):
             files.openable("none", None)
@@ -154,11 +158,13 @@ def test_whose_a_photo_is_alone_is_not_looked_for_among_all_reported_words(insid
     assert [step for step in plan if "words_review" in step and "said_id=?" not in step] == []
 
 
-def test_a_code_brought_to_the_counter_is_not_looked_for_among_all_subjects(inside):
-    assert [step for step in plan_of(lambda: counter.thing("FT-LH-2026-001")) if "SCAN" in step] == []
+def test_assisted_service_code_lookup_does_not_scan_subjects(inside):
+    assert [
+        step for step in plan_of(lambda: counter.find_subject_by_code("FT-LH-2026-001")) if "SCAN" in step
+    ] == []
 
 
-def test_who_has_moved_is_not_looked_for_among_all_votes(inside):
+def test_moved_residents_query_uses_audit_trail_subject_index(inside):
     plan = plan_of(lambda: households._moved_since_freezing(1))
     assert [step for step in plan if "journal" in step and "subject_id=?" not in step] == []
 
@@ -170,7 +176,7 @@ def steps(plan):
 
 
 @pytest.mark.postgres
-def test_postgresql_finds_who_shares_a_ballot_by_an_index(inside):
+def test_postgresql_finds_household_members_by_index(inside):
     """Asked in the act that takes each paper ballot."""
     statements = []
     event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
@@ -187,7 +193,7 @@ def test_postgresql_finds_who_shares_a_ballot_by_an_index(inside):
 VOTERS, NEW = 1000, 99
 
 
-def a_round_after_the_last_look(earlier):
+def insert_round_after_analyze(earlier):
     """Rounds of which half have voted; the server has looked at all but the last."""
     ask = db.session.connection().exec_driver_sql
     ask("SET LOCAL session_replication_role = replica")  # the rows alone, without what they point at
@@ -200,8 +206,8 @@ def a_round_after_the_last_look(earlier):
 
 
 @pytest.mark.postgres
-def test_postgresql_expects_a_new_round_to_be_like_the_others(inside):
-    ask = a_round_after_the_last_look(3)
+def test_postgresql_estimates_new_rounds_size_from_earlier_rounds(inside):
+    ask = insert_round_after_analyze(3)
     [explanation] = ask(
         "EXPLAIN (FORMAT JSON) SELECT * FROM round_voter WHERE round_id = %s", (NEW,)
     ).scalar_one()
@@ -209,17 +215,17 @@ def test_postgresql_expects_a_new_round_to_be_like_the_others(inside):
 
 
 WHO_VOTED = {
-    "a voter's own page": lambda: casting_queries.mine_of(NEW, 1),
+    "a voter's own page": lambda: casting_queries.get_voter_status(NEW, 1),
     "who is reminded": lambda: rounds.need_not_vote(NEW, range(1, 301)),
-    "whether letters wait": lambda: db.session.execute(*week._rounds(WORKER)),
-    "who may have a letter": lambda: letters._may_have(NEW, [*range(1, 301)]),
+    "whether letters wait": lambda: db.session.execute(*week._select_active_rounds(WORKER)),
+    "who may have a letter": lambda: letters._count_eligible(NEW, [*range(1, 301)]),
 }
 
 
 @pytest.mark.postgres
 @pytest.mark.parametrize("what", WHO_VOTED)
-def test_a_mark_is_found_by_its_voter_though_postgresql_knows_of_one_round_only(inside, what):
-    ask, statements = a_round_after_the_last_look(1), []
+def test_postgresql_finds_voter_mark_by_index_with_stale_statistics(inside, what):
+    ask, statements = insert_round_after_analyze(1), []
     event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
     WHO_VOTED[what]()
     statement, parameters = statements[-1]

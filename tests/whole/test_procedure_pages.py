@@ -7,10 +7,10 @@ from decimal import Decimal
 import pytest
 
 from micro_projects.community.people.rules import ROLES
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.pack_entry import WORKING_DAYS
 from micro_projects.cycles.pack_groups import ENTRIES
-from micro_projects.cycles.presets import build_pack
+from micro_projects.cycles.presets import build_ruleset
 from support.code import ROOT
 
 pytestmark = pytest.mark.parametrize("suffix", [".md", ".zh-CN.md"])
@@ -28,8 +28,8 @@ def parse_default(cell):
     return number * 100 if "¥" in cell or "%" in cell else number
 
 
-def test_documented_defaults_equal_the_default_pack(suffix):
-    documented = {"name": Pack().name}
+def test_documented_defaults_equal_default_ruleset(suffix):
+    documented = {"name": Ruleset().name}
     rows = re.findall(r"^\| `(\w+)\.?(\w*)` \|.*\| (.+) \|$", read_page("default-rules", suffix), re.M)
     for rule, part, cell in rows:
         if part:
@@ -37,10 +37,10 @@ def test_documented_defaults_equal_the_default_pack(suffix):
         else:
             documented[rule] = parse_default(cell)
         assert bool(re.search("working day|工作日", cell)) == (ENTRIES[rule].unit == WORKING_DAYS), rule
-    assert documented == asdict(build_pack())
+    assert documented == asdict(build_ruleset())
 
 
-def test_every_step_is_defined_once(suffix):
+def test_every_procedure_step_is_documented_once(suffix):
     names = ("cycle", "proposals", "deliberation", "voting", "execution")
     steps = re.findall(r"^\| \*\*(\w+)\*\*", "".join(read_page(name, suffix) for name in names), re.M)
     assert steps == [

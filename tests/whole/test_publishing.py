@@ -90,11 +90,11 @@ def graph() -> dict[tuple[str, str], set[tuple[str, str]]]:
         known = imported(tree)
         for node in tree.body:
             if isinstance(node, ast.FunctionDef):
-                edges[name, node.name] = set(_named(node, name, known))
+                edges[name, node.name] = set(_referenced_functions(node, name, known))
     return edges
 
 
-def _named(
+def _referenced_functions(
     node: ast.FunctionDef, module: str, known: dict[str, tuple[str, str]]
 ) -> Iterator[tuple[str, str]]:
     for child in ast.walk(node):
@@ -107,7 +107,7 @@ def _named(
 
 
 @lru_cache
-def publishing() -> set[tuple[str, str]]:
+def find_publishing_functions() -> set[tuple[str, str]]:
     """Every function from which the log is reached."""
     reached = {LOG}
     while True:
@@ -127,14 +127,14 @@ def views_within(transaction: str) -> set[str]:
         for node in tree.body:
             if (
                 isinstance(node, ast.FunctionDef)
-                and _opens(node, transaction)
-                and set(_named(node, name, known)) & publishing()
+                and _opens_transaction(node, transaction)
+                and set(_referenced_functions(node, name, known)) & find_publishing_functions()
             ):
                 found.add(f"{name.removeprefix('micro_projects.')}.{node.name}")
     return found
 
 
-def _opens(node: ast.FunctionDef, transaction: str) -> bool:
+def _opens_transaction(node: ast.FunctionDef, transaction: str) -> bool:
     """Whether it is opened here, or handed to what opens it; `handle_form` opens `begin_write` when it is told nothing."""
     return any(
         (isinstance(child, ast.Name) and child.id == transaction and isinstance(child.ctx, ast.Load))
@@ -149,14 +149,14 @@ def _opens(node: ast.FunctionDef, transaction: str) -> bool:
     )
 
 
-def test_what_is_published_by_hand_is_shown_first() -> None:
+def test_views_that_publish_show_preview_unless_listed() -> None:
     unshown = {
         view for view in views_within("begin_write") if view not in UNSHOWN and not view.startswith(LIVE)
     }
     assert not unshown, "use web.preview.publish, or name it with why"
 
 
-def test_the_transactions_are_found() -> None:
+def test_call_graph_finds_known_publishing_views() -> None:
     shown = views_within("publish")
     for view in (
         "disclosure.views.report",
@@ -164,4 +164,4 @@ def test_the_transactions_are_found() -> None:
         "proposals.screening.views.decide",
     ):
         assert view in shown
-    assert ("micro_projects.execution.acceptance.actions", "accept") in publishing()
+    assert ("micro_projects.execution.acceptance.actions", "accept") in find_publishing_functions()

@@ -40,7 +40,7 @@ def test_rules_and_kernel_load_neither_web_nor_database() -> None:
     assert not loaded & FORBIDDEN
 
 
-def test_rules_read_no_clock() -> None:
+def test_rules_never_read_system_time() -> None:
     """What time it is comes in as an argument; only kernel/clock.py may ask the machine."""
     asks = ("datetime.now(", "date.today(", "time.time(", "utcnow(", "datetime.today(")
     wrong = []
@@ -52,7 +52,7 @@ def test_rules_read_no_clock() -> None:
     assert not wrong
 
 
-def test_no_day_is_read_off_an_instant_in_utc() -> None:
+def test_dates_are_never_taken_from_utc_timestamps() -> None:
     """Until eight in the morning that is yesterday."""
     in_utc = re.compile(r"(\bnow\(\)|\w_at)\.(date\(\)|year\b|month\b|day\b|hour\b)")
     files = [*(ROOT / "micro_projects").rglob("*.py"), *(ROOT / "templates").rglob("*.html")]

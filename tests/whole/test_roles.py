@@ -18,7 +18,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.routes import addresses
-from support.statements import SIGNED_IN, VISITOR, counted
+from support.statements import SIGNED_IN, VISITOR, record_statements
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
 
@@ -68,7 +68,7 @@ archive and one's own data hold everything."""
 
 
 @pytest.mark.parametrize("login", LOGINS)
-def test_every_page(app: Flask, login: str) -> None:
+def test_every_page_respects_access_and_query_budget_for_each_role(app: Flask, login: str) -> None:
     client = app.test_client()
     if login:
         signed = client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
@@ -81,7 +81,7 @@ def test_every_page(app: Flask, login: str) -> None:
             continue
         walked += 1
         try:
-            with counted() as asked:
+            with record_statements() as asked:
                 status = client.get(path, buffered=True).status_code
         except Exception as error:
             wrong.append(f"{endpoint} {path}: {type(error).__name__}: {error}"[:300])
@@ -92,15 +92,17 @@ def test_every_page(app: Flask, login: str) -> None:
             wrong.append(f"{endpoint} {path}: open to {login or 'a visitor'}")
         wrong += [f"{path} writes: {s[:120]}" for s in asked if not s.upper().startswith(("SELECT", "WITH"))]
         if status == 200 and login in COUNTED:
-            wrong += _over(client, path, asked, MORE.get(endpoint, SIGNED_IN if login else VISITOR))
+            wrong += _check_query_budget(
+                client, path, asked, MORE.get(endpoint, SIGNED_IN if login else VISITOR)
+            )
     assert walked > 120
     assert not wrong, "\n".join(wrong)
 
 
-def _over(client: Any, path: str, asked: list[str], most: int) -> list[str]:
+def _check_query_budget(client: Any, path: str, asked: list[str], most: int) -> list[str]:
     """More questions than a page may ask. What is read once per process does not count: the page is opened again."""
     if len(asked) > most:
-        with counted() as asked:
+        with record_statements() as asked:
             client.get(path, buffered=True)
     return [f"{path}: {len(asked)}\n  " + "\n  ".join(s[:150] for s in asked)] if len(asked) > most else []
 
@@ -135,7 +137,7 @@ OF_NO_COMMUNITY = {"projects.speaker"}
 """Firms are the whole district's."""
 
 
-def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Flask, founded) -> None:
+def test_staff_of_another_community_see_no_more_pages_than_a_resident(app: Flask, founded) -> None:
     general = {rule.rule for rule in app.url_map.iter_rules()}
     here = [(endpoint, path) for endpoint, path in addresses(app) if path and path not in general]
 
@@ -155,7 +157,7 @@ def test_every_office_of_another_community_opens_no_more_than_a_resident(app: Fl
 
 @pytest.mark.parametrize("path", ["/c/FT-LH/roll", "/c/FT-LH/cycles/new", "/c/FT-LH/sessions/new"])
 @pytest.mark.parametrize("login", ["worker9", "moderator9"])
-def test_a_role_in_another_community_opens_nothing_here(app: Flask, login: str, path: str) -> None:
+def test_staff_of_another_community_get_403_on_staff_pages(app: Flask, login: str, path: str) -> None:
     client = app.test_client()
     client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
     assert client.get(path).status_code == 403

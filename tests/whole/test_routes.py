@@ -9,13 +9,13 @@ from flask import Flask
 from micro_projects.web.access import GUARDED, TABLE
 from micro_projects.web.errors import PROBLEM
 from support.client import Client
-from support.statements import counted
+from support.statements import record_statements
 
 FREE = {"static"}
 """Files of the page itself: style, scripts, the mark."""
 
 
-def test_every_route_names_an_act_of_the_table(app: Flask) -> None:
+def test_every_route_requires_a_declared_permission(app: Flask) -> None:
     unguarded = {
         rule.endpoint
         for rule in app.url_map.iter_rules()
@@ -26,7 +26,7 @@ def test_every_route_names_an_act_of_the_table(app: Flask) -> None:
     assert not unknown, "each act needs a line in its package's access.ACTS"
 
 
-def test_who_may_is_one_of_the_known_answers(app: Flask) -> None:
+def test_permission_table_uses_only_known_audiences_and_roles(app: Flask) -> None:
     from micro_projects.community.people.rules import ROLES
 
     assert {allowed.who for allowed in TABLE.values()} <= {
@@ -80,7 +80,7 @@ BY_WHOEVER_SEES_IT = {
 """Reporting something broken is for everybody, a few times an hour; replying to the answer asks for the code."""
 
 
-def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
+def test_only_listed_post_routes_are_open_to_anonymous_users(app: Flask) -> None:
     """Signing in and out, a language, looking a receipt up; a witness's line and a voter's code carry their own proof."""
     posts = {
         rule.endpoint
@@ -103,9 +103,7 @@ def test_a_write_is_never_open_to_everybody(app: Flask) -> None:
     assert posts - BY_CODE - BY_OPENING_CODE - BY_SLIP_OR_ROLL == others | BY_WHOEVER_SEES_IT
 
 
-def test_no_view_is_reached_by_another_method_or_by_a_form_without_its_token(
-    app: Flask, client: Client
-) -> None:
+def test_routes_allow_only_standard_methods_and_posts_need_csrf_token(app: Flask, client: Client) -> None:
     """Nor by a token in the address. A witness's line carries its own proof."""
     client.form_token, unguarded = False, set()
     asked = {"query_string": {"csrf_token": client._token(None)}, "headers": {"Accept": PROBLEM}}
@@ -115,7 +113,7 @@ def test_no_view_is_reached_by_another_method_or_by_a_form_without_its_token(
         # The API ignores cookies instead: tests/api/test_tokens.py.
         if "POST" in rule.methods and not rule.endpoint.startswith("api_v1."):
             path = re.sub(r"<(?:any\((\w+))?[^>]+>", lambda found: found[1] or "1", rule.rule)
-            with counted() as statements:
+            with record_statements() as statements:
                 answer = client.post(path, **asked)
             if statements or not answer.json["type"].endswith(":expired_form"):
                 unguarded.add(rule.endpoint)

@@ -15,27 +15,27 @@ from micro_projects.web.downloads import save_as
 from support import ballot
 from support.founded import PASSWORD
 from support.routes import addresses
-from support.serving import PATIENCE, Served
+from support.serving import TIMEOUT, ServerProcess
 
 
 @pytest.mark.seeded
 @pytest.mark.slow
 @pytest.mark.xdist_group("played")
-def test_every_address_over_http(app, environment, clock, tmp_path) -> None:
+def test_real_server_serves_every_route_without_server_error(app, environment, clock, tmp_path) -> None:
     paths = [path for endpoint, path in addresses(app) if path and endpoint != "front.readyz"]
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    served = Served(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
+    served = ServerProcess(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
     served.start()
     try:
         for login in ("admin", "worker1", "finance", "auditor"):  # each opens what those before could not
-            with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+            with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
                 Visitor(client, login).sign_in(PASSWORD)
                 answers = {path: client.get(path) for path in paths}
             assert not [path for path, response in answers.items() if response.is_server_error], (
                 served.log.read_text()[-2000:]
             )
             paths = [path for path, response in answers.items() if response.is_client_error]
-        blank = httpx.get(f"{served.address}/start/template.xlsx", timeout=PATIENCE)
+        blank = httpx.get(f"{served.address}/start/template.xlsx", timeout=TIMEOUT)
     finally:
         served.stop()
     assert blank.content.startswith(b"PK")
@@ -50,18 +50,18 @@ def test_every_address_over_http(app, environment, clock, tmp_path) -> None:
         ('a"\r\n%.csv', "filename=\"a____.csv\"; filename*=UTF-8''a%22%0D%0A%25.csv"),
     ],
 )
-def test_a_file_is_saved_under_any_name(name: str, said: str) -> None:
+def test_content_disposition_encodes_any_filename(name: str, said: str) -> None:
     answer = Response()
     save_as(answer, name)
     assert answer.headers["Content-Disposition"] == f"attachment; {said}"
 
 
-def test_one_signs_in_from_the_longest_search(app, environment, clock, tmp_path) -> None:
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    served = Served(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
+def test_sign_in_link_from_longest_search_url_works(app, environment, clock, tmp_path) -> None:
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
+    served = ServerProcess(environment | {"MICRO_PROJECTS_WORKERS": "1"}, tmp_path / "log", clock.now())
     try:
         served.start()
-        with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
+        with httpx.Client(base_url=served.address, timeout=TIMEOUT) as client:
             page = client.get("/library", params={"q": "路" * 400}).text
             link = unescape(re.search(r'href="(/sign-in\?next=[^"]+)"', page)[1])
             assert client.get(link, follow_redirects=True).status_code == 200

@@ -26,7 +26,7 @@ from support import ballot
         ("MICRO_PROJECTS_XYZZY", ""),
     ],
 )
-def test_a_misspelt_name_is_told_with_the_nearest_and_stops_nothing(tmp_path, caplog, typed, meant):
+def test_misspelt_setting_logs_suggestion_and_is_ignored(tmp_path, caplog, typed, meant):
     home = {"MICRO_PROJECTS_HOME": str(tmp_path), "PORT": "8000", "LANG": "C"}
     assert from_environment(home | {typed: "never-shown"}) == from_environment(home)
     (message,) = caplog.messages
@@ -40,7 +40,7 @@ def test_doctor_names_a_misspelt_setting(environment):
     assert "settings: MICRO_PROJECTS_SINGER is no setting" in done.stdout
 
 
-def test_a_secret_that_was_left_empty_is_made_again(tmp_path):
+def test_empty_secret_key_file_is_regenerated(tmp_path):
     (tmp_path / "secret_key").touch()
     home = {"MICRO_PROJECTS_HOME": str(tmp_path)}
     secret = from_environment(home).secret_key
@@ -59,16 +59,18 @@ def test_a_secret_that_was_left_empty_is_made_again(tmp_path):
     ],
 )
 def test_no_address_is_bound_twice(settings, listen, bound):
-    assert supervisor._addresses(replace(settings, listen=listen)) == bound
+    assert supervisor._list_bind_addresses(replace(settings, listen=listen)) == bound
 
 
-def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings):
+def test_ipv6_wildcard_adds_ipv4_loopback_only_on_v6only_systems(settings):
     try:
         with socket.socket(socket.AF_INET6) as probe:
             is_v6_only = probe.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
     except OSError:
         pytest.skip("this machine has no IPv6")
-    assert supervisor._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * is_v6_only + ["[::]"]
+    assert supervisor._list_bind_addresses(replace(settings, listen="::")) == ["127.0.0.1"] * is_v6_only + [
+        "[::]"
+    ]
 
 
 UNREADABLE = (
@@ -78,28 +80,28 @@ UNREADABLE = (
 
 
 @pytest.mark.parametrize("url", [*UNREADABLE, "sqlite:///", "sqlite:///:memory:"])
-def test_a_database_address_that_cannot_be_read_is_one_line(environment, url):
+def test_malformed_database_url_gives_one_line_error_without_password(environment, url):
     done = CliRunner().invoke(cli, ["init"], env=environment | {"MICRO_PROJECTS_DATABASE_URL": url})
     assert (done.exit_code, len(done.output.splitlines())) == (2, 1)
     assert "MICRO_PROJECTS_DATABASE_URL" in done.output
     assert "never-shown" not in done.output
 
 
-def test_so_is_one_with_an_option_that_there_is_not(environment, tmp_path):
+def test_unknown_database_url_option_gives_one_line_error(environment, tmp_path):
     url = f"postgresql+psycopg:///district?host={tmp_path}&ssl=true"
     done = CliRunner().invoke(cli, ["init"], env=environment | {"MICRO_PROJECTS_DATABASE_URL": url})
     assert (done.exit_code, len(done.output.splitlines()), '"ssl"' in done.output) == (1, 1, True)
 
 
 @pytest.mark.parametrize("url", UNREADABLE)
-def test_so_is_one_to_move_to(environment, url):
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+def test_malformed_move_target_url_gives_one_line_error_without_password(environment, url):
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     done = CliRunner().invoke(cli, ["move", url], env=environment)
     assert (type(done.exception), len(done.output.splitlines())) == (SystemExit, 1)
     assert "never-shown" not in done.output
 
 
-def test_a_relative_database_is_the_same_from_every_folder(environment, tmp_path, monkeypatch):
+def test_relative_sqlite_path_is_independent_of_working_directory(environment, tmp_path, monkeypatch):
     monkeypatch.setattr(Flask, "auto_find_instance_path", lambda _: str(tmp_path / "instance"))
     variables = environment | {"MICRO_PROJECTS_DATABASE_URL": "sqlite:///data/district.sqlite3"}
     monkeypatch.chdir(tmp_path)

@@ -15,12 +15,12 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.server import scheduler
 from micro_projects.web.context import now
 from support.founded import PASSWORD
-from support.statements import VISITOR, counted
+from support.statements import VISITOR, record_statements
 
 pytestmark = [pytest.mark.seeded, pytest.mark.slow, pytest.mark.xdist_group("played")]
 
 
-def test_a_proposals_page_keeps_it_in_every_state(app: Flask) -> None:
+def test_proposal_page_stays_within_query_budget_in_every_state(app: Flask) -> None:
     with app.app_context():
         query = select(SubjectRow.code, Proposal.state).join(Proposal, Proposal.id == SubjectRow.id)
         pages = [(f"/proposals/{row.code}", row.state) for row in db.session.execute(query)]
@@ -28,14 +28,14 @@ def test_a_proposals_page_keeps_it_in_every_state(app: Flask) -> None:
     client.get(pages[0][0])  # what is read once for all: the calendar, the map
     counts = {}
     for path, state in pages:
-        with counted() as statements:
+        with record_statements() as statements:
             if client.get(path).status_code == 200:
                 counts[path, state] = len(statements)
     assert {state for _, state in counts} >= {"approved", "not_funded", "screened_out", "not_seconded"}
     assert not {page: n for page, n in counts.items() if n > VISITOR}
 
 
-def planned_again(database: str, asked: dict[str, tuple]) -> list[str]:
+def find_replanned_queries(database: str, asked: dict[str, tuple]) -> list[str]:
     """Those of the questions that SQLite plans when they come a second time: while it plans, it asks for leave."""
     authorizations, again = [], []
     with closing(sqlite3.connect(database)) as connection:
@@ -49,12 +49,12 @@ def planned_again(database: str, asked: dict[str, tuple]) -> list[str]:
     return again
 
 
-def listened_to(app: Flask) -> tuple[str, dict[str, tuple]]:
+def record_queries(app: Flask) -> tuple[str, dict[str, tuple]]:
     """Its database, and what is asked of it from now on."""
     with app.app_context():
         engine = db.engine
     usual = {"SELECT id FROM place WHERE code > ? AND name > ? LIMIT ?": ("A", "", 1)}
-    if planned_again(engine.url.database, usual):
+    if find_replanned_queries(engine.url.database, usual):
         pytest.skip("this SQLite plans anew for any bound limit or range")
     asked = {}
     event.listen(
@@ -63,30 +63,30 @@ def listened_to(app: Flask) -> tuple[str, dict[str, tuple]]:
     return engine.url.database, asked
 
 
-def test_sqlite_plans_the_questions_of_everyday_pages_once(app: Flask) -> None:
+def test_sqlite_reuses_query_plans_of_common_pages(app: Flask) -> None:
     """What the condition of a partial index names is compared with a `fixed` value."""
-    database, asked = listened_to(app)
+    database, asked = record_queries(app)
     for login in ("resident01", "finance"):
         client = app.test_client()
         client.post("/sign-in", data={"login": login, "password": PASSWORD})
         for path in ("/", "/desk", "/c/FT-LH", "/c/FT-LH/2026/proposals", "/proposals/FT-LH-2026-001"):
             assert client.get(path).status_code == 200
-    assert planned_again(database, asked) == []
+    assert find_replanned_queries(database, asked) == []
 
 
-def test_sqlite_plans_the_questions_of_the_clock_once(app: Flask) -> None:
+def test_sqlite_reuses_query_plans_of_scheduler(app: Flask) -> None:
     """Those of the kinds of work that sleep, too."""
-    database, asked = listened_to(app)
+    database, asked = record_queries(app)
     scheduler.tick(app)
     with app.app_context():
         for job in scheduler.jobs():
             list(job.due(now()))
-    assert planned_again(database, asked) == []
+    assert find_replanned_queries(database, asked) == []
 
 
-def test_the_count_counts(app: Flask) -> None:
+def test_query_counter_records_a_requests_selects(app: Flask) -> None:
     client = app.test_client()
-    with counted() as asked:
+    with record_statements() as asked:
         client.get("/")
     assert asked
     assert all(statement.startswith("SELECT") for statement in asked)

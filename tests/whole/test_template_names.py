@@ -14,7 +14,7 @@ def calls(template):
     return [call for call in template.find_all(nodes.Call) if isinstance(call.node, nodes.Name)]
 
 
-def own(template):
+def defined_names(template):
     """Its macros, those it imports, and what it sets."""
     imported = (name for line in template.find_all(nodes.FromImport) for name in line.names)
     return (
@@ -41,7 +41,7 @@ def find_undefined_calls(app, parsed):
     with app.test_request_context():
         app.update_template_context(everywhere := {})
     lacking = {
-        name: {call.node.name for call in calls(template)} - own(template) - known - set(everywhere)
+        name: {call.node.name for call in calls(template)} - defined_names(template) - known - set(everywhere)
         for name, template in parsed.items()
     }
     return {name: those for name, those in lacking.items() if those}

@@ -94,7 +94,7 @@ def project(tmp_path: Path, code: str = CODE, template: str = "", **po: str) -> 
         ({"code": CODE + 'D = "没有标记的话"  # zh only\n'}, []),
     ],
 )
-def test_the_check_finds(
+def test_translation_check_reports_each_kind_of_problem(
     translations: ModuleType, tmp_path: Path, change: dict[str, str], said: list[str]
 ) -> None:
     found = translations.faults(project(tmp_path, **{"part": GOOD, **change}))
@@ -102,7 +102,7 @@ def test_the_check_finds(
     assert all(part in line for part, line in zip(said, found, strict=True))
 
 
-def test_a_missing_entry_names_the_file_that_its_neighbours_are_in(
+def test_missing_translation_suggests_po_file_of_neighbouring_messages(
     translations: ModuleType, tmp_path: Path
 ) -> None:
     root = project(
@@ -111,7 +111,9 @@ def test_a_missing_entry_names_the_file_that_its_neighbours_are_in(
     assert "# ---- paste into micro_projects/translations/en/part.po" in translations.missing(root)
 
 
-def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path) -> None:
+def test_missing_translations_are_printed_as_valid_po_entries(
+    translations: ModuleType, tmp_path: Path
+) -> None:
     root = project(tmp_path)
     stanzas = translations.missing(root)
     assert "#: micro_projects/rules.py:4" in stanzas
@@ -120,7 +122,7 @@ def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path)
 
 
 @pytest.mark.parametrize(("lang", "said"), [("zh", "核对 核对 核对"), ("en", "Checked Check Check")])
-def test_a_word_is_a_state_here_and_a_button_there(app: Flask, lang: str, said: str) -> None:
+def test_message_context_distinguishes_state_from_button(app: Flask, lang: str, said: str) -> None:
     template = '{{ _("核对") }} {{ pgettext("button", "核对") }} {{ on_a_form }}'
     with app.test_request_context(headers={"Accept-Language": lang}):
         assert render_template_string(template, on_a_form=lazy_pgettext("button", "核对")) == said

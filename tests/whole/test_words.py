@@ -18,7 +18,7 @@ FORBIDDEN = {
 }
 
 
-def test_no_file_is_named_for_nothing() -> None:
+def test_no_file_has_a_generic_name_like_utils() -> None:
     wrong = [
         str(path)
         for path in files(".py", ".html", ".js", ".css")
@@ -28,14 +28,14 @@ def test_no_file_is_named_for_nothing() -> None:
     assert not wrong, "split by purpose instead"
 
 
-def test_each_word_means_one_thing() -> None:
+def test_glossary_defines_each_term_once() -> None:
     page = (ROOT / "docs" / "reference" / "glossary.md").read_text()
     terms = [word for cell in re.findall(r"^\| (`.+?) \|", page, re.M) for word in re.findall(r"\w+", cell)]
     assert len(terms) > 80
     assert sorted(terms) == sorted(set(terms))
 
 
-def test_in_english_the_council_has_sessions() -> None:
+def test_english_council_texts_say_session_not_meeting() -> None:
     folder = ROOT / "micro_projects" / "translations" / "en" / "deliberation"
     parts = ("convening", "council", "live", "minutes", "motions", "seats_council")
     lines = [line for part in parts for line in (folder / f"{part}.po").read_text().splitlines()]

@@ -14,7 +14,7 @@ from micro_projects.api.errors import reject_fields
 from micro_projects.api.idempotency import get_key, hash_with_token, write_once
 from micro_projects.api.v1.schemas import Choice, Code, describe, describe_text
 from micro_projects.kernel.text import clean_line
-from micro_projects.voting.ballots.forms import WORD, Page, Sent
+from micro_projects.voting.ballots.forms import WORD, BallotPageState, SubmittedBallot
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import actions, casting, rules
 from micro_projects.voting.rounds import queries as rounds
@@ -54,7 +54,7 @@ class VoterStatus(Schema):
 @v1.response(200, VoterStatus)
 def get_voter_status(code: str) -> Any:
     """Get whether the resident has voted, never how."""
-    return rounds.mine_of(rounds.round_or_404(code).id, get_actor().id)
+    return rounds.get_voter_status(rounds.round_or_404(code).id, get_actor().id)
 
 
 @v1.post("/rounds/<code>/ballot")
@@ -71,7 +71,7 @@ def cast_ballot(body: dict[str, Any], code: str) -> Any:
     if body["points"] and round_.form != "points":
         reject_fields({"points": ["Only a points ballot takes points."]})
     ballot = Ballot(tuple(body["choices"]), tuple(body["points"]))
-    word = Sent(Page(), (), clean_line(body["word"])).own_word()
+    word = SubmittedBallot(BallotPageState(), (), clean_line(body["word"])).own_word()
     # After the count a receipt reveals the choices, so it is derived again for a retry instead of being stored.
     # Mixing in the token keeps it secret even if the app's keys are guessable.
     sheet = hash_with_token("receipt", get_key() or secrets.token_hex()).hex()

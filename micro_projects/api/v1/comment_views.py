@@ -21,7 +21,7 @@ from micro_projects.deliberation.conduct.forms import ReportForm
 from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.deliberation.discussion.comments import actions, rules
 from micro_projects.deliberation.discussion.comments import queries as comments
-from micro_projects.deliberation.discussion.comments.forms import ReplyForm, SayingForm
+from micro_projects.deliberation.discussion.comments.forms import CommentOrQuestionForm, ReplyForm
 from micro_projects.deliberation.discussion.photos import queries as photos
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -83,10 +83,10 @@ def list_replies(query: dict[str, Any], code: str, comment: str) -> Any:
     return _build_page(comments.thread(parent, read_cursor(query), query["limit"] + 1, None).replies, query)
 
 
-def _build_page(rows: Sequence[comments.Spoken], query: dict[str, Any]) -> dict[str, Any]:
+def _build_page(rows: Sequence[comments.DisplayedComment], query: dict[str, Any]) -> dict[str, Any]:
     """Return a page of comments as a visitor sees them."""
     visible = [row.comment.id for row in rows if row.texts]
-    tokens = {id_: file.token for (_kind, id_), file in photos.beside(visible, []).items()}
+    tokens = {id_: file.token for (_kind, id_), file in photos.load_photos(visible, []).items()}
     items = [
         {
             "id": row.comment.id,
@@ -111,7 +111,7 @@ def _build_page(rows: Sequence[comments.Spoken], query: dict[str, Any]) -> dict[
 @v1.response(201, Created)
 def post_comment(body: dict[str, Any], code: str) -> Any:
     """Comment on a proposal."""
-    proposal, form = queries.get_public_proposal(code), SayingForm(**as_submission(body))
+    proposal, form = queries.get_public_proposal(code), CommentOrQuestionForm(**as_submission(body))
     require_valid(form, public=["text"])
 
     def post(at: datetime) -> str:
@@ -158,7 +158,7 @@ def report_comment(body: dict[str, Any], code: str, comment: str) -> None:
     def report(at: datetime) -> None:
         """Open or join the comment's review."""
         review_actions.report(
-            get_actor(), review_queries.words(comment)[0], form.ground.data, form.text.data, at
+            get_actor(), review_queries.get_contribution(comment)[0], form.ground.data, form.text.data, at
         )
 
     write_once(report, creates=True)

@@ -13,7 +13,7 @@ from micro_projects.api.v1 import queries
 from micro_projects.api.v1.paging import BatchQuery, build_page, define_page
 from micro_projects.api.v1.schemas import Choice, Code, Created, Flag, PageUrl, build_url, describe
 from micro_projects.api.validation import as_submission, require_valid
-from micro_projects.disclosure.forms import Object
+from micro_projects.disclosure.forms import ObjectionForm
 from micro_projects.disclosure.log import models
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.kinds import KINDS
@@ -79,7 +79,7 @@ def list_notices(query: dict[str, Any]) -> Any:
 @v1.response(200, NoticeDetail)
 def get_notice(code: str) -> Any:
     """Get a notice and its content."""
-    posted = page_queries.posted(code)
+    posted = page_queries.load_notice_page(code)
     return _present_notice(posted.notice, posted.entry, posted.place.code) | {
         "subjects": notices.subjects(posted.notice.id),
         "facts": page_queries.facts_of(page_queries.parts(posted.entry)),
@@ -104,7 +104,9 @@ def _present_notice(notice: models.Notice, entry: models.LogEntry, community: st
 def file_objection(body: dict[str, Any], code: str) -> Any:
     """Object to a notice. What the objection concerns is on hold until it is decided."""
     notice = notices.notice(code)
-    form = offer_subjects(Object(**as_submission(body, shielded="y" if body["shielded"] else None)), notice)
+    form = offer_subjects(
+        ObjectionForm(**as_submission(body, shielded="y" if body["shielded"] else None)), notice
+    )
     require_valid(form)
     objection = write_once(
         lambda at: actions.file_objection(get_actor(), notice, read_objection(form, notice), at).code,

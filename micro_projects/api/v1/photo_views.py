@@ -17,7 +17,7 @@ from micro_projects.api.v1.uploads import sign_upload
 from micro_projects.community.files import queries as files
 from micro_projects.community.files import rules
 from micro_projects.community.files.preparing import prepare_photo
-from micro_projects.community.files.views import sent
+from micro_projects.community.files.views import build_file_response
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.errors import format_refusal
@@ -64,6 +64,6 @@ def get_photo(query: dict[str, Any], token: str) -> Response:
     """Download a public photo."""
     file = files.openable(token, None)
     require(file.is_photo, rules.NO_FILE)
-    response = sent(file, query["width"])
+    response = build_file_response(file, query["width"])
     response.headers["Cross-Origin-Resource-Policy"] = "cross-origin"  # apps show it in their own web views
     return response

@@ -41,11 +41,11 @@ from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.actions import add_photo
 from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location
 from micro_projects.proposals.proposal import actions, page_queries, rules, withheld
 from micro_projects.proposals.proposal.forms import DraftForm
 from micro_projects.proposals.proposal.machine import STATES
-from micro_projects.proposals.proposal.text_fields import SAID
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS
 from micro_projects.proposals.similar.queries import similar
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -84,7 +84,7 @@ class ProposalDetail(Proposal):
     class Meta:
         """The text fields are declared once, for pages and API."""
 
-        include = {name: fields.String() for name in SAID}
+        include = {name: fields.String() for name in FIELD_SPECS}
 
     batch = fields.String(allow_none=True, **describe("Null while it waits in the project pool."))
     author = fields.String()
@@ -101,7 +101,7 @@ class NewProposal(Schema):
 
         include = {
             name: fields.String(required=spec.needed, **describe_text(spec.most))
-            for name, spec in SAID.items()
+            for name, spec in FIELD_SPECS.items()
         }
 
     batch = Code(**describe("By default, the batch that is accepting proposals in the resident's community."))
@@ -148,7 +148,7 @@ def get_proposal(code: str) -> Any:
         **row,
         "batch": page.cycle.code if page.proposal.number else None,
         "author": page.author,
-        "photos": [file.token for _id, file in photos.of(row["id"])],
+        "photos": [file.token for _id, file in photos.list_photos(row["id"])],
     }
 
 
@@ -164,11 +164,11 @@ def submit_proposal(body: dict[str, Any]) -> Any:
     """
     estimate = Money(body["estimate_fen"]).plain() if "estimate_fen" in body else None
     form = DraftForm(**as_submission(body, estimate=estimate))
-    require_valid(form, public=SAID)
+    require_valid(form, public=FIELD_SPECS)
     if not form.complete():
         reject_fields(form.errors)
     by, batch, text = get_actor(), _choose_batch(body), form.words()
-    location = Where(read_position(body), body.get("grid", ""))
+    location = Location(read_position(body), body.get("grid", ""))
 
     def submit(at: datetime) -> str:
         """Take the page's steps in one transaction, so that a refusal leaves no draft behind."""
@@ -178,7 +178,7 @@ def submit_proposal(body: dict[str, Any]) -> Any:
             abort(build_problem(SIMILAR_UNSEEN, similar=Reference(many=True).dump(similar_proposals)))
         for photo in load_photos(body["photos"], "photos"):
             add_photo(by, proposal, photo, proposal.title, at)
-        if location != Where():
+        if location != Location():
             set_point(by, proposal, location, at)
         actions.show_similar(by, proposal, at)
         actions.submit(by, proposal, at, may_wait=True)
@@ -192,7 +192,9 @@ def _choose_batch(body: dict[str, Any]) -> Cycle:
     """Return the batch to draft in."""
     if "batch" in body:
         return queries.get_batch(body["batch"])
-    return require_found(cycles.asking(get_actor().rolls[0].place_id, now()), rules.CYCLE_CLOSED)
+    return require_found(
+        cycles.find_for_new_proposal(get_actor().rolls[0].place_id, now()), rules.CYCLE_CLOSED
+    )
 
 
 @v1.post("/proposals/<code>/support")

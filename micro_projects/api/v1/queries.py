@@ -56,7 +56,7 @@ def _select_subjects(model: Any, query: Query, *columns: Any) -> Statement:
     return statement.where(SubjectRow.kind == model.KIND) if filtered else statement
 
 
-def _filter(statement: Statement, table: Any, query: Query) -> Statement:
+def _apply_filters(statement: Statement, table: Any, query: Query) -> Statement:
     """Apply the list's filters. Raises `Refused` (404) for an unknown community or batch."""
     if "community" in query:
         statement = statement.where(table.place_id == places.community(query["community"]).id)
@@ -68,7 +68,7 @@ def _filter(statement: Statement, table: Any, query: Query) -> Statement:
     return statement
 
 
-def _load(statement: Statement, query: Query) -> Rows:
+def _load_page(statement: Statement, query: Query) -> Rows:
     """Return a page of an ordered statement."""
     return [dict(row) for row in db.session.execute(statement.limit(query.get("limit", 0) + 1)).mappings()]
 
@@ -77,7 +77,7 @@ def _load_newest(statement: Statement, query: Query, table: Any = SubjectRow) ->
     """Return a filtered page, newest first."""
     if cursor := read_cursor(query):
         statement = statement.where(table.id < cursor)
-    return _load(_filter(statement, table, query).order_by(table.id.desc()), query)
+    return _load_page(_apply_filters(statement, table, query).order_by(table.id.desc()), query)
 
 
 def list_communities(query: Query) -> Sequence[Place]:
@@ -157,10 +157,10 @@ def list_projects(query: Query) -> Rows:
         .where(line.project_id.is_(None), line.withdrawn_at.is_(None))
     )
     combined = union_all(native, imported).subquery()
-    statement = _filter(select(combined), combined.c, query)
+    statement = _apply_filters(select(combined), combined.c, query)
     if "cursor" in query:
         statement = statement.where(combined.c.code < query["cursor"])
-    return _load(statement.order_by(combined.c.code.desc()), query)
+    return _load_page(statement.order_by(combined.c.code.desc()), query)
 
 
 def load_progress(project_id: int, place_id: int, now: datetime) -> dict[str, Any]:

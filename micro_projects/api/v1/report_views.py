@@ -29,7 +29,7 @@ from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import actions, rules
 from micro_projects.neighbourhood.service_requests.forms import Report
 from micro_projects.neighbourhood.troubles import actions as troubles
-from micro_projects.neighbourhood.troubles.forms import Trouble
+from micro_projects.neighbourhood.troubles.forms import ProblemReportForm
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -61,7 +61,7 @@ class ProjectReport(_Report):
 def report_in_community(body: dict[str, Any], place: str) -> Any:
     """Report a problem in the neighbourhood."""
     community = places.community(place)
-    form = Trouble(
+    form = ProblemReportForm(
         signed_in=True,
         worker=False,
         grids=places.grids(community.id),

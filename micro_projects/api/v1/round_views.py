@@ -123,7 +123,10 @@ def get_result(code: str) -> Any:
     """Get a round's result, once it is counted."""
     round_ = rounds.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
-    result, redacted = results.shown(round_), "explanations" in noticed.of(round_).withheld
+    result, redacted = (
+        results.build_result_page(round_),
+        "explanations" in noticed.load_result_notice(round_).withheld,
+    )
     return {
         "adopted": round_.state == "adopted",
         "disputed": round_.state == "counted" and could_change(round_),

@@ -12,7 +12,7 @@ from marshmallow import fields
 
 from micro_projects.api.errors import reject_fields
 from micro_projects.api.v1.schemas import describe
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.web.context import get_actor
 from micro_projects.web.preview import KEPT_SECONDS
 
@@ -30,22 +30,22 @@ def _build_signer() -> URLSafeTimedSerializer:
     return URLSafeTimedSerializer(str(current_app.secret_key), salt=f"api-photo:{get_actor().id}")
 
 
-def sign_upload(photo: Prepared) -> str:
+def sign_upload(photo: StoredUpload) -> str:
     """Return the id of a stored photo. It expires before the scheduler deletes an unused file."""
     return _build_signer().dumps(photo.known())
 
 
-def load_photos(ids: Sequence[str], field: str) -> list[Prepared]:
+def load_photos(ids: Sequence[str], field: str) -> list[StoredUpload]:
     """Return the photos with these ids, or abort with an error on `field`."""
     try:
         return [
-            Prepared.again(_build_signer().loads(upload_id, max_age=KEPT_SECONDS))
+            StoredUpload.again(_build_signer().loads(upload_id, max_age=KEPT_SECONDS))
             for upload_id in dict.fromkeys(ids)
         ]
     except BadData:
         reject_fields({field: [_("先前选的文件放得太久，已经不在了；请重新选择。")]})
 
 
-def load_photo(body: Mapping[str, Any]) -> Prepared | None:
+def load_photo(body: Mapping[str, Any]) -> StoredUpload | None:
     """Return the body's optional ``photo``."""
     return load_photos([body["photo"]], "photo")[0] if "photo" in body else None

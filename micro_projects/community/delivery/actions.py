@@ -15,8 +15,8 @@ from micro_projects.community.delivery import queries, rules
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions as inbox
-from micro_projects.community.letters.models import Letter
-from micro_projects.community.letters.queries import as_read, pages
+from micro_projects.community.letters.models import Notification
+from micro_projects.community.letters.queries import load_displayed_messages, pages
 from micro_projects.community.letters.rules import VOTE
 from micro_projects.community.people import actions as people
 from micro_projects.community.people.activation.notifications import CODE, PHONE_CODE
@@ -36,7 +36,7 @@ from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 
-def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
+def save_preferences(by: Actor, channel: str, least: int, address: str, now: datetime, **others: str) -> None:
     """Save the actor's delivery channel ("" for none) and the minimum notification weight (`least`) to forward.
 
     `address` is for the chosen channel, if that is e-mail or WeCom. `others` maps channels to addresses to
@@ -93,7 +93,7 @@ def announce(
         db.session.add(Dispatch(person_id=None, place_id=place.id, **row))
 
 
-def tell_next(announcement: Announcement, now: datetime) -> None:
+def announce_to_next_batch(announcement: Announcement, now: datetime) -> None:
     """Deliver an announcement to the next batch of the roll, or mark it done if none is left or it has expired.
 
     Account holders get an inbox notification; the others get an outgoing message if they can be reached.
@@ -103,10 +103,10 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
         announcement.done = True
         return
     announcement.after = entries[-1].entry_id
-    excluded_ids = _left_out(announcement, [entry.entry_id for entry in entries])
+    excluded_ids = _find_excluded_entries(announcement, [entry.entry_id for entry in entries])
     recipients = [entry for entry in entries if entry.entry_id not in excluded_ids]
     facts = canonical.load(announcement.facts.encode())
-    inbox.put(
+    inbox.insert_notifications(
         [recipient.person_id for recipient in recipients if recipient.has_account],
         announcement.msgid,
         announcement.facts,
@@ -114,7 +114,7 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
         now,
         weight=VOTE,
     )
-    _by_message(
+    _queue_announcement_messages(
         announcement,
         [recipient.person_id for recipient in recipients if not recipient.has_account],
         facts,
@@ -122,14 +122,14 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
     )
 
 
-def _left_out(announcement: Announcement, entry_ids: Sequence[int]) -> Iterable[int]:
+def _find_excluded_entries(announcement: Announcement, entry_ids: Sequence[int]) -> Iterable[int]:
     """Return those of the roll entry ids that must not get this announcement, such as people who already voted."""
     if not announcement.but:
         return ()
     return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entry_ids)
 
 
-def _by_message(
+def _queue_announcement_messages(
     announcement: Announcement, person_ids: Sequence[int], facts: canonical.Value, now: datetime
 ) -> None:
     """Queue the announcement for those of the people in `person_ids` who have an address on a configured channel."""
@@ -145,27 +145,29 @@ def _by_message(
     db.session.execute(insert(Dispatch), rows)
 
 
-def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
+def forward_notifications(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
     """Queue the pending notifications of a person, and of each of `others`, on their chosen channel.
 
     They are combined into one message and filtered by the person's preferences. For SMS recipients without a
     password, the first `rules.APART` are sent separately.
     """
-    notifications = queries.waiting_letters(person_id, *others)
-    by_person: dict[int, list[Letter]] = {}
+    notifications = queries.list_unforwarded_notifications(person_id, *others)
+    by_person: dict[int, list[Notification]] = {}
     for notification in notifications:
         by_person.setdefault(notification.person_id, []).append(notification)
     preferences, rows = queries.choices([*by_person]), []
     subject_urls = pages(
         {notification.subject_id for notification in notifications if notification.subject_id}
     )
-    displayed = as_read([notification.id for notification in notifications if notification.subject_id])
+    displayed = load_displayed_messages(
+        [notification.id for notification in notifications if notification.subject_id]
+    )
     for channel in sorted({preference.channel for preference in preferences.values()} & queries.channels()):
         addresses = secrets(
             [person for person in by_person if preferences[person].channel == channel], ADDRESSES[channel]
         )
         lines_by_person = {
-            recipient_id: _wanted(
+            recipient_id: _build_outgoing_lines(
                 by_person[recipient_id], preferences[recipient_id].least, subject_urls, displayed
             )
             for recipient_id in addresses
@@ -193,14 +195,14 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
         db.session.execute(insert(Dispatch), rows)
     if notifications:
         db.session.execute(
-            update(Letter)
-            .where(Letter.id.in_([notification.id for notification in notifications]))
+            update(Notification)
+            .where(Notification.id.in_([notification.id for notification in notifications]))
             .values(tell_at=None)
         )
 
 
-def _wanted(
-    notifications: Iterable[Letter],
+def _build_outgoing_lines(
+    notifications: Iterable[Notification],
     min_weight: int,
     subject_urls: Mapping[int, str],
     displayed: Mapping[int, Mapping[str, Any]],
@@ -210,7 +212,7 @@ def _wanted(
 
     `subject_urls` maps subject ids to URLs, and `displayed` notification ids to their displayed message.
     """
-    latest: dict[tuple[str, str], Letter] = {}
+    latest: dict[tuple[str, str], Notification] = {}
     for notification in notifications:
         if notification.weight >= min_weight and notification.read_at is None:
             msgid = displayed[notification.id]["msgid"] if notification.subject_id else notification.msgid
@@ -218,16 +220,16 @@ def _wanted(
             latest[key] = max(notification, latest.get(key, notification), key=lambda candidate: candidate.id)
     lines: list[canonical.Value] = []
     for (_, url), notification in latest.items():
-        if (line := _line(notification, url)) not in lines:
+        if (line := _build_outgoing_line(notification, url)) not in lines:
             lines.append(line)
     return lines
 
 
-def _line(notification: Letter, url: str) -> dict[str, Any]:
+def _build_outgoing_line(notification: Notification, url: str) -> dict[str, Any]:
     """Return a notification as an outgoing message line, generic if it is private."""
     facts: Any = canonical.load(notification.facts.encode())
     if facts.get("private"):
-        return rules.discreet(facts, notification.at)
+        return rules.build_private_line(facts, notification.at)
     return {"facts": facts, "letter": notification.id, "msgid": notification.msgid, "url": url}
 
 

@@ -7,10 +7,10 @@ from functools import partial
 
 from micro_projects.community.delivery import mail, sms, weixin
 from micro_projects.community.delivery.mail import NO_STARTTLS
-from micro_projects.community.delivery.transport import PATIENCE, Message, NotTaken, Send
+from micro_projects.community.delivery.transport import PATIENCE, Message, Send, SendError
 from micro_projects.settings import Settings
 
-__all__ = ["NO_STARTTLS", "PATIENCE", "Message", "NotTaken", "Send", "configured"]
+__all__ = ["NO_STARTTLS", "PATIENCE", "Message", "Send", "SendError", "configured"]
 
 
 def configured(settings: Settings, timeout: float = PATIENCE) -> Mapping[str, Send]:

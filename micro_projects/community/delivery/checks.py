@@ -9,7 +9,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.kernel.check_result import Finding
 
 
-def robots() -> Iterator[Finding]:
+def check_wecom_robots() -> Iterator[Finding]:
     """Yield a doctor finding for each code in the WECOM_ROBOTS setting (WeCom group webhooks) that is no
     community's code; none before initial setup.
     """
@@ -28,4 +28,4 @@ def check_channels() -> Iterator[Finding]:
             )
 
 
-CHECKS = (robots, check_channels)
+CHECKS = (check_wecom_robots, check_channels)

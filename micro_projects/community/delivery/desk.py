@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.delivery import health, paper_queries, undelivered
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 PRINT = N_("%(place)s：%(number)s 位居民收不到通知，请打印通知条送去")
@@ -14,23 +14,23 @@ UNDELIVERED = N_("%(place)s：有居民的个人通知未送达，请打印通�
 FAILING = N_("通知发不出去，请查看原因")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a task list item for each of the worker's communities with paper notice slips to print, due when the
     earliest announcement expires, and one for administrators while a channel is failing.
     """
     paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
-    items_by_place: dict[str, DeskItem] = {}
-    for pending in paper_queries.open_below(paths, now):
+    items_by_place: dict[str, TaskItem] = {}
+    for pending in paper_queries.list_pending_slips(paths, now):
         facts = {"place": pending.place.name, "number": pending.people}
-        item = DeskItem(
+        item = TaskItem(
             PRINT, "delivery.slips", {"place": pending.place.code}, pending.announcement.until, facts
         )
         items_by_place.setdefault(pending.place.code, item)
     for message in undelivered.list_undelivered(paths, now):
         place = message.place
-        item = DeskItem(UNDELIVERED, "delivery.slips", {"place": place.code}, None, {"place": place.name})
+        item = TaskItem(UNDELIVERED, "delivery.slips", {"place": place.code}, None, {"place": place.name})
         items_by_place.setdefault(place.code, item)
     items = list(items_by_place.values())
     if actor.paths("admin") and any(state.failing_since for state in health.list_states().values()):
-        items.append(DeskItem(FAILING, "delivery.log", {}))
+        items.append(TaskItem(FAILING, "delivery.log", {}))
     return items

@@ -9,7 +9,7 @@ from wtforms.validators import Optional, Regexp
 from micro_projects.web.forms import Form, at_most, to_half_width
 
 
-class Choose(Form):
+class PreferencesForm(Form):
     """Delivery channel, e-mail and WeCom addresses, and which notifications to forward."""
 
     channel = RadioField(_l("通知设置"), [Optional()])

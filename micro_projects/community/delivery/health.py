@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from micro_projects.community.delivery import queries
 from micro_projects.community.delivery.models import ChannelState
-from micro_projects.community.delivery.transport import NotTaken
+from micro_projects.community.delivery.transport import SendError
 from micro_projects.extensions import db
 
 MAX_REJECTIONS = 10
@@ -24,7 +24,7 @@ def list_states() -> dict[str, ChannelState]:
     return {state.channel: state for state in db.session.scalars(query)} if queries.channels() else {}
 
 
-def record_results(channel: str, results: Sequence[NotTaken | None], now: datetime) -> None:
+def record_results(channel: str, results: Sequence[SendError | None], now: datetime) -> None:
     """Update a channel's state from one batch, in which None is a success."""
     state = _get_state(channel)
     errors = [result for result in results if result is not None]

@@ -10,14 +10,14 @@ from sqlalchemy import select, text
 from micro_projects.community.delivery import actions, queries, rules
 from micro_projects.community.delivery.models import Announcement
 from micro_projects.community.journal.waiting import any_of
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due, Job
 
 AT_ONCE = 500
 # must match the partial index's text, or SQLite ignores the index
 _OPEN = select(Announcement).where(text("NOT done"))
-_WAITING = Letter.tell_at.is_not(None)
+_WAITING = Notification.tell_at.is_not(None)
 
 
 def open_announcements(now: datetime) -> Iterator[Due]:
@@ -26,34 +26,34 @@ def open_announcements(now: datetime) -> Iterator[Due]:
         yield Due(f"{announcement.id}:{announcement.after}", announcement.at)
 
 
-def tell(due: Due, now: datetime) -> None:
+def deliver_announcement(due: Due, now: datetime) -> None:
     """Scheduled job: deliver the announcement named by `due` to the next batch of residents on the roll."""
-    actions.tell_next(db.session.get_one(Announcement, int(due.key.partition(":")[0])), now)
+    actions.announce_to_next_batch(db.session.get_one(Announcement, int(due.key.partition(":")[0])), now)
 
 
-def letters(now: datetime) -> Iterator[Due]:
+def list_due_notifications(now: datetime) -> Iterator[Due]:
     """Yield one scheduler work item for each batch of notifications that are due to be forwarded by SMS, e-mail or
     WeCom.
     """
-    for person_id, notification_id, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
+    for person_id, notification_id, at in queries.list_due_notifications(now, AT_ONCE)[:: rules.SENT_ON]:
         yield Due(f"{person_id}:{notification_id}", at or now)
 
 
-def send_on(due: Due, now: datetime) -> None:
+def forward_notifications(due: Due, now: datetime) -> None:
     """Scheduled job: queue outgoing messages for the notifications of the person named by `due`, and of those who
     have waited longest.
     """
-    others = {person for person, _, _ in queries.letters_due(now, rules.SENT_ON)}
-    actions.send_on(int(due.key.partition(":")[0]), now, others)
+    others = {person for person, _, _ in queries.list_due_notifications(now, rules.SENT_ON)}
+    actions.forward_notifications(int(due.key.partition(":")[0]), now, others)
 
 
 JOBS = (
     Job(
         "delivery.tell",
         open_announcements,
-        tell,
+        deliver_announcement,
         among=any_of(_OPEN),
         affects=("letters.mailing", "delivery.send_on"),
     ),
-    Job("delivery.send_on", letters, send_on, among=_WAITING),
+    Job("delivery.send_on", list_due_notifications, forward_notifications, among=_WAITING),
 )

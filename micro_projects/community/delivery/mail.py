@@ -12,7 +12,7 @@ from email.utils import formatdate
 from functools import partial
 from urllib.parse import unquote, urlsplit
 
-from micro_projects.community.delivery.transport import Message, NotTaken
+from micro_projects.community.delivery.transport import Message, SendError
 from micro_projects.settings import Settings
 
 NO_STARTTLS = (
@@ -41,7 +41,7 @@ class Mailer:
         self._disconnect()
 
     def __call__(self, to: str, message: Message) -> None:
-        """Send a message. Raises `NotTaken` on failure, or if the password would be sent unencrypted."""
+        """Send a message. Raises `SendError` on failure, or if the password would be sent unencrypted."""
         mail = EmailMessage(policy.SMTP.clone(cte_type="7bit"))  # needs no 8BITMIME on any relay
         mail["From"], mail["To"], mail["Subject"] = self._settings.mail_from, to, message.subject
         mail["Date"] = formatdate()
@@ -52,7 +52,7 @@ class Mailer:
             try:
                 self._send(mail)
             except OSError as error:  # includes every SMTPException
-                raise _classify(error) from error
+                raise _classify_error(error) from error
             finally:
                 if not self._in_batch:
                     self.__exit__()
@@ -91,7 +91,7 @@ class Mailer:
                 if connection.has_extn("starttls"):
                     connection.starttls(context=context)
                 elif server.username and not self._settings.smtp_allow_plaintext:
-                    raise NotTaken(NO_STARTTLS, hold=True)
+                    raise SendError(NO_STARTTLS, hold=True)
             if server.username:
                 connection.login(unquote(server.username), unquote(server.password or ""))
             on_error.pop_all()
@@ -105,13 +105,13 @@ class Mailer:
             self._connection = None
 
 
-def _classify(error: OSError) -> NotTaken:
+def _classify_error(error: OSError) -> SendError:
     """Translate an SMTP or network error."""
     if isinstance(error, smtplib.SMTPRecipientsRefused):
         code, reason = next(iter(error.recipients.values()))
         hold = code in _NOT_AUTHENTICATED
-        return NotTaken(
+        return SendError(
             f"{code} {reason!r}", for_good=code >= 500 and not hold, hold=hold, throttled=code < 500
         )
     hold = isinstance(error, smtplib.SMTPAuthenticationError | smtplib.SMTPSenderRefused)
-    return NotTaken(f"{type(error).__name__}: {error}", hold=hold)
+    return SendError(f"{type(error).__name__}: {error}", hold=hold)

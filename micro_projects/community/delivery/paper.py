@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 
 from micro_projects.community.delivery import paper_queries, rules
 from micro_projects.community.delivery.models import Announcement, Dispatch
-from micro_projects.community.delivery.paper_queries import OnPaper
+from micro_projects.community.delivery.paper_queries import SlipRecipient
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
@@ -30,11 +30,11 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.render import draw_qr_code, typeset
 
 
-def next_doors(announcement: Announcement) -> list[OnPaper]:
+def list_next_recipients(announcement: Announcement) -> list[SlipRecipient]:
     """Return the next residents to get a printed slip of the announcement: complete households, up to one PDF's
     worth.
     """
-    recipients: list[OnPaper] = []
+    recipients: list[SlipRecipient] = []
     for number, (_door, people) in enumerate(
         groupby(paper_queries.waiting(announcement), lambda recipient: recipient.door)
     ):
@@ -44,13 +44,15 @@ def next_doors(announcement: Announcement) -> list[OnPaper]:
     return recipients
 
 
-def said(announcement: Announcement, lang: str) -> str:
+def format_announcement(announcement: Announcement, lang: str) -> str:
     """Return the announcement's text in the language `lang`."""
     facts: Any = canonical.load(announcement.facts.encode())
     return format_message(announcement.msgid if lang == "zh" else _(announcement.msgid), facts, lang)
 
 
-def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> bytes:
+def render_announcement_slips(
+    place: Place, announcement: Announcement, told: Sequence[SlipRecipient]
+) -> bytes:
     """Render a reproducible PDF with one notice slip per household of the residents in `told`."""
     names = paper_queries.names(told)
     households = {recipient.door: recipient for recipient in told}.values()
@@ -63,7 +65,7 @@ def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> 
         for recipient in households
     ]
     with force_chinese():
-        text = said(announcement, "zh")
+        text = format_announcement(announcement, "zh")
     return render_slips(place, text, announcement.url, labels, announcement.at)
 
 
@@ -85,7 +87,9 @@ def render_slips(place: Place, text: str, url: str, labels: list[str], dated: da
         return typeset("notice_slips", data, dated=dated)
 
 
-def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnPaper], now: datetime) -> None:
+def record_printed(
+    by: Actor, place: Place, announcement: Announcement, told: Sequence[SlipRecipient], now: datetime
+) -> None:
     """Record that slips were printed for the residents in `told`, so that later batches skip them.
 
     Raises `Refused` if any already has one.

@@ -22,7 +22,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 
 
-class OnPaper(NamedTuple):
+class SlipRecipient(NamedTuple):
     """A resident to be notified by a printed slip."""
 
     person_id: int
@@ -35,7 +35,7 @@ class OnPaper(NamedTuple):
         return self.grid, self.household, 0 if self.household else self.person_id
 
 
-def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
+def _build_needs_slip_conditions(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     """Return the SQL conditions for a roll entry that needs an announcement on paper: its message failed, or it has
     neither an account nor an address on `channels`; and no slip was printed yet.
 
@@ -65,7 +65,7 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     ]
 
 
-def _at_their_doors(entry_query: Select[RollEntry]) -> list[OnPaper]:
+def _load_in_door_order(entry_query: Select[RollEntry]) -> list[SlipRecipient]:
     """Run the roll entry query and return its residents in door-to-door order."""
     grid = get_alias(Place, "grid")
     query = entry_query.with_only_columns(
@@ -74,7 +74,7 @@ def _at_their_doors(entry_query: Select[RollEntry]) -> list[OnPaper]:
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
     rows = db.session.execute(query.add_columns(RollEntry.grid_id, RollEntry.id))
     ordered = sorted(rows, key=lambda row: (row.grid_id or 0, door_order(row.household), row.id))
-    return [OnPaper(*row[:3]) for row in ordered]
+    return [SlipRecipient(*row[:3]) for row in ordered]
 
 
 def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
@@ -83,32 +83,32 @@ def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
     return db.session.scalar(query.where(Announcement.key == key))
 
 
-def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> list[OnPaper]:
+def waiting(announcement: Announcement, among: Sequence[int] | None = None) -> list[SlipRecipient]:
     """Return the residents who still need a slip for the announcement, optionally only those `among` these person
     ids.
     """
     query = select(RollEntry).join(
-        Announcement, and_(Announcement.id == announcement.id, *_not_told(open_channels()))
+        Announcement, and_(Announcement.id == announcement.id, *_build_needs_slip_conditions(open_channels()))
     )
-    return _at_their_doors(query if among is None else query.where(RollEntry.person_id.in_(among)))
+    return _load_in_door_order(query if among is None else query.where(RollEntry.person_id.in_(among)))
 
 
-def printed(announcement: Announcement, at: datetime) -> list[OnPaper]:
+def printed(announcement: Announcement, at: datetime) -> list[SlipRecipient]:
     """Return the residents whose slips for the announcement were printed in the batch at time `at`."""
-    return _at_their_doors(
+    return _load_in_door_order(
         select(RollEntry)
         .join(Dispatch, Dispatch.person_id == RollEntry.person_id)
         .where(RollEntry.place_id == announcement.place_id, RollEntry.removed_at.is_(None))
-        .where(*_slips_of(announcement.key), Dispatch.at == at)
+        .where(*_build_slip_conditions(announcement.key), Dispatch.at == at)
     )
 
 
-def _slips_of(key: Any) -> list[ColumnElement[bool]]:
+def _build_slip_conditions(key: Any) -> list[ColumnElement[bool]]:
     """Return the conditions for the printed slips of the announcement with this key."""
     return [Dispatch.channel == PAPER, Dispatch.key.startswith(key + "-")]
 
 
-class Open(NamedTuple):
+class PendingSlips(NamedTuple):
     """An active announcement and the number of residents who still need a slip."""
 
     announcement: Announcement
@@ -116,17 +116,18 @@ class Open(NamedTuple):
     people: int
 
 
-def open_below(paths: Sequence[str], now: datetime) -> list[Open]:
+def list_pending_slips(paths: Sequence[str], now: datetime) -> list[PendingSlips]:
     """Return the active announcements with unprinted slips in or below these area paths, earliest expiry first."""
     if not paths:
         return []
     return [
-        Open(*row) for row in db.session.execute(*_open_below(paths, now, channels=tuple(open_channels())))
+        PendingSlips(*row)
+        for row in db.session.execute(*_select_pending_slips(paths, now, channels=tuple(open_channels())))
     ]
 
 
 @built_once
-def _open_below(
+def _select_pending_slips(
     below: Sequence[str], now: datetime, *, channels: tuple[str, ...]
 ) -> Select[Announcement, Place, int]:
     """Select (announcement, community, residents still needing a printed slip) for the unexpired, fully delivered
@@ -135,7 +136,7 @@ def _open_below(
     return (
         select(Announcement, Place, func.count(RollEntry.id))
         .join(Place, Place.id == Announcement.place_id)
-        .join(RollEntry, and_(*_not_told(channels)))
+        .join(RollEntry, and_(*_build_needs_slip_conditions(channels)))
         .where(Announcement.until > now, Announcement.done)
         .where(in_or_below(Place.path, below))
         .group_by(Announcement.id, Place.id)
@@ -155,7 +156,7 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
     """Return the printed batches of a community's unexpired announcements, newest first."""
     query = (
         select(Announcement, Dispatch.at, func.count(Dispatch.id))
-        .join(Dispatch, and_(*_slips_of(Announcement.key), Dispatch.at >= Announcement.at))
+        .join(Dispatch, and_(*_build_slip_conditions(Announcement.key), Dispatch.at >= Announcement.at))
         .where(Announcement.place_id == place_id, Announcement.until > now)
         .group_by(Announcement.id, Dispatch.at)
         .order_by(Dispatch.at.desc())
@@ -163,6 +164,6 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
     return [Batch(*row) for row in db.session.execute(query)]
 
 
-def names(told: Sequence[OnPaper]) -> Mapping[int, str]:
+def names(told: Sequence[SlipRecipient]) -> Mapping[int, str]:
     """Return the real names, by person id, to print on the notice slips of residents without a household."""
     return people.secrets([recipient.person_id for recipient in told if not recipient.household], "name")

@@ -26,51 +26,53 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @allow("delivery.print")
 def slips(place: str) -> Any:
     """Show a community's active announcements, the slips still to print and the printed batches."""
-    return _page(_mine(place))
+    return _render_slips_page(_get_permitted_place(place))
 
 
 @bp.post("/delivery/<place>")
 @allow("delivery.print")
 def print_slips(place: str) -> Any:
     """Return the next batch of slips as a PDF and record it as printed, or reprint an earlier batch."""
-    community = _mine(place)
+    community = _get_permitted_place(place)
     try:
-        announcement = _announcement(community)
+        announcement = _get_requested_announcement(community)
         if reprint_time := request.form.get("again", ""):
-            recipients = paper_queries.printed(announcement, _moment(reprint_time))
+            recipients = paper_queries.printed(announcement, _parse_batch_time(reprint_time))
             require(recipients, rules.NO_SUCH_OCCASION)
-            return _file(community, paper.slips(community, announcement, recipients))
-        recipients = paper.next_doors(announcement)
+            return _build_pdf_response(
+                community, paper.render_announcement_slips(community, announcement, recipients)
+            )
+        recipients = paper.list_next_recipients(announcement)
         require(recipients, rules.PRINTED_ALREADY)
-        pdf = paper.slips(community, announcement, recipients)
+        pdf = paper.render_announcement_slips(community, announcement, recipients)
         with begin_write() as at:
-            paper.note(get_actor(), community, announcement, recipients, at)
-        return _file(community, pdf)
+            paper.record_printed(get_actor(), community, announcement, recipients, at)
+        return _build_pdf_response(community, pdf)
     except Refused as refused:
-        return _page(community, format_refusal_lines(refused)), refused.refusal.status
+        return _render_slips_page(community, format_refusal_lines(refused)), refused.refusal.status
 
 
 @bp.get("/delivery/<place>/personal.pdf")
 @allow("delivery.print")
 def print_personal_slips(place: str) -> Response:
     """Return the slips for personal notifications that failed."""
-    community = _mine(place)
+    community = _get_permitted_place(place)
     messages = undelivered.list_undelivered([community.path], now())
     require(messages, rules.NO_SUCH_OCCASION)
-    return _file(community, undelivered.render_slips(community, messages, now()))
+    return _build_pdf_response(community, undelivered.render_slips(community, messages, now()))
 
 
 @bp.post("/delivery/<place>/personal")
 @allow("delivery.print")
 def confirm_personal_slips(place: str) -> Any:
     """Record that the slips for personal notifications were handed out."""
-    community = _mine(place)
+    community = _get_permitted_place(place)
     with begin_form_write() as at:
         undelivered.record_handed_out(get_actor(), community, request.form.get("shown", "").split(), at)
     return redirect(url_for("delivery.slips", place=place), 303)
 
 
-def _announcement(community: Place) -> Announcement:
+def _get_requested_announcement(community: Place) -> Announcement:
     """Return the active announcement named in the form. Raises `Refused` if there is none."""
     return require_found(
         paper_queries.announcement(community.id, request.form.get("occasion", ""), now()),
@@ -78,7 +80,7 @@ def _announcement(community: Place) -> Announcement:
     )
 
 
-def _moment(text: str) -> datetime:
+def _parse_batch_time(text: str) -> datetime:
     """Parse a print batch's ISO time. Raises `Refused` if it is invalid."""
     try:
         return datetime.fromisoformat(text).astimezone(UTC)
@@ -86,7 +88,7 @@ def _moment(text: str) -> datetime:
         raise Refused(rules.NO_SUCH_OCCASION) from None
 
 
-def _file(community: Place, pdf: bytes) -> Response:
+def _build_pdf_response(community: Place, pdf: bytes) -> Response:
     """Return the PDF as an uncached download."""
     response = Response(pdf, mimetype="application/pdf")
     save_as(response, f"{community.code}-notices.pdf")
@@ -94,21 +96,21 @@ def _file(community: Place, pdf: bytes) -> Response:
     return response
 
 
-def _page(community: Place, extra: Sequence[str] = ()) -> str:
+def _render_slips_page(community: Place, extra: Sequence[str] = ()) -> str:
     """Render the notice slips page with the error lines `extra`."""
     return render_template(
         "community/delivery/slips.html",
         place=community,
-        open=paper_queries.open_below([community.path], now()),
+        open=paper_queries.list_pending_slips([community.path], now()),
         batches=paper_queries.batches(community.id, now()),
-        said=lambda announcement: paper.said(announcement, language()),
+        said=lambda announcement: paper.format_announcement(announcement, language()),
         personal=undelivered.list_undelivered([community.path], now()),
         most=rules.SLIPS,
         extra=extra,
     )
 
 
-def _mine(code: str) -> Place:
+def _get_permitted_place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (403) unless the user may print notice slips there."""
     place = places.place(code)
     require(may(get_actor(), "delivery.print", place.id, place.path), NOT_ALLOWED)

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, Row, Select, case, exists, func, select, t
 
 from micro_projects.community.delivery.models import Announcement, DeliveryChoice, Dispatch
 from micro_projects.community.delivery.rules import ANNOUNCED, ASKED, BEGAN, STUCK_AFTER, TEST, replaces
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.models import Activation
@@ -47,28 +47,28 @@ def channels() -> frozenset[str]:
     return configured
 
 
-class Chosen(NamedTuple):
+class Preferences(NamedTuple):
     """A person's delivery channel and the minimum notification weight to forward."""
 
     channel: str
     least: int
 
 
-def choice(person_id: int) -> Chosen:
+def choice(person_id: int) -> Preferences:
     """Return a person's notification preferences; the default is SMS for deadlines and votes."""
     return choices([person_id])[person_id]
 
 
-def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
+def choices(person_ids: Sequence[int]) -> dict[int, Preferences]:
     """Return notification preferences by person id, falling back to SMS if the chosen channel's address was
     deleted. Without SMS, the default is WeChat.
     """
     default = "wechat" if "wechat" in channels() and "sms" not in channels() else "sms"
     saved = {
-        row.person_id: Chosen(default if row.channel and not has_address else row.channel, row.least)
+        row.person_id: Preferences(default if row.channel and not has_address else row.channel, row.least)
         for row, has_address in db.session.execute(*_select_choices(person_ids))
     }
-    return dict.fromkeys(person_ids, Chosen(default, DEADLINE)) | saved
+    return dict.fromkeys(person_ids, Preferences(default, DEADLINE)) | saved
 
 
 @built_once
@@ -88,19 +88,23 @@ def address(person_id: int, channel: str) -> str:
     return people.secret(person_id, ADDRESSES[channel]) or ""
 
 
-def letters_due(now: datetime, most: int) -> Sequence[Row[int, int, datetime | None]]:
+def list_due_notifications(now: datetime, most: int) -> Sequence[Row[int, int, datetime | None]]:
     """Return (person id, notification id, time) for up to `most` notifications due for forwarding, oldest first."""
-    query = select(Letter.person_id, Letter.id, Letter.tell_at).where(Letter.tell_at <= now)
-    return db.session.execute(query.order_by(Letter.tell_at).limit(most)).all()
+    query = select(Notification.person_id, Notification.id, Notification.tell_at).where(
+        Notification.tell_at <= now
+    )
+    return db.session.execute(query.order_by(Notification.tell_at).limit(most)).all()
 
 
-def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
+def list_unforwarded_notifications(person_id: int, *others: int) -> Sequence[Notification]:
     """Return these people's notifications that have not been forwarded yet, highest weight first."""
-    query = select(Letter).where(Letter.person_id.in_([person_id, *others]), Letter.tell_at.is_not(None))
-    return db.session.scalars(query.order_by(Letter.weight.desc(), Letter.id)).all()
+    query = select(Notification).where(
+        Notification.person_id.in_([person_id, *others]), Notification.tell_at.is_not(None)
+    )
+    return db.session.scalars(query.order_by(Notification.weight.desc(), Notification.id)).all()
 
 
-def replaced(letter_ids: Collection[int]) -> set[int]:
+def find_superseded_notifications(letter_ids: Collection[int]) -> set[int]:
     """Return the ids of those notifications that a later one to the same person supersedes."""
     rows = db.session.execute(*_select_replaced(list(letter_ids))) if letter_ids else ()
     return {
@@ -115,13 +119,16 @@ def _select_replaced(letter_ids: Sequence[int]) -> Select[int, str, str]:
     """Select (id, later facts, own facts) for each of these notifications and every later one to the same person
     with the same URL.
     """
-    later = get_alias(Letter, "later")
+    later = get_alias(Notification, "later")
     return (
-        select(Letter.id, later.facts, Letter.facts)
+        select(Notification.id, later.facts, Notification.facts)
         .join(
-            later, (later.person_id == Letter.person_id) & (later.id > Letter.id) & (later.url == Letter.url)
+            later,
+            (later.person_id == Notification.person_id)
+            & (later.id > Notification.id)
+            & (later.url == Notification.url),
         )
-        .where(Letter.id.in_(letter_ids), Letter.url != "")
+        .where(Notification.id.in_(letter_ids), Notification.url != "")
     )
 
 
@@ -130,13 +137,13 @@ def announced(keys: Sequence[str]) -> set[str]:
     return set(db.session.scalars(select(Announcement.key).where(Announcement.key.in_(keys))))
 
 
-def over(keys: Collection[str], now: datetime) -> set[str]:
+def find_expired_announcements(keys: Collection[str], now: datetime) -> set[str]:
     """Return those of `keys` whose announcement has expired."""
     query = select(Announcement.key).where(Announcement.key.in_(keys), Announcement.until <= now)
     return set(db.session.scalars(query)) if keys else set()
 
 
-class OnRoll(NamedTuple):
+class RollRecipient(NamedTuple):
     """A recipient of an announcement."""
 
     entry_id: int
@@ -144,10 +151,10 @@ class OnRoll(NamedTuple):
     has_account: bool
 
 
-def next_entries(announcement: Announcement, limit: int) -> Sequence[OnRoll]:
+def next_entries(announcement: Announcement, limit: int) -> Sequence[RollRecipient]:
     """Return the next `limit` roll entries that the announcement has not reached yet."""
     return [
-        OnRoll(*row)
+        RollRecipient(*row)
         for row in db.session.execute(
             *_select_next_entries(announcement.place_id, announcement.after, limit=limit)
         )
@@ -243,7 +250,7 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
     return decrypted
 
 
-class Counted(NamedTuple):
+class MessageCount(NamedTuple):
     """The number of messages in one state on one channel."""
 
     channel: str
@@ -275,13 +282,13 @@ def match_areas(paths: Sequence[str] | None) -> ColumnElement[bool]:
     return Dispatch.place_id.in_(place_ids) | is_resident | holds_role
 
 
-def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]:
+def counts(since: datetime, paths: Sequence[str] | None = None) -> list[MessageCount]:
     """Return message counts by channel and state since a time, optionally limited to the areas under `paths`."""
     groups = Dispatch.channel, Dispatch.state, Dispatch.delivered_at.is_not(None)
     query = select(*groups, func.count()).where(Dispatch.at >= since, match_areas(paths))
     rows = db.session.execute(query.group_by(*groups).order_by(Dispatch.channel))
     return [
-        Counted(channel, "delivered" if delivered else state, count)
+        MessageCount(channel, "delivered" if delivered else state, count)
         for channel, state, delivered, count in rows
     ]
 

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from micro_projects.community.delivery import health, queries, rules
 from micro_projects.community.delivery.models import Dispatch
 from micro_projects.community.delivery.sms import CloudSms, Receipt
-from micro_projects.community.delivery.transport import NotTaken, Send
+from micro_projects.community.delivery.transport import Send, SendError
 from micro_projects.community.people.activation import message_actions
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
@@ -37,7 +37,7 @@ def check_receipts(app: Flask, channels: Mapping[str, Send]) -> None:
             for id_, message in queries.by_ids(list(due)).items():
                 try:
                     _record_receipt(message, futures[id_].result(), now)
-                except NotTaken as error:
+                except SendError as error:
                     health.record_error("sms", f"ReceiptQuery:{error}", now)
 
 
@@ -66,6 +66,6 @@ def _record_receipt(message: Dispatch, receipt: Receipt | None, now: datetime) -
     message.state, message.error = "given_up", f"Undelivered {receipt.code}"[:200]
     # Late reports come in runs, from phones that stayed switched off, and say nothing about the channel.
     if message.sent_at and now - message.sent_at < timedelta(hours=1):
-        health.record_results("sms", [NotTaken(message.error, for_good=True)], now)
+        health.record_results("sms", [SendError(message.error, for_good=True)], now)
     if message.activation_id:
-        message_actions.note_all([message.activation_id], now, arrived=False)
+        message_actions.record_delivery([message.activation_id], now, arrived=False)

@@ -83,7 +83,7 @@ NOTHING_TO_RESEND = Refusal(
 NO_CHANNEL = Refusal("no_such_channel", N_("现在不能用这种方式通知您。"), N_("请从列出的方式里选一种。"), 422)
 
 
-def awake(at: datetime, zone: tzinfo) -> datetime:
+def next_sending_time(at: datetime, zone: tzinfo) -> datetime:
     """Return the earliest time from `at` that is within sending hours (8:00 to 21:00 in `zone`)."""
     local_time = at.astimezone(zone)
     if local_time.time() < time(8):
@@ -94,15 +94,15 @@ def awake(at: datetime, zone: tzinfo) -> datetime:
     return at
 
 
-def may_leave(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
+def earliest_send_time(key: str, written: datetime, at: datetime, zone: tzinfo) -> datetime:
     """Return the earliest time from `at` to send a message queued at `written`.
 
     Quiet hours apply unless it is recent and `key` marks it as awaited by the recipient.
     """
-    return at if key.startswith(ASKED) and at - written < WAITED else awake(at, zone)
+    return at if key.startswith(ASKED) and at - written < WAITED else next_sending_time(at, zone)
 
 
-def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
+def is_stale(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
     """Return whether a queued message is stale: the latest deadline or meeting time in its `facts` fell between
     `written` and `at`.
 
@@ -125,15 +125,15 @@ def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
 
     A rescheduled meeting supersedes those that give a meeting time; a cancellation supersedes all.
     """
-    return bool(later.get("instead")) and (_names_a_meeting(earlier) or not _names_a_meeting(later))
+    return bool(later.get("instead")) and (_has_meeting_time(earlier) or not _has_meeting_time(later))
 
 
-def _names_a_meeting(facts: Mapping[str, Any]) -> bool:
+def _has_meeting_time(facts: Mapping[str, Any]) -> bool:
     """Return whether a message's facts include a meeting time."""
     return any(isinstance(value, dict) and "moment" in value for value in facts.values())
 
 
-def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
+def build_private_line(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:
     """Return the generic outgoing line for a notification marked `private`, revealing only a future deadline."""
     due = facts.get("due")
     if due and datetime.fromisoformat(due["instant"]) > written:
@@ -158,7 +158,7 @@ def shortened(text: str, kept: int) -> str:
 
 def first_try(key: str, now: datetime, zone: tzinfo) -> datetime:
     """Return a new message's first attempt time: backdated if the recipient is waiting, else the next sending hour."""
-    return now - AHEAD if key.startswith(ASKED) else awake(now, zone)
+    return now - AHEAD if key.startswith(ASKED) else next_sending_time(now, zone)
 
 
 def next_try(tries: int, now: datetime) -> datetime | None:

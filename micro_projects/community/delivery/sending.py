@@ -20,9 +20,9 @@ from flask_babel import force_locale
 from flask_babel import gettext as _
 
 from micro_projects.community.delivery import adapters, health, queries, receipts, rules, template_rules
-from micro_projects.community.delivery.adapters import Message, NotTaken, Send
+from micro_projects.community.delivery.adapters import Message, Send, SendError
 from micro_projects.community.delivery.models import Dispatch
-from micro_projects.community.letters.queries import as_read
+from micro_projects.community.letters.queries import load_displayed_messages
 from micro_projects.community.letters.rules import WITHHELD
 from micro_projects.community.people.activation import message_actions
 from micro_projects.community.people.activation.rules import GROUP
@@ -41,14 +41,14 @@ NO_CODE = queries.Code("", "")
 EVERY = 2.0
 """Seconds between polls of the queue."""
 MOST_LINES = 20
-_ENDS = range(300, 50, -20)
+_TRUNCATION_LENGTHS = range(300, 50, -20)
 """Characters to try preserving at each end of an overlong text."""
 _SUBJECT = N_("社区微实事：%(what)s")
 _CODE = N_("开通账号的码")
 _MORE = N_("还有 %(number)d 条，请打开 %(url)s")
 _log = logging.getLogger(__name__)
 Line = dict[str, Any]
-_Result = NotTaken | str | None
+_Result = SendError | str | None
 """A failure, or on success the ID of the delivery receipt, if there is one."""
 
 
@@ -74,7 +74,7 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
     with app.app_context(), force_locale("zh"):
         with begin_write() as at:
             due = queries.due(at, AT_ONCE)
-            claimed = _take(due, at, app.extensions["settings"].base_url)
+            claimed = _claim_messages(due, at, app.extensions["settings"].base_url)
         if claimed:
             results = _send_batch(channels, claimed, app.extensions["settings"])
             with begin_write() as at:
@@ -83,7 +83,7 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
     return len(due)
 
 
-class _Taken(NamedTuple):
+class _ClaimedMessage(NamedTuple):
     id: int
     channel: str
     address: str
@@ -91,29 +91,32 @@ class _Taken(NamedTuple):
     has_code: bool
 
 
-def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
+def _claim_messages(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_ClaimedMessage]:
     """Count an attempt for each due outgoing message and return those to send now, composed and addressed.
 
     Stale ones are expired, and those in quiet hours deferred.
     """
     addresses, codes = queries.addresses(due), queries.codes(due)
-    claimed, lines = [], _still_to_say(due, at)
+    claimed, lines = [], _load_current_lines(due, at)
     for dispatch in due:
         code, code_address = codes.get(dispatch.id, NO_CODE)
         superseded = dispatch.sealed is not None and not code
         if superseded or not lines[dispatch.id] or (dispatch.until is not None and at >= dispatch.until):
-            _end(dispatch, "late")
+            _finish_dispatch(dispatch, "late")
             continue
-        if (send_at := rules.may_leave(dispatch.key, dispatch.at, at, ZONE)) > at:
+        if (send_at := rules.earliest_send_time(dispatch.key, dispatch.at, at, ZONE)) > at:
             dispatch.next_at = send_at
             continue
         dispatch.tries += 1
         dispatch.next_at = rules.next_try(dispatch.tries, at) or at
         message = _add_template(
-            composed(dispatch, lines[dispatch.id], base_url, code), lines[dispatch.id], code, dispatch.at
+            compose_message(dispatch, lines[dispatch.id], base_url, code),
+            lines[dispatch.id],
+            code,
+            dispatch.at,
         )
         claimed.append(
-            _Taken(
+            _ClaimedMessage(
                 dispatch.id,
                 dispatch.channel,
                 code_address or addresses.get(dispatch.id, ""),
@@ -121,19 +124,21 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
                 bool(code),
             )
         )
-    _note_codes(due, at)
+    _record_code_delivery(due, at)
     return claimed
 
 
-def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
+def _load_current_lines(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
     """Return each message's current lines by id, dropping those that expired or were superseded or redacted while
     queued.
     """
     queued_lines = {dispatch: json.loads(dispatch.said) for dispatch in due}
     all_lines = [line for lines in queued_lines.values() for line in lines]
-    expired_keys = queries.over({line["facts"].get(rules.ANNOUNCED) for line in all_lines} - {None}, at)
-    displayed = as_read({line["letter"] for line in all_lines if "letter" in line})
-    replaced = queries.replaced(displayed.keys())
+    expired_keys = queries.find_expired_announcements(
+        {line["facts"].get(rules.ANNOUNCED) for line in all_lines} - {None}, at
+    )
+    displayed = load_displayed_messages({line["letter"] for line in all_lines if "letter" in line})
+    replaced = queries.find_superseded_notifications(displayed.keys())
     return {
         dispatch.id: [
             line
@@ -141,13 +146,15 @@ def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]
             if line["msgid"] != WITHHELD
             and line.get("letter") not in replaced
             and line["facts"].get(rules.ANNOUNCED) not in expired_keys
-            and not rules.ran_out(line["facts"], dispatch.at, at)
+            and not rules.is_stale(line["facts"], dispatch.at, at)
         ]
         for dispatch, lines in queued_lines.items()
     }
 
 
-def _send_batch(channels: Mapping[str, Send], claimed: Sequence[_Taken], settings: Settings) -> list[_Result]:
+def _send_batch(
+    channels: Mapping[str, Send], claimed: Sequence[_ClaimedMessage], settings: Settings
+) -> list[_Result]:
     """Send messages concurrently. An adapter that is a context manager keeps its connection for the batch."""
     secrets = settings.sms_token, settings.wecom_secret, settings.wechat_secret
     with ExitStack() as stack:
@@ -155,17 +162,17 @@ def _send_batch(channels: Mapping[str, Send], claimed: Sequence[_Taken], setting
             if isinstance(adapter, AbstractContextManager):
                 stack.enter_context(adapter)
         pool = stack.enter_context(ThreadPoolExecutor(SIDE_BY_SIDE))
-        results = list(pool.map(lambda dispatch: _send_one(channels, dispatch, secrets), claimed))
+        results = list(pool.map(lambda dispatch: _send_message(channels, dispatch, secrets), claimed))
     return results
 
 
-def _send_one(channels: Mapping[str, Send], dispatch: _Taken, secrets: Sequence[str]) -> _Result:
+def _send_message(channels: Mapping[str, Send], dispatch: _ClaimedMessage, secrets: Sequence[str]) -> _Result:
     """Send one message. A failure is stored and displayed, so the address, code and `secrets` are removed from it."""
     if dispatch.channel not in channels or not dispatch.address:
-        return NotTaken("no such channel or address", for_good=True)
+        return SendError("no such channel or address", for_good=True)
     try:
         return channels[dispatch.channel](dispatch.address, dispatch.message)
-    except NotTaken as error:
+    except SendError as error:
         text = str(error).partition(" ")[0] if dispatch.has_code else str(error)
         secret_patterns = [
             re.escape(dispatch.address),
@@ -174,31 +181,31 @@ def _send_one(channels: Mapping[str, Send], dispatch: _Taken, secrets: Sequence[
         return error.reword(re.sub("|".join(secret_patterns), "…", text, flags=re.IGNORECASE | re.ASCII))
     except Exception as unexpected:  # otherwise the results of the entire batch would be lost
         _log.exception("message %s is not sent", dispatch.id)
-        return NotTaken(type(unexpected).__name__)
+        return SendError(type(unexpected).__name__)
 
 
-def _record_batch(claimed: Sequence[_Taken], results: Sequence[_Result], at: datetime) -> None:
+def _record_batch(claimed: Sequence[_ClaimedMessage], results: Sequence[_Result], at: datetime) -> None:
     """Record the results on the messages, their activation codes and their channels."""
     messages = queries.by_ids([dispatch.id for dispatch in claimed])
-    by_channel: dict[str, list[NotTaken | None]] = {}
+    by_channel: dict[str, list[SendError | None]] = {}
     for dispatch, result in zip(claimed, results, strict=True):
         _record_result(messages[dispatch.id], result, at)
         if dispatch.address:
             by_channel.setdefault(dispatch.channel, []).append(
-                result if isinstance(result, NotTaken) else None
+                result if isinstance(result, SendError) else None
             )
-    _note_codes(messages.values(), at)
+    _record_code_delivery(messages.values(), at)
     for channel, errors in by_channel.items():
         health.record_results(channel, errors, at)
 
 
 def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
     """Mark a message as sent, to be retried or abandoned."""
-    if not isinstance(result, NotTaken):
+    if not isinstance(result, SendError):
         dispatch.sent_at, dispatch.error = at, ""
         if result:
             dispatch.receipt_id, dispatch.receipt_due_at = result, rules.schedule_receipt_check(at, at)
-        _end(dispatch, "sent")
+        _finish_dispatch(dispatch, "sent")
         return
     dispatch.error = str(result)
     retry_at = None if result.for_good else rules.next_try(dispatch.tries, at)
@@ -208,17 +215,17 @@ def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
         )  # waiting for the operator does not use up the retries
         retry_at = rules.schedule_held_retry(dispatch.tries, at)
     if retry_at is None:
-        _end(dispatch, "given_up")
+        _finish_dispatch(dispatch, "given_up")
     else:
-        dispatch.next_at = rules.may_leave(dispatch.key, dispatch.at, retry_at, ZONE)
+        dispatch.next_at = rules.earliest_send_time(dispatch.key, dispatch.at, retry_at, ZONE)
 
 
-def _end(dispatch: Dispatch, state: str) -> None:
+def _finish_dispatch(dispatch: Dispatch, state: str) -> None:
     """Put a message into a final state and discard its encrypted code."""
     dispatch.state, dispatch.next_at, dispatch.sealed = state, None, None
 
 
-def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
+def _record_code_delivery(messages: Collection[Dispatch], at: datetime) -> None:
     """Record on each activation code whether its finished message was delivered."""
     for arrived, states in ((True, ("sent",)), (False, ("late", "given_up"))):
         if codes := [
@@ -226,10 +233,10 @@ def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
             for dispatch in messages
             if dispatch.activation_id and dispatch.state in states
         ]:
-            message_actions.note_all(codes, at, arrived=arrived)
+            message_actions.record_delivery(codes, at, arrived=arrived)
 
 
-def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = "") -> Message:
+def compose_message(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = "") -> Message:
     """Build the outgoing message from its lines. An SMS carries the most important line and a count of the others.
 
     A `code` goes in the text and the URL fragment, never in the subject, which servers log.
@@ -242,8 +249,10 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
     texts = [(format_message(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
     summary = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
     url = base_url + (texts[0][1] if len(texts) == 1 and texts[0][1] else "/letters")
-    text = _fitted(one.channel, texts, base_url)
-    return Message(_known_by(one), _(_SUBJECT) % {"what": summary}, text, summary=summary, url=url)
+    text = _fit_to_channel(one.channel, texts, base_url)
+    return Message(
+        _build_idempotency_key(one), _(_SUBJECT) % {"what": summary}, text, summary=summary, url=url
+    )
 
 
 def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at: datetime) -> Message:
@@ -253,22 +262,22 @@ def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at:
     return replace(message, template=template, variables=variables, time=time)
 
 
-def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:
+def _fit_to_channel(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:
     """Join as many lines as fit the channel, plus a count of the rest; a single overlong line is cut in the middle."""
     first, url = texts[0]
     full_candidates = (
         texts[:count] for count in range(1 if channel == "sms" else min(len(texts), MOST_LINES), 0, -1)
     )
-    truncated_candidates = ([(rules.shortened(first, length), url)] for length in _ENDS)
+    truncated_candidates = ([(rules.shortened(first, length), url)] for length in _TRUNCATION_LENGTHS)
     body = ""
     for candidate in chain(full_candidates, truncated_candidates):
-        body = _joined(channel, candidate, len(texts) - len(candidate), base_url)
+        body = _join_lines(channel, candidate, len(texts) - len(candidate), base_url)
         if rules.fits(channel, body):
             break
     return body
 
 
-def _joined(channel: str, texts: Sequence[tuple[str, str]], omitted: int, base_url: str) -> str:
+def _join_lines(channel: str, texts: Sequence[tuple[str, str]], omitted: int, base_url: str) -> str:
     """Join (text, URL) pairs into a message body, mentioning how many `omitted` were left out."""
     lines = [f"{text}\n{base_url}{url}" if url else text for text, url in texts]
     if omitted:
@@ -276,6 +285,6 @@ def _joined(channel: str, texts: Sequence[tuple[str, str]], omitted: int, base_u
     return " ".join(lines).replace("\n", " ") if channel == "sms" else "\n\n".join(lines)
 
 
-def _known_by(dispatch: Dispatch) -> str:
+def _build_idempotency_key(dispatch: Dispatch) -> str:
     """Return the provider's idempotency key. It includes a content hash because a restored database reuses ids."""
     return f"{dispatch.key}-{sha256(dispatch.said.encode() + (dispatch.sealed or b'')).hexdigest()[:8]}"

@@ -14,7 +14,7 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
-from micro_projects.community.delivery.transport import Message, NotTaken, request_json
+from micro_projects.community.delivery.transport import Message, SendError, request_json
 from micro_projects.settings import Settings
 from micro_projects.web.formatting import ZONE
 
@@ -41,14 +41,14 @@ def send_through_gateway(settings: Settings, timeout: float, to: str, message: M
     codes = [str(result.get(name) or "") for name in ("errcode", "code", "error")]
     failed = str(result.get("status")).lower() in ("error", "fail", "failed")
     if success is False or (success is not True and (failed or not all(map(_SUCCESS_CODE.fullmatch, codes)))):
-        raise NotTaken(f"GatewayError {json.dumps(response, ensure_ascii=False)}")
+        raise SendError(f"GatewayError {json.dumps(response, ensure_ascii=False)}")
 
 
-def _classify(code: str) -> NotTaken:
+def _classify_error(code: str) -> SendError:
     """Translate either cloud's error code. Most concern the account: keys, balance, signature or templates."""
     for_good, throttled = bool(_BAD_RECIPIENT.search(code)), bool(_THROTTLED.search(code))
     hold = not (for_good or throttled or _OUTAGE.search(code))
-    return NotTaken(code, for_good=for_good, throttled=throttled, hold=hold)
+    return SendError(code, for_good=for_good, throttled=throttled, hold=hold)
 
 
 class Receipt(NamedTuple):
@@ -79,7 +79,7 @@ class CloudSms(ABC):
 
     @abstractmethod
     def fetch_receipt(self, to: str, receipt_id: str, sent_at: datetime) -> Receipt | None:
-        """Return the carrier's report, or None if there is none yet. Raises `NotTaken` if the query fails."""
+        """Return the carrier's report, or None if there is none yet. Raises `SendError` if the query fails."""
 
 
 class Aliyun(CloudSms):
@@ -132,9 +132,9 @@ class Aliyun(CloudSms):
         try:
             body: dict[str, Any] = operation(request).to_map().get("body", {})
         except TeaException as error:
-            raise _classify(getattr(error, "code", None) or "NetworkError") from None
+            raise _classify_error(getattr(error, "code", None) or "NetworkError") from None
         if body.get("Code") != "OK":
-            raise _classify(body.get("Code") or "InvalidResponse")
+            raise _classify_error(body.get("Code") or "InvalidResponse")
         return body
 
 
@@ -163,7 +163,7 @@ class Tencent(CloudSms):
             TemplateParamSet=list(variables.values()),
         )
         if status["Code"] != "Ok":
-            raise _classify(status["Code"])
+            raise _classify_error(status["Code"])
         return str(status["SerialNo"])
 
     def fetch_receipt(self, to: str, receipt_id: str, sent_at: datetime) -> Receipt | None:
@@ -189,9 +189,9 @@ class Tencent(CloudSms):
             body = self._client.call_json(action, {"SmsSdkAppId": self._settings.sms_app, **parameters})
             return list(body["Response"][result] or [])
         except TencentCloudSDKException as error:
-            raise _classify(error.get_code()) from None
+            raise _classify_error(error.get_code()) from None
         except (OSError, KeyError, ValueError):
-            raise _classify("InvalidResponse") from None
+            raise _classify_error("InvalidResponse") from None
 
 
 def _format_e164(phone: str) -> str:

@@ -45,7 +45,7 @@ def choose_template(
     if any(line["facts"].get("alert") for line in lines):
         return "alert", {}
     # A link comes with a twelve-character code. No template can carry either, so the person asks for six digits.
-    name = "activation" if code else _classify(facts, url)
+    name = "activation" if code else _find_template_name(facts, url)
     variables = _VARIABLE.findall(TEMPLATES[name])
     values = _format_next_time(facts, "moment" if name == "meeting" else "instant", queued_at, zone)
     return (
@@ -55,7 +55,7 @@ def choose_template(
     )
 
 
-def _classify(facts: Mapping[str, Any], url: str) -> str:
+def _find_template_name(facts: Mapping[str, Any], url: str) -> str:
     """Return the template that fits a notification, provided that it names the time which the template needs."""
     if ANNOUNCED in facts:
         occasion = facts[ANNOUNCED].partition("-")[2]

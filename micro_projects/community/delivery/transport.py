@@ -14,7 +14,7 @@ _TEMPORARY = (408, 425, 429)
 _CREDENTIALS = (401, 402, 403, 407)
 
 
-class NotTaken(Exception):  # noqa: N818 - reads as what happened
+class SendError(Exception):  # noqa: N818 - reads as what happened
     """The provider did not accept a message. The text starts with an error code, the only part that is logged."""
 
     def __init__(
@@ -28,9 +28,9 @@ class NotTaken(Exception):  # noqa: N818 - reads as what happened
         super().__init__(why[:200])
         self.for_good, self.hold, self.throttled = for_good, hold, throttled
 
-    def reword(self, why: str) -> NotTaken:
+    def reword(self, why: str) -> SendError:
         """Return the same kind of failure with another text."""
-        return NotTaken(why, for_good=self.for_good, hold=self.hold, throttled=self.throttled)
+        return SendError(why, for_good=self.for_good, hold=self.hold, throttled=self.throttled)
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,20 +51,20 @@ class Message:
 
 
 Send = Callable[[str, Message], str | None]
-"""Sends a message to an address and returns the ID of its delivery receipt, if any, or raises `NotTaken`."""
+"""Sends a message to an address and returns the ID of its delivery receipt, if any, or raises `SendError`."""
 
 
 def request_json(method: str, url: str, timeout: float, **options: Any) -> dict[str, Any]:
-    """Return the JSON object in the response, or {}. Raises `NotTaken` on a network or HTTP error."""
+    """Return the JSON object in the response, or {}. Raises `SendError` on a network or HTTP error."""
     import httpx
 
     try:
         response = get_http_client().request(method, url, timeout=timeout, **options)
     except httpx.HTTPError as error:
-        raise NotTaken(f"{type(error).__name__}: {error}") from error
+        raise SendError(f"{type(error).__name__}: {error}") from error
     if not response.is_success:
         status = response.status_code
-        raise NotTaken(
+        raise SendError(
             f"{status} {response.text}",
             for_good=response.is_client_error and status not in _TEMPORARY + _CREDENTIALS,
             hold=status in _CREDENTIALS,

@@ -11,7 +11,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.delivery import actions, admin_actions, health, queries, rules, template_rules
 from micro_projects.community.delivery.blueprint import bp
-from micro_projects.community.delivery.forms import Choose
+from micro_projects.community.delivery.forms import PreferencesForm
 from micro_projects.community.letters.rules import WEIGHTS
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.refusal import Refused
@@ -32,7 +32,7 @@ def choose() -> Any:
     """Show and save the user's notification preferences."""
     preferences, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
     available = [channel for channel in rules.CHANNELS if channel in queries.channels()]
-    form = Choose(
+    form = PreferencesForm(
         channel=preferences.channel if preferences.channel in available else "",
         least=preferences.least,
         mail=queries.address(get_actor().id, "mail") if "mail" in available else "",
@@ -41,7 +41,7 @@ def choose() -> Any:
     reachable = {"sms": phone, "wechat": "wechat" in available and queries.address(get_actor().id, "wechat")}
     form.channel.choices = [
         *(
-            SelectChoice(channel, _said(channel, phone))
+            SelectChoice(channel, _format_channel_label(channel, phone))
             for channel in available
             if reachable.get(channel, True)
         ),
@@ -66,13 +66,13 @@ def choose() -> Any:
     }
     return handle_form(
         form,
-        lambda at: actions.choose(get_actor(), channel, form.least.data or 0, "", at, **addresses),
+        lambda at: actions.save_preferences(get_actor(), channel, form.least.data or 0, "", at, **addresses),
         render_page,
         url_for("letters.inbox"),
     )
 
 
-def _said(channel: str, phone: str) -> str:
+def _format_channel_label(channel: str, phone: str) -> str:
     """Return a channel's label, showing the last digits of the phone number for SMS."""
     name = str(_(rules.CHANNELS[channel]))
     return (

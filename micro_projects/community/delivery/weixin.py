@@ -7,7 +7,7 @@ import time
 from abc import ABC, abstractmethod
 from typing import Any
 
-from micro_projects.community.delivery.transport import Message, NotTaken, request_json
+from micro_projects.community.delivery.transport import Message, SendError, request_json
 from micro_projects.settings import Settings
 
 _STALE_TOKEN = (40001, 40014, 42001)
@@ -27,8 +27,8 @@ def _require_success(body: dict[str, Any]) -> dict[str, Any]:
     if code == 0 or body.get("access_token"):
         return body
     if code is None:
-        raise NotTaken("InvalidResponse")
-    raise NotTaken(
+        raise SendError("InvalidResponse")
+    raise SendError(
         f"{code} {body.get('errmsg', '')}",
         for_good=code in _BAD_RECIPIENT,
         throttled=code in _THROTTLED,
@@ -42,7 +42,7 @@ class _TokenClient(ABC):
     def __init__(self, settings: Settings, timeout: float) -> None:
         self._settings, self._timeout = settings, timeout
         self._lock = threading.Lock()
-        self._token: str | NotTaken = ""
+        self._token: str | SendError = ""
         self._expires = 0.0
 
     @abstractmethod
@@ -56,11 +56,11 @@ class _TokenClient(ABC):
                 try:
                     body = _require_success(self._fetch_token())
                     self._token, life = body["access_token"], body.get("expires_in", 7200) - _RENEW_EARLY
-                except NotTaken as error:  # never the recipient's fault
-                    self._token = NotTaken(str(error), hold=error.hold or error.for_good)
+                except SendError as error:  # never the recipient's fault
+                    self._token = SendError(str(error), hold=error.hold or error.for_good)
                     life = _PAUSE_AFTER_FAILURE
                 self._expires = time.monotonic() + life
-            if isinstance(self._token, NotTaken):
+            if isinstance(self._token, SendError):
                 raise self._token.reword(str(self._token))
             return self._token
 
@@ -114,7 +114,7 @@ class WeCom(_TokenClient):
     def __call__(self, to: str, message: Message) -> None:
         """Send a message to one member."""
         if to.startswith("@"):  # "@all" would reach the entire organisation
-            raise NotTaken("no account of one person", for_good=True)
+            raise SendError("no account of one person", for_good=True)
         body = {
             "touser": to,
             "msgtype": "text",
@@ -124,7 +124,7 @@ class WeCom(_TokenClient):
             "duplicate_check_interval": 14_400,
         }
         if self._post(f"{self._settings.wecom_url}/cgi-bin/message/send", body).get("invaliduser"):
-            raise NotTaken("invaliduser", for_good=True)
+            raise SendError("invaliduser", for_good=True)
 
 
 def send_to_group(settings: Settings, timeout: float, to: str, message: Message) -> None:

@@ -7,20 +7,20 @@ from datetime import datetime
 
 from micro_projects.community.files import queries, rules, storage
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import Prepared, discard, prepare, taken
+from micro_projects.community.files.preparing import StoredUpload, discard, discard_on_failure, prepare
 from micro_projects.community.journal import actions as journal
-from micro_projects.db.transactions import once_written
+from micro_projects.db.transactions import after_commit
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 
-__all__ = ["Prepared", "attach_file", "discard", "prepare", "taken"]
+__all__ = ["StoredUpload", "attach_file", "discard", "discard_on_failure", "prepare"]
 
 
 def attach_file(
     by: Actor,
-    prepared: Prepared,
+    prepared: StoredUpload,
     ref: Subject | None,
     place_id: int,
     path: str,
@@ -37,7 +37,7 @@ def attach_file(
     # DESTROYED_ALT is reserved to mark destroyed files
     require(alt.strip() not in ("", rules.DESTROYED_ALT), rules.NO_ALT)
     if prepared.came_back:  # the form may have been submitted twice
-        require(not queries.is_named(prepared.token), rules.SENT_ALREADY)
+        require(not queries.token_exists(prepared.token), rules.SENT_ALREADY)
     row = File(
         token=prepared.token,
         subject_id=ref.id if ref else None,
@@ -85,4 +85,4 @@ def destroy(row: File) -> None:
         with suppress(OSError):
             storage.discard(token)
 
-    once_written(delete_content)
+    after_commit(delete_content)

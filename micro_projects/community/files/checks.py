@@ -6,55 +6,55 @@ import hashlib
 from collections.abc import Iterator
 
 from micro_projects.community.files import queries, rules, storage
-from micro_projects.db.transactions import read_one_moment
+from micro_projects.db.transactions import begin_snapshot
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
 
 
-def stored() -> Iterator[Finding]:
+def check_files_exist() -> Iterator[Finding]:
     """Yield a finding if the storage is unavailable, or for each file that is missing from it."""
     if fault := storage.store().fault():
         yield Finding("files", fault)
         return
-    for token in sorted(_not_destroyed(queries.lost())):
+    for token in sorted(_exclude_destroyed(queries.lost())):
         yield Finding("files", f"the database names the file {token}, which is not stored")
 
 
-def _not_destroyed(tokens: set[str]) -> set[str]:
+def _exclude_destroyed(tokens: set[str]) -> set[str]:
     """Return those of the file tokens whose files were not deliberately destroyed, using a fresh snapshot since a
     destruction may commit during the check.
     """
     if not tokens:
         return tokens
-    read_one_moment()
+    begin_snapshot()
     remaining = tokens - queries.destroyed()
     db.session.rollback()
     return remaining
 
 
-def whole() -> Iterator[Finding]:
+def check_file_hashes() -> Iterator[Finding]:
     """Yield a doctor finding for each stored file that is unreadable, has a wrong hash or lacks a photo size.
 
     This reads every file, so only ``doctor --files`` runs it. Files that are missing entirely are reported by
-    `stored`.
+    `check_files_exist`.
     """
-    store, recorded = storage.store(), queries.named()
+    store, recorded = storage.store(), queries.list_recorded_files()
     db.session.rollback()  # do not hold a transaction while reading every file
     tokens = set() if store.fault() else set(store.tokens())
     for token, part, sha256 in (file for file in recorded if file.token in tokens):
         try:
             stored_parts = store.parts(token)
             for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
-                if name not in stored_parts and _not_destroyed({token}):
+                if name not in stored_parts and _exclude_destroyed({token}):
                     yield Finding("files", f"the file {token}/{name} is missing; a back-up may have it")
             if part in stored_parts and hashlib.sha256(store.read(token, part)).digest() != sha256:
                 yield Finding("files", f"the file {token}/{part} is damaged; a back-up may have it whole")
         except OSError as error:
-            if _not_destroyed({token}):
+            if _exclude_destroyed({token}):
                 yield Finding("files", f"the file {token}/{part} cannot be read: {error.strerror}")
             if fault := store.fault():
                 yield Finding("files", f"the other files were not read: {fault}")
                 return
 
 
-CHECKS = (stored,)
+CHECKS = (check_files_exist,)

@@ -23,13 +23,13 @@ def copy(source: str, target: str) -> None:
     The server can stay running. Files already in TARGET are skipped.
     """
     settings = current_app.extensions["settings"]
-    source_store, target_store = stores.at(source, settings), stores.at(target, settings)
+    source_store, target_store = stores.open_store(source, settings), stores.open_store(target, settings)
     if fault := source_store.fault() or target_store.fault():
         raise WrongSetting(fault)
-    recorded = queries.named()
+    recorded = queries.list_recorded_files()
     totals = copying.copy(source_store, target_store)
     click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: the same on both sides")
-    copying.check_named(recorded, target_store)
+    copying.verify_recorded_files(recorded, target_store)
     click.echo(
         f"{len(recorded)} of them are named by the database: there, with the hashes they were uploaded with"
     )

@@ -7,12 +7,12 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from micro_projects.community.files import rules
-from micro_projects.community.files.queries import Named
+from micro_projects.community.files.queries import RecordedFile
 from micro_projects.community.files.stores import Store
 from micro_projects.kernel.refusal import require
 
 
-class Copied(NamedTuple):
+class CopyTotals(NamedTuple):
     """Totals of the files verified as identical in both stores."""
 
     files: int
@@ -23,7 +23,7 @@ class Copied(NamedTuple):
 
 def copy(
     source: Store, target: Store, choose: Callable[[str, str, bytes, bytes], bytes] | None = None
-) -> Copied:
+) -> CopyTotals:
     """Copy the uploaded files missing from `target`, verify all of them and return the totals. Raises `Refused` at
     the first mismatch.
 
@@ -51,23 +51,23 @@ def copy(
             target.write(token, bodies)
         for name, body in bodies.items():
             require(
-                _hash(target.read(token, name)) == _hash(body), rules.NOT_THE_SAME, name=f"{token}/{name}"
+                _sha256(target.read(token, name)) == _sha256(body), rules.NOT_THE_SAME, name=f"{token}/{name}"
             )
             size += len(body)
         files, parts = files + 1, parts + len(bodies)
-    return Copied(files, parts, size)
+    return CopyTotals(files, parts, size)
 
 
-def check_named(named: list[Named], there: Store) -> None:
+def verify_recorded_files(named: list[RecordedFile], there: Store) -> None:
     """Raise `Refused` if any of these files is missing from the store `there` or differs from its recorded hash."""
     for token, name, sha256 in named:
         try:
-            same = _hash(there.read(token, name)) == sha256
+            same = _sha256(there.read(token, name)) == sha256
         except FileNotFoundError:
             same = False
         require(same, rules.NOT_THE_SAME, name=f"{token}/{name}")
 
 
-def _hash(body: bytes) -> bytes:
+def _sha256(body: bytes) -> bytes:
     """Return the SHA-256 digest of `body`."""
     return hashlib.sha256(body).digest()

@@ -57,7 +57,7 @@ def decode_photo(body: bytes) -> DecodedPhoto:
 
     Raises `Refused` if it is unreadable, has too many pixels or exceeds the decoder's limits.
     """
-    header, jpeg_data = _ask_decoder(body, rules.WIDTHS)
+    header, jpeg_data = _decode_in_sandbox(body, rules.WIDTHS)
     try:
         width, height = (int(side) for side in header["size"])
         files, start = {}, 0
@@ -77,11 +77,11 @@ def decode_photo(body: bytes) -> DecodedPhoto:
 
 def read_exif(body: bytes) -> Mapping[str, Any]:
     """Return a photo's raw EXIF time and position, read in the sandbox without decoding its pixels."""
-    exif = _ask_decoder(body, ())[0].get("exif")
+    exif = _decode_in_sandbox(body, ())[0].get("exif")
     return exif if isinstance(exif, dict) else {}
 
 
-def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
+def _decode_in_sandbox(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], bytes]:
     """Run the sandboxed image decoder and return its JSON header and the concatenated JPEG files, one per width.
 
     Raises `Refused` on any failure.
@@ -124,7 +124,7 @@ def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
         try:
             with suppress(BrokenPipeError), process.stdin:  # it exited early; its output gives the reason
                 process.stdin.write(body)
-            output = _read_answer(process.stdout)
+            output = _read_decoder_output(process.stdout)
         finally:
             with suppress(ProcessLookupError, PermissionError):
                 os.killpg(process.pid, signal.SIGKILL)
@@ -133,7 +133,7 @@ def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:
     return output
 
 
-def _read_answer(pipe: IO[bytes]) -> bytes:
+def _read_decoder_output(pipe: IO[bytes]) -> bytes:
     """Read the decoder's output with a timeout and, unlike `communicate`, a size limit."""
     deadline, output = time.monotonic() + TIMEOUT_SECONDS, bytearray()
     with selectors.DefaultSelector() as selector:

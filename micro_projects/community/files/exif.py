@@ -12,7 +12,7 @@ from micro_projects.web.formatting import ZONE
 MICRO = 1_000_000
 
 
-class Told(NamedTuple):
+class ExifData(NamedTuple):
     """Capture time (local if the camera gives no zone) and position (longitude, latitude) in millionths of a
     degree.
     """
@@ -21,12 +21,12 @@ class Told(NamedTuple):
     spot: tuple[int, int] | None = None
 
 
-NOTHING = Told()
+NOTHING = ExifData()
 
 
-def parse_tags(tags: Mapping[str, Any]) -> Told:
+def parse_tags(tags: Mapping[str, Any]) -> ExifData:
     """Parse the decoder's raw EXIF values, dropping invalid ones."""
-    return Told(_parse_time(tags), _parse_position(tags))
+    return ExifData(_parse_time(tags), _parse_position(tags))
 
 
 def _parse_time(tags: Mapping[str, Any]) -> datetime | None:

@@ -16,7 +16,7 @@ from wtforms.utils import unset_value
 
 from micro_projects.community.files import rules, storage
 from micro_projects.community.files.preparing import (
-    Prepared,
+    StoredUpload,
     discard,
     prepare,
     prepare_document,
@@ -36,7 +36,7 @@ class UploadField(FileField):  # type: ignore[misc]
     """
 
     data: Any
-    prepares: Callable[[IO[bytes]], Prepared] = staticmethod(prepare)
+    prepares: Callable[[IO[bytes]], StoredUpload] = staticmethod(prepare)
     accepts = "image/jpeg,image/png,image/webp,application/pdf"
     hint = _l("照片（JPEG、PNG、WebP）或 PDF 文件，不超过 12 MB。")
 
@@ -45,17 +45,17 @@ class UploadField(FileField):  # type: ignore[misc]
         kwargs.setdefault("description", self.hint)
         kwargs["render_kw"] = {"accept": self.accepts, **kwargs.get("render_kw", {})}
         super().__init__(label, validators, **kwargs)
-        self.prepared: Prepared | None = None
-        self._kept: Prepared | None = None
+        self.prepared: StoredUpload | None = None
+        self._kept: StoredUpload | None = None
 
     def process_formdata(self, valuelist: list[Any]) -> None:
         """Use the newly chosen file, or else the one carried over from a preview or redisplayed form."""
         super().process_formdata(valuelist)
-        saved_upload = None if self.data else preview.kept_file(self.name)
+        saved_upload = None if self.data else preview.load_carried_upload(self.name)
         if saved_upload and storage.store().parts(
             saved_upload["token"]
         ):  # the daily sweep may have removed it
-            self._kept = Prepared.again(saved_upload)
+            self._kept = StoredUpload.again(saved_upload)
             self.data = FileStorage(BytesIO(), self._kept.token)
 
     def pre_validate(self, form: Any) -> None:
@@ -73,7 +73,7 @@ class UploadField(FileField):  # type: ignore[misc]
     @property
     def carried(self) -> tuple[str, str] | None:
         """Return the (name, value) of the hidden field that carries the stored upload on redisplay, or None."""
-        return preview.carried(self.name)
+        return preview.get_upload_hidden_field(self.name)
 
 
 class PhotoField(UploadField):
@@ -124,7 +124,7 @@ class AltField(StringField):  # type: ignore[misc]
             raise StopValidation(format_refusal(Refused(rules.NO_ALT)))
 
 
-def drop(form: Any, *, again: bool = True) -> None:
+def discard_uploads(form: Any, *, again: bool = True) -> None:
     """Delete a rejected form's stored uploads. With `again`, spare those that the redisplayed form carries."""
     files = (field for field in form if isinstance(field, UploadField))
     discard(*(field.prepared for field in files if not again or field.carried is None))

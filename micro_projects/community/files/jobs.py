@@ -15,7 +15,7 @@ from flask import current_app
 from micro_projects.community.files import queries, storage
 from micro_projects.community.files.hashing import HASH_PHOTOS
 from micro_projects.community.journal import queries as journal
-from micro_projects.db.transactions import once_written
+from micro_projects.db.transactions import after_commit
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.web.formatting import ZONE
 
@@ -28,27 +28,27 @@ SPARED = timedelta(days=14)
 LOOKED = "files_looked_on"
 
 
-def unnamed(now: datetime) -> Iterator[Due]:
+def list_due_sweeps(now: datetime) -> Iterator[Due]:
     """Yield a due item if there are orphaned files, scanning the storage at most once a day per process."""
     today = now.astimezone(ZONE).date()
     if current_app.extensions.get(LOOKED) == today:
         return
     current_app.extensions[LOOKED] = today
-    if _left(now):
+    if _list_orphaned_files(now):
         yield Due(today.isoformat(), now)
 
 
-def _listed(due: Due) -> list[str]:
+def _scan_for_orphans(due: Due) -> list[str]:
     """Scan the storage for orphaned files, before the write lock is taken."""
-    return _left(due.due_at)
+    return _list_orphaned_files(due.due_at)
 
 
-def _left(now: datetime) -> list[str]:
+def _list_orphaned_files(now: datetime) -> list[str]:
     """Return the names of the day-old stored files to delete: those without a database row or destroyed.
 
     Shortly after a restore, only the destroyed ones.
     """
-    orphans = queries.left_over(_before())
+    orphans = queries.left_over(_get_orphan_cutoff())
     if orphans and journal.was_done("log.succeed", now - SPARED):
         return sorted(queries.destroyed().intersection(orphans))
     return orphans
@@ -59,11 +59,11 @@ def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
 
     `listed` is the result of a scan made before the write lock was taken.
     """
-    orphans = _listed(due) if listed is None else queries.without_row(listed)
-    once_written(lambda: _discard(orphans))
+    orphans = _scan_for_orphans(due) if listed is None else queries.without_row(listed)
+    after_commit(lambda: _delete_files(orphans))
 
 
-def _discard(orphans: Sequence[str]) -> None:
+def _delete_files(orphans: Sequence[str]) -> None:
     """Delete these storage entries, logging any failure."""
     try:
         for name in orphans:
@@ -74,7 +74,7 @@ def _discard(orphans: Sequence[str]) -> None:
         log.info("%d stored files without a row removed", len(orphans))
 
 
-def _before() -> float:
+def _get_orphan_cutoff() -> float:
     """Return the Unix time one day ago, before which a stored file without a database row may be deleted.
 
     It uses the system time, as file times do, not a demo clock.
@@ -82,4 +82,4 @@ def _before() -> float:
     return time.time() - OLD
 
 
-JOBS = (Job("files.sweep", unnamed, sweep, ahead=_listed), HASH_PHOTOS)
+JOBS = (Job("files.sweep", list_due_sweeps, sweep, ahead=_scan_for_orphans), HASH_PHOTOS)

@@ -11,7 +11,7 @@ from wtforms import MultipleFileField
 
 from micro_projects.community.files import storage
 from micro_projects.community.files.forms import PhotoField
-from micro_projects.community.files.preparing import Prepared, prepare_photo
+from micro_projects.community.files.preparing import StoredUpload, prepare_photo
 from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.text import clean_line
 from micro_projects.web import preview
@@ -22,7 +22,7 @@ class Upload(NamedTuple):
     """A stored photo, with the (name, value) of the input that carries it when the form is shown again."""
 
     filename: str
-    photo: Prepared
+    photo: StoredUpload
     carried: tuple[str, str] | None
 
 
@@ -38,9 +38,9 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
     def pre_validate(self, form: Any) -> None:
         """Take over the photos of an earlier submission, then store the new ones."""
         for name in (f"{self.name}-{index}" for index in range(self.limit)):
-            saved_upload = preview.kept_file(name)
+            saved_upload = preview.load_carried_upload(name)
             if saved_upload and storage.store().parts(saved_upload["token"]):
-                self._keep(saved_upload.pop("filename"), Prepared.again(saved_upload))
+                self._keep(saved_upload.pop("filename"), StoredUpload.again(saved_upload))
             elif request.form.get(name + preview.KEPT):
                 self.errors.append(_("先前选的文件放得太久，已经不在了；请重新选择。"))
         files = [file for file in self.data or () if isinstance(file, FileStorage) and file]
@@ -54,8 +54,8 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
             except Refused as refused:
                 self.errors.append(filename + _("：") + format_refusal(refused))
 
-    def _keep(self, filename: str, photo: Prepared) -> None:
+    def _keep(self, filename: str, photo: StoredUpload) -> None:
         """Add a stored photo and sign it for redisplay."""
         name = f"{self.name}-{len(self.uploads)}"
         preview.keep_file(name, {**photo.known(), "filename": filename})
-        self.uploads.append(Upload(filename, photo, preview.carried(name)))
+        self.uploads.append(Upload(filename, photo, preview.get_upload_hidden_field(name)))

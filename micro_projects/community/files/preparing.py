@@ -18,12 +18,12 @@ from zipfile import BadZipFile, ZipFile
 from micro_projects.community.files import decoding, exif, rules, storage
 from micro_projects.community.files.models import DOCUMENT, PHOTO, WORKBOOK, File
 from micro_projects.kernel.refusal import Refusal, Refused, require
-from micro_projects.web.preview import Unseen
+from micro_projects.web.preview import PreviewRequired
 from micro_projects.web.transactions import may_be_written
 
 
 @dataclass(frozen=True, slots=True)
-class Prepared:
+class StoredUpload:
     """A validated upload that is in the storage under `token` but has no database row yet."""
 
     token: str
@@ -44,23 +44,23 @@ class Prepared:
         return {**asdict(self), "sha256": self.sha256.hex()}
 
     @classmethod
-    def again(cls, known: Mapping[str, Any]) -> Prepared:
+    def again(cls, known: Mapping[str, Any]) -> StoredUpload:
         """Rebuild a stored upload from the details that a resubmitted form carried, marking it as left by an
         earlier submission.
         """
         return cls(**{**known, "sha256": bytes.fromhex(known["sha256"]), "came_back": True})
 
 
-def prepare(stream: IO[bytes]) -> Prepared:
+def prepare(stream: IO[bytes]) -> StoredUpload:
     """Validate a photo or PDF by its content and store it. Raises `Refused` if it is unacceptable.
 
     Call it before `begin_write`, `actions.attach_file` inside, and `discard` if the transaction fails (or use
-    `taken`).
+    `discard_on_failure`).
     """
     return prepare_with_exif(stream)[0]
 
 
-def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
+def prepare_with_exif(stream: IO[bytes]) -> tuple[StoredUpload, exif.ExifData]:
     """Validate and store an uploaded photo or PDF; return the stored upload and the photo's capture time and
     position. Raises `Refused` if it is unacceptable.
     """
@@ -69,28 +69,28 @@ def prepare_with_exif(stream: IO[bytes]) -> tuple[Prepared, exif.Told]:
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
     kind = rules.kind_of(body[:16])
     if kind == "pdf":
-        require(rules.whole_pdf(body), rules.NOT_A_DOCUMENT)
+        require(rules.is_complete_pdf(body), rules.NOT_A_DOCUMENT)
         require(not rules.active_pdf(body), rules.ACTIVE_DOCUMENT)
-        return _stored(DOCUMENT, {"document": body}, body), exif.NOTHING
+        return _store_upload(DOCUMENT, {"document": body}, body), exif.NOTHING
     photo = decoding.decode_photo(body)
     largest = photo.files[str(rules.WIDTHS[-1])]
-    stored = _stored(PHOTO, photo.files, largest, photo.width, photo.height)
+    stored = _store_upload(PHOTO, photo.files, largest, photo.width, photo.height)
     return replace(stored, perceptual_hash=photo.perceptual_hash), exif.parse_tags(photo.exif)
 
 
-def prepare_photo(stream: IO[bytes]) -> Prepared:
+def prepare_photo(stream: IO[bytes]) -> StoredUpload:
     """Validate and store a photo. Raises `Refused` for any other file."""
-    _only(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
+    _require_file_kind(stream, ("photo", "heic"), rules.NOT_A_PHOTO)
     return prepare(stream)
 
 
-def prepare_document(stream: IO[bytes]) -> Prepared:
+def prepare_document(stream: IO[bytes]) -> StoredUpload:
     """Validate and store a PDF. Raises `Refused` for any other file."""
-    _only(stream, ("pdf",), rules.NOT_A_DOCUMENT)
+    _require_file_kind(stream, ("pdf",), rules.NOT_A_DOCUMENT)
     return prepare(stream)
 
 
-def prepare_table(stream: IO[bytes]) -> Prepared:
+def prepare_table(stream: IO[bytes]) -> StoredUpload:
     """Validate and store a PDF, or an XLSX without macros or embedded objects.
 
     Raises `Refused` for any other file.
@@ -113,24 +113,24 @@ def prepare_table(stream: IO[bytes]) -> Prepared:
     return prepare_as(WORKBOOK, body)
 
 
-def prepare_as(media: str, body: bytes) -> Prepared:
+def prepare_as(media: str, body: bytes) -> StoredUpload:
     """Store a document that the caller has validated as `media` (a key of `SUFFIXES`).
 
     Raises `Refused` if it is empty or too big.
     """
     require(body, rules.EMPTY)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
-    return _stored(media, {"document": body}, body)
+    return _store_upload(media, {"document": body}, body)
 
 
-def prepare_copy(photo: File) -> Prepared:
+def prepare_copy(photo: File) -> StoredUpload:
     """Copy a stored photo to a new token, for another subject. Raises `FileNotFoundError` if it is lost."""
     pictures = {str(width): storage.read(photo.token, str(width)) for width in rules.WIDTHS}
-    stored = _stored(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
+    stored = _store_upload(PHOTO, pictures, pictures[str(rules.WIDTHS[-1])], photo.width, photo.height)
     return replace(stored, perceptual_hash=photo.perceptual_hash)
 
 
-def discard(*prepared: Prepared | None) -> None:
+def discard(*prepared: StoredUpload | None) -> None:
     """Delete stored uploads whose transaction failed, except those carried over from an earlier submission."""
     for upload in prepared:
         if upload is not None and not upload.came_back:
@@ -138,14 +138,14 @@ def discard(*prepared: Prepared | None) -> None:
 
 
 @contextmanager
-def taken(*prepared: Prepared | None) -> Iterator[None]:
+def discard_on_failure(*prepared: StoredUpload | None) -> Iterator[None]:
     """Wrap a write transaction and delete the uploads if it fails.
 
     Not for forms that are redisplayed with their files.
     """
     try:
         yield
-    except Unseen:  # preview: the confirmation still needs the files
+    except PreviewRequired:  # preview: the confirmation still needs the files
         raise
     except BaseException as error:
         if not may_be_written(error):  # a row may reference them; real orphans are swept after a day
@@ -153,7 +153,7 @@ def taken(*prepared: Prepared | None) -> Iterator[None]:
         raise
 
 
-def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
+def _require_file_kind(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
     """Raise `Refused` unless the upload's detected type is one of `kinds`; rewinds the stream."""
     head = stream.read(16)
     stream.seek(0)
@@ -161,12 +161,12 @@ def _only(stream: IO[bytes], kinds: tuple[str, ...], refusal: Refusal) -> None:
     require(rules.kind_of(head) in kinds, refusal)
 
 
-def _stored(
+def _store_upload(
     media: str, bodies: dict[str, bytes], main: bytes, width: int | None = None, height: int | None = None
-) -> Prepared:
+) -> StoredUpload:
     """Store an upload's files (photo sizes or the document, by name) under a new token and return its details; size
     and hash are those of `main`.
     """
     token = storage.new_token()
     storage.write(token, bodies)
-    return Prepared(token, media, len(main), hashlib.sha256(main).digest(), width, height)
+    return StoredUpload(token, media, len(main), hashlib.sha256(main).digest(), width, height)

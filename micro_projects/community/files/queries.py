@@ -30,13 +30,13 @@ def file(token: str) -> File:
     return require_found(db.session.scalar(select(File).where(File.token == token)), rules.NO_FILE)
 
 
-def is_named(token: str) -> bool:
+def token_exists(token: str) -> bool:
     """Return whether a file row has this token."""
-    return db.session.scalar(*_select_is_named(token)) is not None
+    return db.session.scalar(*_select_id_by_token(token)) is not None
 
 
 @built_once
-def _select_is_named(token: str) -> Select[int]:
+def _select_id_by_token(token: str) -> Select[int]:
     """Select the id of the file row with this storage token."""
     return select(File.id).where(File.token == token)
 
@@ -48,7 +48,9 @@ def openable(token: str, by: Actor | None) -> File:
     The `select_sole_file_reader` hook can restrict even a public file to one person.
     """
     row: File
-    row, sole_reader_id = require_found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
+    row, sole_reader_id = require_found(
+        db.session.execute(*_select_with_sole_reader(token)).first(), rules.NO_FILE
+    )
     if sole_reader_id is not None:
         require(by is not None and by.person_id == sole_reader_id, rules.NO_FILE)
     else:
@@ -57,12 +59,12 @@ def openable(token: str, by: Actor | None) -> File:
 
 
 @built_once
-def _with_only_for(token: str) -> Executable:
+def _select_with_sole_reader(token: str) -> Executable:
     """Select a file by token, with the id of its sole permitted reader, if any."""
-    return select(File, _only_for()).where(File.token == token)
+    return select(File, _select_sole_reader()).where(File.token == token)
 
 
-def _only_for() -> ColumnElement[int]:
+def _select_sole_reader() -> ColumnElement[int]:
     """Return the SQL expression for a file's sole permitted reader; NULL if it is unrestricted."""
     return func.coalesce(
         *(file_hooks.select_sole_file_reader(kind) for kind in file_hooks.select_sole_file_reader.kinds()),
@@ -72,13 +74,15 @@ def _only_for() -> ColumnElement[int]:
 
 def open_to_all(*which: ColumnElement[bool]) -> Sequence[File]:
     """Return the public, unredacted and unrestricted files that match the conditions `which`, newest first."""
-    query = select(File).where(*which, File.public, File.sealed_alt.is_(None), _only_for().is_(None))
+    query = select(File).where(
+        *which, File.public, File.sealed_alt.is_(None), _select_sole_reader().is_(None)
+    )
     return db.session.scalars(query.order_by(File.id.desc())).all()
 
 
 def list_unrestricted(condition: ColumnElement[bool]) -> Sequence[File]:
     """Return the matching files, public or not, that are neither redacted nor limited to one reader, oldest first."""
-    query = select(File).where(condition, File.sealed_alt.is_(None), _only_for().is_(None))
+    query = select(File).where(condition, File.sealed_alt.is_(None), _select_sole_reader().is_(None))
     return sorted(db.session.scalars(query), key=lambda row: row.id)
 
 
@@ -91,10 +95,10 @@ def _may_open(by: Actor, row: File) -> bool:
     for kind in file_hooks.check_file_owner.kinds():
         if (owns := file_hooks.check_file_owner(kind, by, row)) is not None:
             return bool(owns)
-    return row.by_id == by.person_id and not _of_former_office(by, row)
+    return row.by_id == by.person_id and not _was_uploaded_in_former_role(by, row)
 
 
-def _of_former_office(by: Actor, row: File) -> bool:
+def _was_uploaded_in_former_role(by: Actor, row: File) -> bool:
     """Return whether `by` uploaded the file in a staff role that they no longer hold."""
     day = row.uploaded_at.astimezone(ZONE).date()
     query = (
@@ -112,11 +116,11 @@ def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
     wanted = {file_id for file_id in ids if file_id is not None}
     if not wanted:
         return {}
-    return {row.id: row for row in db.session.scalars(*_by_ids(list(wanted)))}
+    return {row.id: row for row in db.session.scalars(*_select_by_ids(list(wanted)))}
 
 
 @built_once
-def _by_ids(ids: list[int]) -> Select[File]:
+def _select_by_ids(ids: list[int]) -> Select[File]:
     """Select the files with these ids."""
     return select(File).where(File.id.in_(ids))
 
@@ -126,7 +130,7 @@ def body(row: File) -> bytes:
     return storage.read(row.token, part_name(row))
 
 
-def within_page(row: File) -> str:
+def to_data_url(row: File) -> str:
     """Return the file as a ``data:`` URL, for audited viewing without a reusable link; "" if its content is gone."""
     try:
         return f"data:{row.media};base64,{b64encode(body(row)).decode()}"
@@ -141,7 +145,7 @@ def part_name(row: File, width: int | None = None) -> str:
     return str(width or rules.WIDTHS[-1]) if row.is_photo else "document"
 
 
-class Named(NamedTuple):
+class RecordedFile(NamedTuple):
     """A file's token, the name of its hashed part, and the hash recorded at upload."""
 
     token: str
@@ -149,17 +153,17 @@ class Named(NamedTuple):
     sha256: bytes
 
 
-def named() -> list[Named]:
+def list_recorded_files() -> list[RecordedFile]:
     """Return the token, stored part name and recorded hash of every upload that is not destroyed.
 
     Reads only columns that old schemas have, for pre-upgrade backups.
     """
     query = select(File).options(load_only(File.token, File.media, File.sha256))
     rows = db.session.scalars(query.where(_EXPECTED))
-    return [Named(row.token, part_name(row), row.sha256) for row in rows]
+    return [RecordedFile(row.token, part_name(row), row.sha256) for row in rows]
 
 
-def unnamed() -> set[str]:
+def find_orphaned_tokens() -> set[str]:
     """Return the tokens in the storage that have no file row."""
     return set(storage.tokens()) - set(db.session.scalars(select(File.token)))
 

@@ -82,7 +82,7 @@ NO_FILE = Refusal("no_file", N_("没有这个文件，或者它不对外公开�
 WITHHELD = Refusal("file_withheld", N_("这个文件已经依法遮盖。"), N_("理由和申诉的办法，请看遮盖记录。"), 410)
 
 _HEIC_BRANDS = (b"heic", b"heix", b"heim", b"heis", b"hevc", b"hevx", b"mif1", b"msf1")
-_ACTIVE = (b"/JavaScript", b"/Launch", b"/EmbeddedFile", b"/RichMedia")
+_ACTIVE_PDF_MARKERS = (b"/JavaScript", b"/Launch", b"/EmbeddedFile", b"/RichMedia")
 
 
 def kind_of(head: bytes) -> str:
@@ -105,7 +105,7 @@ def detect_image_format(head: bytes) -> str:
     return ""
 
 
-def whole_pdf(body: bytes) -> bool:
+def is_complete_pdf(body: bytes) -> bool:
     """Return whether a PDF has its end marker, which a truncated upload lacks."""
     return b"%%EOF" in body[-2048:]
 
@@ -115,7 +115,7 @@ def active_pdf(body: bytes) -> bool:
 
     Compressed ones are missed, so PDFs are download-only.
     """
-    return any(marker in body for marker in _ACTIVE)
+    return any(marker in body for marker in _ACTIVE_PDF_MARKERS)
 
 
 def shown_size(width: int, height: int, at_most: int) -> tuple[int, int]:

@@ -24,7 +24,7 @@ def store() -> stores.Store:
     backend: stores.Store | None = current_app.extensions.get(key)
     if backend is None:
         settings = current_app.extensions["settings"]
-        backend = current_app.extensions[key] = stores.at(settings.storage_url, settings)
+        backend = current_app.extensions[key] = stores.open_store(settings.storage_url, settings)
     return backend
 
 

@@ -26,7 +26,7 @@ TOKEN = re.compile(r"[A-Za-z0-9_-]{24}")
 _COS_DOMAINS = (".myqcloud.com", ".tencentcos.cn")
 
 
-def checked(token: str) -> str:
+def validate_token(token: str) -> str:
     """Return a stored file's `token` if it is well formed (24 URL-safe characters), else raise `ValueError`."""
     if not TOKEN.fullmatch(token):
         raise ValueError("not a token")
@@ -73,7 +73,7 @@ class Store(Protocol):
         """Return a one-line reason why the storage is unusable, or "" if it works."""
 
 
-def at(url: str, settings: Settings) -> Store:
+def open_store(url: str, settings: Settings) -> Store:
     """Return the backend for a directory path or ``s3://BUCKET/PREFIX``, with credentials from `settings`."""
     return Bucket(url, settings) if url.startswith("s3://") else Folder(Path(url).absolute())
 
@@ -87,7 +87,7 @@ class Folder:
 
     def place(self, token: str) -> Path:
         """Return the directory of the file with this token."""
-        return self.root / checked(token)[:2] / token
+        return self.root / validate_token(token)[:2] / token
 
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
         """Write and sync a file's parts in a temporary directory, then rename it into place."""
@@ -102,7 +102,7 @@ class Folder:
                 os.fsync(part.fileno())
         staging.rename(target)
         for directory in (target, target.parent):
-            _sync(directory)
+            _fsync_directory(directory)
 
     def read(self, token: str, name: str) -> bytes:
         """Return the content of one part (a photo size or ``document``) of an upload.
@@ -155,7 +155,7 @@ class Folder:
                 yield from prefix_directory.iterdir()
 
 
-def _sync(directory: Path) -> None:
+def _fsync_directory(directory: Path) -> None:
     """Flush a directory's entries to disk."""
     handle = os.open(directory, os.O_RDONLY)
     try:
@@ -247,7 +247,7 @@ class Bucket:
 
     def _key(self, token: str) -> str:
         """Return the key prefix of a file's parts."""
-        return f"{self._prefix}{checked(token)[:2]}/{token}/"
+        return f"{self._prefix}{validate_token(token)[:2]}/{token}/"
 
     @cached_property
     def _client(self) -> Minio:

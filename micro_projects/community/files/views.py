@@ -24,7 +24,11 @@ def photo(token: str, width: int) -> Any:
     """Serve a photo in one of its widths, or redirect to a placeholder if it is redacted."""
     row = queries.openable(token, get_actor_or_none())
     require(row.is_photo and width in rules.WIDTHS, rules.NO_FILE)
-    return redirect(url_for("static", filename="img/withheld.svg")) if row.is_withheld else sent(row, width)
+    return (
+        redirect(url_for("static", filename="img/withheld.svg"))
+        if row.is_withheld
+        else build_file_response(row, width)
+    )
 
 
 @bp.get("/files/<token>/document")
@@ -33,16 +37,16 @@ def document(token: str) -> Any:
     """Serve a document as a download, never inline."""
     row = queries.openable(token, get_actor_or_none())
     require(not row.is_photo, rules.NO_FILE)
-    return sent(row)
+    return build_file_response(row)
 
 
-def sent(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
+def build_file_response(row: File, width: int | None = None, *, on_record: bool = False) -> Response:
     """Return a sandboxed response with the file's content.
 
     Raises `Refused` (410) if it is redacted, unless the access is audited (`on_record`).
     """
     require(on_record or not row.is_withheld, rules.WITHHELD)
-    response = _unless_kept(row, queries.part_name(row, width))
+    response = _send_unless_cached(row, queries.part_name(row, width))
     response.headers["Content-Security-Policy"] = POLICY
     response.headers["X-Content-Type-Options"] = "nosniff"
     response.headers["Cross-Origin-Resource-Policy"] = "same-origin"
@@ -50,7 +54,7 @@ def sent(row: File, width: int | None = None, *, on_record: bool = False) -> Res
     return response
 
 
-def _unless_kept(row: File, part: str) -> Response:
+def _send_unless_cached(row: File, part: str) -> Response:
     """Send a file part, or 304 without touching the storage if the browser has it; content never changes."""
     etag = f"{row.token}.{part}"  # identical on every server
     if request.method in ("GET", "HEAD") and request.if_none_match.contains_weak(etag):

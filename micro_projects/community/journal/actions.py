@@ -11,8 +11,8 @@ from typing import Any, cast
 from sqlalchemy import Table, Update, bindparam, update
 from sqlalchemy.orm import attributes
 
-from micro_projects.community.journal.belonging import belongs
-from micro_projects.community.journal.models import HasState, JournalEntry, SubjectRow
+from micro_projects.community.journal.belonging import attribute_entry
+from micro_projects.community.journal.models import AuditEntry, HasState, SubjectRow
 from micro_projects.db import bulk
 from micro_projects.db.bulk import insert_few
 from micro_projects.extensions import db
@@ -33,33 +33,33 @@ def write_audit_entry(
 
     `facts` may hold codes, ids and numbers, never names, user text or ballot choices.
     """
-    db.session.add(JournalEntry(**_row(by, act, ref, at, on_behalf_of, facts)))
+    db.session.add(AuditEntry(**_build_entry_values(by, act, ref, at, on_behalf_of, facts)))
 
 
 def write_each(
     by: Actor, act: str, about: Sequence[tuple[Subject | None, int | None]], at: datetime, /, **facts: Any
 ) -> None:
     """Add an audit entry for each (subject, person acted for) pair in `about`, in bulk if there are many."""
-    rows = [_row(by, act, ref, at, person, facts) for ref, person in about]
+    rows = [_build_entry_values(by, act, ref, at, person, facts) for ref, person in about]
     if len(rows) <= FEW:
-        db.session.add_all(JournalEntry(**row) for row in rows)
+        db.session.add_all(AuditEntry(**row) for row in rows)
         return
     db.session.flush()  # preserve the order of entries
     stored = {"at": bulk.encode_instant(at)}
-    bulk.insert_rows(JournalEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
+    bulk.insert_rows(AuditEntry, " ".join(rows[0]), [tuple((row | stored).values()) for row in rows])
 
 
 def write_at_once(acts: Iterable[tuple[Actor, str, Subject]], at: datetime) -> None:
     """Insert an audit entry for each (actor, action, subject) in one statement; for group commits."""
-    rows = [_row(by, act, ref, at, None, {}) for by, act, ref in acts]
-    insert_few(db.session.connection(), JournalEntry.__table__, rows)
+    rows = [_build_entry_values(by, act, ref, at, None, {}) for by, act, ref in acts]
+    insert_few(db.session.connection(), AuditEntry.__table__, rows)
 
 
-def _row(
+def _build_entry_values(
     by: Actor, act: str, ref: Subject | None, at: datetime, on_behalf_of: int | None, facts: dict[str, Any]
 ) -> dict[str, Any]:
     """Return the column values of an audit entry."""
-    attribution = belongs(ref, facts)
+    attribution = attribute_entry(ref, facts)
     return {
         "at": at,
         "person_id": by.person_id,
@@ -82,7 +82,7 @@ def new_subject(kind: str, code: str, place_id: int, path: str, cycle_id: int | 
 
 
 @cache
-def _swap(model: Any) -> Update:
+def _build_state_update(model: Any) -> Update:
     """Build the compare-and-swap UPDATE for a model's state."""
     table: Table = model.__table__
     from_source = update(table).where(
@@ -91,14 +91,10 @@ def _swap(model: Any) -> Update:
     return from_source.values(state=bindparam("to_state"), state_since=bindparam("since"))
 
 
-def _flush_more_than_journal() -> None:
+def _flush_unless_only_audit_entries() -> None:
     """Flush pending changes unless they are only audit entries, which no trigger reads and which can be batched."""
     session = db.session()
-    if (
-        session.dirty
-        or session.deleted
-        or any(type(instance) is not JournalEntry for instance in session.new)
-    ):
+    if session.dirty or session.deleted or any(type(instance) is not AuditEntry for instance in session.new):
         session.flush()
 
 
@@ -116,16 +112,16 @@ def apply_transition(
 
     Raises `Refused` (409) if the current state has no such transition or changed concurrently.
     """
-    move_all([row], machine, act, by=by, at=at, on_behalf_of=on_behalf_of, **facts)
+    transition_all([row], machine, act, by=by, at=at, on_behalf_of=on_behalf_of, **facts)
 
 
-def move_each(rows: Iterable[HasState], machine: Machine, act: str, *, by: Actor, at: datetime) -> None:
+def transition_each(rows: Iterable[HasState], machine: Machine, act: str, *, by: Actor, at: datetime) -> None:
     """Apply a transition to rows of one table in order, with one UPDATE per run of rows in the same state."""
     for run in [list(group) for _, group in groupby(rows, lambda row: row.state)]:
-        move_all(run, machine, act, by=by, at=at)
+        transition_all(run, machine, act, by=by, at=at)
 
 
-def move_all(
+def transition_all(
     rows: Sequence[HasState],
     machine: Machine,
     act: str,
@@ -145,10 +141,10 @@ def move_all(
     with db.session.no_autoflush:  # do not flush the caller's changes before the transition is validated
         source = rows[0].state
     target = machine.target(source, act)
-    _flush_more_than_journal()
+    _flush_unless_only_audit_entries()
     keys = [cast(Any, row).id for row in rows]
     parameters = {"the_rows": keys, "from_state": source, "to_state": target, "since": at}
-    changed = db.session.connection().execute(_swap(cast(Any, type(rows[0]))), parameters)
+    changed = db.session.connection().execute(_build_state_update(cast(Any, type(rows[0]))), parameters)
     require(changed.rowcount == len(rows), WRONG_STATE, state=source, act=act)
     for row in rows:
         attributes.set_committed_value(row, "state", target)

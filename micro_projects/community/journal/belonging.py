@@ -34,63 +34,63 @@ ALONE = frozenset(
 """Actions that belong to no subject or area; the district's auditors see them."""
 
 
-class Belongs(NamedTuple):
+class Attribution(NamedTuple):
     """The subject or area of an audit entry; both are None for a district-wide action."""
 
     subject_id: int | None = None
     place_id: int | None = None
 
 
-def belongs(ref: Subject | None, facts: dict[str, Any]) -> Belongs:
+def attribute_entry(ref: Subject | None, facts: dict[str, Any]) -> Attribution:
     """Return the subject or area that an audit entry about `ref` belongs to, falling back to ``facts["place"]``."""
-    if ref is not None and ref.kind in _subjects():
-        return Belongs(ref.id)
-    attribution = Belongs()
-    if ref is not None and ref.kind in _tables():
-        attribution = _leads(db.session.get(_tables()[ref.kind], ref.id))
+    if ref is not None and ref.kind in _get_subject_kinds():
+        return Attribution(ref.id)
+    attribution = Attribution()
+    if ref is not None and ref.kind in _get_models_by_kind():
+        attribution = _follow_foreign_keys(db.session.get(_get_models_by_kind()[ref.kind], ref.id))
     elif ref is not None and (subject := db.session.get(SubjectRow, ref.id)) and subject.kind == ref.kind:
-        attribution = Belongs(ref.id)
+        attribution = Attribution(ref.id)
     place = facts.get("place")
-    return attribution if any(attribution) else Belongs(None, place if isinstance(place, int) else None)
+    return attribution if any(attribution) else Attribution(None, place if isinstance(place, int) else None)
 
 
-def _leads(row: Any) -> Belongs:
+def _follow_foreign_keys(row: Any) -> Attribution:
     """Follow a row's foreign keys to the nearest subject or area."""
     for column_name in WAYS:
         value = getattr(row, column_name, None)
         if value is None:
             continue
         if column_name == "place_id":
-            return Belongs(None, value)
+            return Attribution(None, value)
         (key,) = row.__table__.columns[column_name].foreign_keys
         table = key.column.table.name
-        if table == "subject" or table in _subject_tables():
-            return Belongs(value)
-        return _leads(db.session.get(_by_table()[table], value))
-    return Belongs()
+        if table == "subject" or table in _get_subject_tables():
+            return Attribution(value)
+        return _follow_foreign_keys(db.session.get(_get_models_by_table()[table], value))
+    return Attribution()
 
 
 @cache
-def _subjects() -> frozenset[str]:
+def _get_subject_kinds() -> frozenset[str]:
     """Return the record kinds (proposal, project, ...) whose models extend the shared subject table."""
     return frozenset(model.KIND for model in IsSubject.__subclasses__())
 
 
 @cache
-def _by_table() -> dict[str, Any]:
+def _get_models_by_table() -> dict[str, Any]:
     """Return all model classes by table name."""
     return {mapper.local_table.name: mapper.class_ for mapper in Base.registry.mappers}  # type: ignore[attr-defined]
 
 
 @cache
-def _subject_tables() -> frozenset[str]:
+def _get_subject_tables() -> frozenset[str]:
     """Return the names of the tables that extend the subject table."""
-    return frozenset(name for name, model in _by_table().items() if issubclass(model, IsSubject))
+    return frozenset(name for name, model in _get_models_by_table().items() if issubclass(model, IsSubject))
 
 
 @cache
-def _tables() -> dict[str, Any]:
+def _get_models_by_kind() -> dict[str, Any]:
     """Return the model class for each record kind used in the audit trail; the kind is the table name except for
     payments.
     """
-    return _by_table() | {"payment": _by_table()["payment_request"]}
+    return _get_models_by_table() | {"payment": _get_models_by_table()["payment_request"]}

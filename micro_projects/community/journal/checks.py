@@ -8,7 +8,7 @@ from itertools import pairwise
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db.triggers import MACHINES
 from micro_projects.extensions import Base, db
 from micro_projects.kernel import canonical
@@ -26,16 +26,16 @@ def transitions() -> Iterator[Finding]:
     """Yield findings where a row's state disagrees with its audit trail, or a transition was invalid or not the
     scheduler's to make.
     """
-    moves = _moves()
+    moves = _load_transitions()
     for table, machine in MACHINES.items():
         columns = Base.metadata.tables[table].c
         for key, state in db.session.execute(select(columns.id, columns.state)):
-            yield from _life(machine, key, state, moves.pop((machine.kind, key), []))
+            yield from _check_state_history(machine, key, state, moves.pop((machine.kind, key), []))
     for kind, key in moves:
         yield Finding(TRANSITIONS, f"{kind} {key} is in the journal, but its row is gone")
 
 
-def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator[Finding]:
+def _check_state_history(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator[Finding]:
     """Yield findings where one row's audited transitions break its state machine or do not end at `state`."""
     label = f"{machine.kind} {key}"
     if state not in machine.states:
@@ -59,21 +59,21 @@ def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator
             yield Finding(CLOCKED, f"{label}: the clock took {act}, which is for {sorted(allowed[0].by)}")
 
 
-def _moves() -> dict[tuple[str, int], list[Move]]:
+def _load_transitions() -> dict[tuple[str, int], list[Move]]:
     """Return all audited state transitions as (action, source, target, person id), in order, by the record's (kind,
     id).
     """
     by_record: dict[tuple[str, int], list[Move]] = defaultdict(list)
     kinds = {machine.kind for machine in MACHINES.values()}
     query = select(
-        JournalEntry.subject_kind,
-        JournalEntry.subject_id,
-        JournalEntry.act,
-        JournalEntry.facts,
-        JournalEntry.person_id,
-    ).order_by(JournalEntry.id)
+        AuditEntry.subject_kind,
+        AuditEntry.subject_id,
+        AuditEntry.act,
+        AuditEntry.facts,
+        AuditEntry.person_id,
+    ).order_by(AuditEntry.id)
     for kind, key, act, facts, person in db.session.execute(
-        query.where(JournalEntry.subject_kind.in_(kinds), JournalEntry.facts.contains('"from":'))
+        query.where(AuditEntry.subject_kind.in_(kinds), AuditEntry.facts.contains('"from":'))
     ):
         parsed_facts = canonical.load(facts.encode())
         if (

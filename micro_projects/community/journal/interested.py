@@ -8,7 +8,7 @@ from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.kernel.subject import Subject
 
 
-def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
+def find_by_subject(subjects: Iterable[Subject]) -> dict[int, set[int]]:
     """Return the ids of people with a conflict of interest (authors, contractors, relatives) by subject id.
 
     Kinds without a hook are omitted.
@@ -29,4 +29,4 @@ def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
 
 def in_any(subjects: Iterable[Subject]) -> set[int]:
     """Return the ids of people with a conflict of interest in any of the subjects."""
-    return set().union(*of(subjects).values())
+    return set().union(*find_by_subject(subjects).values())

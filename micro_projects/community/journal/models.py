@@ -5,7 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, declared_attr, mapped_column, relationship
 
-from micro_projects.db.indexes import index_of_given, index_where
+from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import append_only, never_deleted
 from micro_projects.extensions import Base
 from micro_projects.kernel.subject import Subject
@@ -79,15 +79,15 @@ class HasState:
     state_since: Mapped[datetime]
 
 
-class JournalEntry(Base):
+class AuditEntry(Base):
     """An audit entry. It holds only codes and ids, never names or user text."""
 
     __tablename__ = "journal"
     __table_args__ = (
         Index("ix_journal_subject_id_id", "subject_id", "id"),
         Index("ix_journal_about_id_id", "about_id", "id"),
-        index_of_given("ix_journal_person_id", "person_id", "subject_id"),
-        index_of_given("ix_journal_on_behalf_of", "on_behalf_of"),
+        index_not_null("ix_journal_person_id", "person_id", "subject_id"),
+        index_not_null("ix_journal_on_behalf_of", "on_behalf_of"),
         index_where("ix_journal_helped_at", "on_behalf_of IS NOT NULL", "at"),
     )
 

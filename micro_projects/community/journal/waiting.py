@@ -16,7 +16,7 @@ from micro_projects.db.types import UtcDateTime
 from micro_projects.web.formatting import ZONE
 
 
-class Later:
+class TimePlaceholder:
     """An SQL placeholder for the time of the scheduler's pass plus an offset."""
 
     def __init__(self, by: timedelta = timedelta()) -> None:
@@ -33,20 +33,20 @@ class Later:
 
     def __clause_element__(self) -> ColumnElement[datetime]:
         """Return the named SQL parameter that the scheduler fills with the time of its pass plus the offset."""
-        return literal_column(f":{_name('at', self.by)}", UtcDateTime())
+        return literal_column(f":{_format_parameter_name('at', self.by)}", UtcDateTime())
 
 
-class LaterDay(Later):
+class DatePlaceholder(TimePlaceholder):
     """An SQL placeholder for the local date of the scheduler's pass plus an offset."""
 
     def __clause_element__(self) -> ColumnElement[Any]:
         """Return the named SQL parameter that the scheduler fills with the local date of its pass plus the offset."""
-        return literal_column(f":{_name('day', self.by)}", Date())
+        return literal_column(f":{_format_parameter_name('day', self.by)}", Date())
 
 
-NOW, TODAY = Later(), LaterDay()
-Moment = datetime | Later
-Day = date | LaterDay | BindParameter[date]
+NOW, TODAY = TimePlaceholder(), DatePlaceholder()
+Moment = datetime | TimePlaceholder
+Day = date | DatePlaceholder | BindParameter[date]
 
 
 def any_of(query: Select[*tuple[Any, ...]]) -> Exists:
@@ -69,7 +69,7 @@ def value(name: str, now: datetime) -> datetime | date:
     return now.astimezone(ZONE).date() + offset if kind == "day" else now + offset
 
 
-def _name(kind: str, offset: timedelta) -> str:
+def _format_parameter_name(kind: str, offset: timedelta) -> str:
     """Return the parameter name for an offset, such as ``at_m3600`` for one hour ago."""
     seconds = round(offset.total_seconds())
     return f"{kind}_{'m' if seconds < 0 else 'p'}{abs(seconds)}"

@@ -14,7 +14,7 @@ from sqlalchemy import Table, delete, func, insert, select, update
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import queries, rules
-from micro_projects.community.letters.models import Follow, Letter, Mailing
+from micro_projects.community.letters.models import Follow, Mailing, Notification
 from micro_projects.db import bulk
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -32,26 +32,26 @@ def send_notification(
 
     With `at_once`, it is forwarded immediately, like one with a deadline, instead of in the daily digest.
     """
-    at_once = at_once or rules.names_a_day(sentence.facts, now.astimezone(ZONE).date())
-    _write(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY)
+    at_once = at_once or rules.mentions_upcoming_date(sentence.facts, now.astimezone(ZONE).date())
+    _send_or_batch(people, sentence, url, None, now, rules.DEADLINE if at_once else rules.ORDINARY)
 
 
-def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
+def send_urgent_throttled(people: Iterable[int | None], sentence: Sentence, url: str, now: datetime) -> None:
     """Send an urgent notification that others can trigger repeatedly, throttled: it is not urgent for recipients
     with an unread one from the last day.
     """
     recipients = {person_id for person_id in people if person_id is not None}
-    recently_alerted = queries.pressed_since(recipients, sentence.msgid, now - timedelta(days=1))
+    recently_alerted = queries.find_alerted_since(recipients, sentence.msgid, now - timedelta(days=1))
     send_notification(recipients - recently_alerted, sentence, url, now, at_once=True)
     send_notification(recently_alerted, sentence, url, now)
 
 
 def send_to_followers(ref: Subject, sentence: Sentence, now: datetime, *, told: Iterable[int] = ()) -> None:
     """Notify a subject's followers, except those already `told`. The notification links to the subject."""
-    _write(queries.followers(ref.id) - set(told), sentence, "", ref.id, now)
+    _send_or_batch(queries.followers(ref.id) - set(told), sentence, "", ref.id, now)
 
 
-def _write(
+def _send_or_batch(
     people: Iterable[int | None],
     sentence: Sentence,
     url: str,
@@ -64,16 +64,16 @@ def _write(
     if sentence.entry:  # store only a reference: notifications are immutable, and the entry may be redacted
         sentence = Sentence(rules.DISCLOSED, {"entry": sentence.entry})
     facts_json = canonical.dump(sentence.kept()).decode()
-    message = _message(
+    message = _build_pending_message(
         people, now, weight, msgid=sentence.msgid, facts=facts_json, url=url, subject_id=subject_id
     )
-    if (batch := _gathered.get()) is None:
-        _post([message])
+    if (batch := _current_batch.get()) is None:
+        _insert_or_queue([message])
     else:
         batch.append(message)
 
 
-def put(
+def insert_notifications(
     people: Iterable[int | None],
     msgid: str,
     facts: str,
@@ -84,7 +84,13 @@ def put(
     subject_id: int | None = None,
 ) -> None:
     """Insert an already serialised message into each person's inbox immediately, however many there are."""
-    _into_inboxes([_message(people, now, weight, msgid=msgid, facts=facts, url=url, subject_id=subject_id)])
+    _insert_into_inboxes(
+        [
+            _build_pending_message(
+                people, now, weight, msgid=msgid, facts=facts, url=url, subject_id=subject_id
+            )
+        ]
+    )
 
 
 class _Message(NamedTuple):
@@ -92,14 +98,18 @@ class _Message(NamedTuple):
     said: dict[str, Any]
 
 
-def _message(people: Iterable[int | None], now: datetime, weight: int, **values: Any) -> _Message:
+def _build_pending_message(
+    people: Iterable[int | None], now: datetime, weight: int, **values: Any
+) -> _Message:
     """Build a pending notification, with a forwarding time if any delivery channel is configured."""
-    forward_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
+    forward_at = (
+        rules.forwarding_time(weight, now, ZONE) if current_app.extensions["settings"].channels else None
+    )
     values |= {"at": now, "weight": weight, "tell_at": forward_at}
     return _Message(sorted({person_id for person_id in people if person_id is not None}), values)
 
 
-def _post(messages: Iterable[_Message]) -> None:
+def _insert_or_queue(messages: Iterable[_Message]) -> None:
     """Insert notifications directly up to `rules.IN_AN_ACT` recipients, and queue larger ones as mailings."""
     immediate, mailings, room = [], [], rules.IN_AN_ACT
     for message in messages:
@@ -110,15 +120,15 @@ def _post(messages: Iterable[_Message]) -> None:
         for start in range(0, len(message.people), rules.IN_A_MAILING):
             recipients = message.people[start : start + rules.IN_A_MAILING]
             mailings.append(message.said | {"people": " ".join(map(str, recipients))})
-    _into_inboxes(immediate)
+    _insert_into_inboxes(immediate)
     if mailings:
-        db.session.connection().execute(_LATER, mailings)
+        db.session.connection().execute(_INSERT_MAILING, mailings)
 
 
-def _into_inboxes(messages: Iterable[_Message]) -> None:
-    """Insert a `Letter` row for every recipient of these messages."""
+def _insert_into_inboxes(messages: Iterable[_Message]) -> None:
+    """Insert a `Notification` row for every recipient of these messages."""
     if rows := [message.said | {"person_id": person} for message in messages for person in message.people]:
-        db.session.connection().execute(_PUT, rows)
+        db.session.connection().execute(_INSERT_NOTIFICATION, rows)
 
 
 def deliver_next() -> bool:
@@ -127,31 +137,34 @@ def deliver_next() -> bool:
     row = db.session.execute(delete(_MAILING).where(_MAILING.c.id == oldest).returning(_MAILING)).first()
     if row is not None:
         values = {name: value for name, value in row._asdict().items() if name not in ("id", "people")}
-        _into_inboxes([_Message([*map(int, row.people.split())], values)])
+        _insert_into_inboxes([_Message([*map(int, row.people.split())], values)])
     return row is not None
 
 
 _MAILING = cast(Table, Mailing.__table__)
-_PUT, _LATER = insert(cast(Table, Letter.__table__)).inline(), insert(_MAILING).inline()
-_gathered: ContextVar[list[_Message] | None] = ContextVar("letters_together", default=None)
+_INSERT_NOTIFICATION, _INSERT_MAILING = (
+    insert(cast(Table, Notification.__table__)).inline(),
+    insert(_MAILING).inline(),
+)
+_current_batch: ContextVar[list[_Message] | None] = ContextVar("letters_together", default=None)
 
 
 @contextmanager
 def batch_notifications() -> Iterator[None]:
     """Collect the notifications sent in the block and insert them together at its end."""
-    if _gathered.get() is not None:
+    if _current_batch.get() is not None:
         yield
         return
     messages: list[_Message] = []
-    token = _gathered.set(messages)
+    token = _current_batch.set(messages)
     try:
         yield
     finally:
-        _gathered.reset(token)
-    _post(messages)
+        _current_batch.reset(token)
+    _insert_or_queue(messages)
 
 
-def mark_read(by: Actor, letter: Letter, now: datetime) -> None:
+def mark_read(by: Actor, letter: Notification, now: datetime) -> None:
     """Mark a notification as read. This is not audited."""
     permit(by, "letters.mark_read", 0, "")
     if letter.read_at is None:
@@ -161,16 +174,16 @@ def mark_read(by: Actor, letter: Letter, now: datetime) -> None:
 def mark_group_read(by: Actor, letter_ids: Iterable[int], now: datetime) -> None:
     """Mark those of these notifications that are the actor's as read."""
     permit(by, "letters.mark_read", 0, "")
-    unread = update(Letter).where(Letter.person_id == by.id, Letter.read_at.is_(None))
-    db.session.execute(unread.where(Letter.id.in_(letter_ids)).values(read_at=now))
+    unread = update(Notification).where(Notification.person_id == by.id, Notification.read_at.is_(None))
+    db.session.execute(unread.where(Notification.id.in_(letter_ids)).values(read_at=now))
 
 
 def mark_all_read(by: Actor, up_to: int, now: datetime) -> None:
     """Mark the actor's notifications with ids up to `up_to` as read; later ones stay unread."""
     permit(by, "letters.mark_read", 0, "")
     db.session.execute(
-        update(Letter)
-        .where(Letter.person_id == by.id, Letter.id <= up_to, Letter.read_at.is_(None))
+        update(Notification)
+        .where(Notification.person_id == by.id, Notification.id <= up_to, Notification.read_at.is_(None))
         .values(read_at=now)
     )
 
@@ -198,7 +211,7 @@ def unfollow(by: Actor, subject: SubjectRow, now: datetime) -> None:
         journal.write_audit_entry(by, "letters.unfollow", Subject(subject.kind, subject.id), now)
 
 
-def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
+def add_followers(people: Iterable[int | None], ref: Subject, now: datetime) -> None:
     """Subscribe people such as the author and supporters to a subject, except those who follow or once unfollowed
     it.
     """
@@ -212,4 +225,4 @@ def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> Non
 
 def hand_over_followers(old: Subject, new: Subject, now: datetime) -> None:
     """Subscribe the followers of a merged or carried-over proposal to the one that continues it."""
-    let_follow(queries.followers(old.id), new, now)
+    add_followers(queries.followers(old.id), new, now)

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from flask_babel import gettext as _
 
 from micro_projects.community.letters import queries
-from micro_projects.community.letters.queries import Shown
+from micro_projects.community.letters.queries import InboxRow
 from micro_projects.web.i18n.locale import language
 from micro_projects.web.i18n.messages import format_message
 
@@ -21,14 +21,14 @@ class Group:
     """The notifications about one subject, newest first."""
 
     title: str
-    messages: dict[tuple[str, str], list[Shown]] = field(default_factory=dict)
+    messages: dict[tuple[str, str], list[InboxRow]] = field(default_factory=dict)
     """By (text, URL), so that identical ones are shown once."""
     unread: list[int] = field(default_factory=list)
-    followed: Shown | None = None
+    followed: InboxRow | None = None
     """A notification that came from following the subject."""
 
 
-def group_by_subject(rows: Sequence[Shown]) -> list[Group]:
+def group_by_subject(rows: Sequence[InboxRow]) -> list[Group]:
     """Group notifications, given newest first. Groups with unread ones come first."""
     urls = queries.list_urls([row.id for row in rows])
     keys = [row.code or _find_key(urls[row.id]) for row in rows]

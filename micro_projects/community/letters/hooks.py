@@ -12,7 +12,7 @@ from sqlalchemy import func, literal, select
 
 from micro_projects.community.journal import interested
 from micro_projects.community.letters import actions, queries
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.kernel.actor import UNREAD, Actor
 from micro_projects.kernel.refusal import N_
@@ -24,7 +24,7 @@ MENDED = N_("社区窗口更正了您在名册上的信息。不是您要求的�
 ON_NOTICE = N_("您关注的“%(title)s”有新的公示；有不同意见，公示期内可以提出异议。")
 
 
-def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
+def notify_of_disclosure(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> None:
     """Send the summary of a new public log entry to its subject's followers, except for public notices, which have
     their own notification.
     """
@@ -32,18 +32,21 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, now: datetime) -> Non
         actions.send_to_followers(ref, sentence, now)
 
 
-def mended(person_id: int, now: datetime) -> None:
+def notify_of_roll_correction(person_id: int, now: datetime) -> None:
     """Notify a resident that staff corrected their roll entry."""
     actions.send_notification(
         [person_id], build_message(MENDED, alert=True), url_for("people.roll_check"), now, at_once=True
     )
 
 
-def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
+def notify_of_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """Notify the followers of a new notice's subjects, except interested parties, who are notified separately."""
-    with queries.followers_of([ref.id for ref in subjects]), actions.batch_notifications():
+    with queries.preload_followers([ref.id for ref in subjects]), actions.batch_notifications():
         followed_subjects = [ref for ref in subjects if queries.followers(ref.id)]
-        titles, interested_ids = queries.titles(followed_subjects), interested.of(followed_subjects)
+        titles, interested_ids = (
+            queries.titles(followed_subjects),
+            interested.find_by_subject(followed_subjects),
+        )
         for ref in followed_subjects:
             already_notified = interested_ids.get(ref.id, ())
             actions.send_to_followers(
@@ -51,14 +54,14 @@ def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
             )
 
 
-def moved(proposal: Any, act: str, now: datetime) -> None:
+def notify_of_transition(proposal: Any, act: str, now: datetime) -> None:
     """Notify a proposal's followers of a transition, except its author, who is notified separately."""
     actions.send_to_followers(
         proposal.ref, build_message(MOVED, title=proposal.title), now, told=[proposal.author_id]
     )
 
 
-def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
+def render_follow_button(proposal: Any, actor: Actor | None, now: datetime) -> str:
     """Render the follow button for a proposal's page; empty for anonymous users and drafts."""
     if actor is None or actor.person_id is None or not proposal.is_public:
         return Markup()
@@ -68,14 +71,16 @@ def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
     )
 
 
-def waiting(person_id: Any) -> Any:
+def select_unread_count(person_id: Any) -> Any:
     """Return the SELECT that adds the unread notification count to the query that loads the signed-in user."""
-    unread_count = select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
+    unread_count = select(func.count()).where(
+        Notification.person_id == person_id, Notification.read_at.is_(None)
+    )
     return select(literal(UNREAD), unread_count.scalar_subquery(), literal(""), literal(0))
 
 
 BINDINGS = (
-    people_hooks.resident_corrected.bind(mended),
+    people_hooks.resident_corrected.bind(notify_of_roll_correction),
     people_hooks.notify_people.bind(actions.send_notification),
-    people_hooks.extend_sign_in_query.bind(waiting),
+    people_hooks.extend_sign_in_query.bind(select_unread_count),
 )

@@ -9,11 +9,11 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, ScalarSelect, SQLColumnExpression
 
 from micro_projects.kernel.hooks import Hook, KindHook
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 
 
 @KindHook
-def describe_subjects(subject_ids: Sequence[int], /) -> dict[int, Described]:
+def describe_subjects(subject_ids: Sequence[int], /) -> dict[int, SubjectLink]:
     """Return the title and URL of each subject, in one SQL statement."""
 
 

@@ -20,7 +20,7 @@ def mailings(now: datetime) -> Iterator[Due]:
         yield Due(last.isoformat(), first)
 
 
-def delivered(due: Due, now: datetime) -> None:
+def finish_mailings(due: Due, now: datetime) -> None:
     """Do nothing: the scheduler requires a final step, but this job has already delivered the queued notifications
     in smaller steps.
     """
@@ -30,7 +30,7 @@ JOBS = (
     Job(
         "letters.mailing",
         mailings,
-        delivered,
+        finish_mailings,
         among=Mailing.id.is_not(None),
         piece=lambda due, now: actions.deliver_next(),
     ),

@@ -9,7 +9,7 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.extensions import Base
 
 
-class Letter(Base):
+class Notification(Base):
     """A notification, stored as a message id and values so that it can be shown in either language."""
 
     __tablename__ = "letter"
@@ -53,7 +53,7 @@ class Mailing(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     people: Mapped[str]
-    """Space-separated person ids. The other columns are copied to each `Letter`."""
+    """Space-separated person ids. The other columns are copied to each `Notification`."""
     at: Mapped[datetime]
     msgid: Mapped[str]
     facts: Mapped[str]

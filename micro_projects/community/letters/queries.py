@@ -16,7 +16,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.letters import rules
-from micro_projects.community.letters.models import Follow, Letter
+from micro_projects.community.letters.models import Follow, Notification
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
@@ -26,58 +26,66 @@ from micro_projects.kernel.subject import Subject
 
 def unread(person_id: int) -> int:
     """Return the number of a person's unread notifications."""
-    return db.session.scalar(*_unread(person_id)) or 0
+    return db.session.scalar(*_select_unread_count(person_id)) or 0
 
 
 @built_once
-def _unread(person_id: int) -> Select[int]:
+def _select_unread_count(person_id: int) -> Select[int]:
     """Select the number of a person's unread notifications."""
-    return select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
+    return select(func.count()).where(Notification.person_id == person_id, Notification.read_at.is_(None))
 
 
-def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[int]:
+def find_alerted_since(people: Collection[int], msgid: str, since: datetime) -> set[int]:
     """Return those of `people` who have an unread urgent notification with this message id from after `since`."""
-    query = select(Letter.person_id).where(Letter.person_id.in_(people), Letter.read_at.is_(None))
-    conditions = (Letter.msgid == msgid, Letter.at > since, Letter.weight > rules.ORDINARY)
+    query = select(Notification.person_id).where(
+        Notification.person_id.in_(people), Notification.read_at.is_(None)
+    )
+    conditions = (Notification.msgid == msgid, Notification.at > since, Notification.weight > rules.ORDINARY)
     return set(db.session.scalars(query.where(*conditions)))
 
 
 @cache
-def words() -> dict[str, Label[str]]:
+def build_display_columns() -> dict[str, Label[str]]:
     """Return SQL expressions for a notification's displayed `msgid` and `facts`, resolving log references and
     redactions.
 
     Notifications from earlier releases hold a copy of the log entry's text instead of a reference.
     """
-    logged_columns = letter_hooks.select_logged_message(Letter.subject_id, Letter.at, Letter.facts)
-    withheld = letter_hooks.select_message_withheld(Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
+    logged_columns = letter_hooks.select_logged_message(
+        Notification.subject_id, Notification.at, Notification.facts
+    )
+    withheld = letter_hooks.select_message_withheld(
+        Notification.subject_id, Notification.at, Notification.msgid, Notification.facts
+    )
     return {
         column.key: case(
-            (Letter.msgid == rules.DISCLOSED, func.coalesce(logged, fallback)),
+            (Notification.msgid == rules.DISCLOSED, func.coalesce(logged, fallback)),
             (withheld, fallback),
             else_=column,
         ).label(column.key)
         for column, logged, fallback in zip(
-            (Letter.msgid, Letter.facts), logged_columns, (rules.WITHHELD, "{}"), strict=True
+            (Notification.msgid, Notification.facts), logged_columns, (rules.WITHHELD, "{}"), strict=True
         )
     }
 
 
-def as_read(ids: Collection[int]) -> dict[int, dict[str, Any]]:
+def load_displayed_messages(ids: Collection[int]) -> dict[int, dict[str, Any]]:
     """Return the `msgid` and `facts` to display for each notification, by id, with references to the public log and
     redactions resolved.
     """
-    rows = db.session.execute(*_select_as_read(list(ids))) if ids else ()
+    rows = db.session.execute(*_select_displayed_messages(list(ids))) if ids else ()
     return {id_: {"facts": canonical.load(facts.encode()), "msgid": msgid} for id_, msgid, facts in rows}
 
 
 @built_once
-def _select_as_read(ids: Sequence[int]) -> Select[int, str, str]:
+def _select_displayed_messages(ids: Sequence[int]) -> Select[int, str, str]:
     """Select the id, displayed message id and displayed values (JSON) of these notifications."""
-    return select(Letter.id, words()["msgid"], words()["facts"]).where(Letter.id.in_(ids))
+    return select(Notification.id, build_display_columns()["msgid"], build_display_columns()["facts"]).where(
+        Notification.id.in_(ids)
+    )
 
 
-class Shown(NamedTuple):
+class InboxRow(NamedTuple):
     """An inbox row; `kind` and `code` identify the followed subject, if any."""
 
     id: int
@@ -89,31 +97,32 @@ class Shown(NamedTuple):
     code: str | None
 
 
-def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
+def inbox(person_id: int, before: int, limit: int) -> Sequence[InboxRow]:
     """Return a person's notifications with ids below `before` (0: no limit), newest first."""
-    query, parameters = _inbox(person_id, limit)
-    rows = db.session.execute(query.where(Letter.id < before) if before else query, parameters)
+    query, parameters = _select_inbox(person_id, limit)
+    rows = db.session.execute(query.where(Notification.id < before) if before else query, parameters)
     return [
-        Shown(row[0], row[1], row[2], canonical.load(row[3].encode()), row[4], row[5], row[6]) for row in rows
+        InboxRow(row[0], row[1], row[2], canonical.load(row[3].encode()), row[4], row[5], row[6])
+        for row in rows
     ]
 
 
 @built_once
-def _inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
+def _select_inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
     """Select a person's newest notifications with their followed subjects."""
     return (
         select(
-            Letter.id,
-            Letter.at,
-            words()["msgid"],
-            words()["facts"],
-            Letter.read_at,
+            Notification.id,
+            Notification.at,
+            build_display_columns()["msgid"],
+            build_display_columns()["facts"],
+            Notification.read_at,
             SubjectRow.kind,
             SubjectRow.code,
         )
-        .outerjoin(SubjectRow, SubjectRow.id == Letter.subject_id)
-        .where(Letter.person_id == person_id)
-        .order_by(Letter.id.desc())
+        .outerjoin(SubjectRow, SubjectRow.id == Notification.subject_id)
+        .where(Notification.person_id == person_id)
+        .order_by(Notification.id.desc())
         .limit(limit)
     )
 
@@ -148,25 +157,27 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
     }
 
 
-def letter(person_id: int, letter_id: int) -> Letter:
+def get_notification(person_id: int, letter_id: int) -> Notification:
     """Return one of a person's notifications. Raises `Refused` (404) if it is not theirs."""
-    query = select(Letter).where(Letter.id == letter_id, Letter.person_id == person_id)
+    query = select(Notification).where(Notification.id == letter_id, Notification.person_id == person_id)
     return require_found(db.session.scalar(query), rules.NO_LETTER)
 
 
-_asked: ContextVar[Mapping[int, set[int]]] = ContextVar("followers_asked", default=MappingProxyType({}))
+_preloaded_followers: ContextVar[Mapping[int, set[int]]] = ContextVar(
+    "followers_asked", default=MappingProxyType({})
+)
 
 
 @contextmanager
-def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
+def preload_followers(subject_ids: Iterable[int]) -> Iterator[None]:
     """Preload these subjects' followers in one query for `followers` calls in the block, which must not add
     followers.
     """
-    token = _asked.set(_load_followers(list(subject_ids)))
+    token = _preloaded_followers.set(_load_followers(list(subject_ids)))
     try:
         yield
     finally:
-        _asked.reset(token)
+        _preloaded_followers.reset(token)
 
 
 @built_once
@@ -200,7 +211,7 @@ def _load_followers(subject_ids: Sequence[int]) -> dict[int, set[int]]:
 
 def followers(subject_id: int) -> set[int]:
     """Return the ids of the people who currently follow a subject."""
-    if (preloaded := _asked.get().get(subject_id)) is not None:
+    if (preloaded := _preloaded_followers.get().get(subject_id)) is not None:
         return preloaded
     return _load_followers([subject_id])[subject_id]
 
@@ -233,7 +244,11 @@ def find_titles(codes: Collection[str]) -> dict[str, str]:
 
 def list_urls(letter_ids: Collection[int]) -> dict[int, str]:
     """Return the link targets of these notifications, by id."""
-    return dict(db.session.execute(select(Letter.id, Letter.url).where(Letter.id.in_(letter_ids))).all())
+    return dict(
+        db.session.execute(
+            select(Notification.id, Notification.url).where(Notification.id.in_(letter_ids))
+        ).all()
+    )
 
 
 def followed_subject(kind: str, code: str) -> SubjectRow:

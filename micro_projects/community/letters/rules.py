@@ -40,7 +40,7 @@ def weight(facts: Mapping[str, Any], now: datetime) -> int:
     return DEADLINE if any(isinstance(value, datetime) and value > now for value in values) else ORDINARY
 
 
-def names_a_day(facts: Mapping[str, Any], today: date) -> bool:
+def mentions_upcoming_date(facts: Mapping[str, Any], today: date) -> bool:
     """Return whether the message's facts include a date from `today` on; a deadline for direct recipients, but not
     followers.
     """
@@ -48,7 +48,7 @@ def names_a_day(facts: Mapping[str, Any], today: date) -> bool:
     return any(datetime.fromisoformat(day).date() >= today for day in days)
 
 
-def tell_at(weight: int, now: datetime, zone: tzinfo) -> datetime:
+def forwarding_time(weight: int, now: datetime, zone: tzinfo) -> datetime:
     """Return when to forward a notification: now if it outweighs `ORDINARY`, else at the next daily digest."""
     if weight > ORDINARY:
         return now

@@ -43,12 +43,12 @@ def open_letter(number: int) -> Any:
     """Mark a notification and the rest of its ``group`` as read, and redirect to its target."""
     group = [parse_integer(raw_id) or 0 for raw_id in request.form.get("group", "").split()[:PAGE_SIZE]]
     with begin_write() as now:
-        notification = queries.letter(get_actor().id, number)
+        notification = queries.get_notification(get_actor().id, number)
         actions.mark_read(get_actor(), notification, now)
         actions.mark_group_read(get_actor(), group, now)
     if notification.url or notification.subject_id is None:
         return redirect(same_site(notification.url, url_for("letters.inbox")), 303)
-    return redirect(_where(queries.subject(notification.subject_id)), 303)
+    return redirect(_get_subject_url(queries.subject(notification.subject_id)), 303)
 
 
 @bp.post("/letters/read")
@@ -68,7 +68,7 @@ def follow(kind: str, code: str) -> Any:
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.follow(get_actor(), subject, now)
-    return redirect(_back(subject), 303)
+    return redirect(_get_return_url(subject), 303)
 
 
 @bp.post("/unfollow/<kind>/<code>")
@@ -78,15 +78,15 @@ def unfollow(kind: str, code: str) -> Any:
     with begin_write() as now:
         subject = queries.followed_subject(kind, code)
         actions.unfollow(get_actor(), subject, now)
-    return redirect(_back(subject), 303)
+    return redirect(_get_return_url(subject), 303)
 
 
-def _back(subject: SubjectRow) -> str:
+def _get_return_url(subject: SubjectRow) -> str:
     """Return the form's local `next` URL, or else the subject's page."""
-    return same_site(request.form.get("next"), _where(subject))
+    return same_site(request.form.get("next"), _get_subject_url(subject))
 
 
-def _where(subject: SubjectRow) -> str:
+def _get_subject_url(subject: SubjectRow) -> str:
     """Return the URL of a subject's page, or of the inbox if it has none."""
     descriptions = (
         letter_hooks.describe_subjects(subject.kind, [subject.id])

@@ -11,7 +11,7 @@ from micro_projects.community.people.roll.clue_rules import plain
 from micro_projects.community.people.rules import BY_SEATS, ROLES
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Column, Table, kinds
-from micro_projects.tables.rows import Fault, Row, harmless
+from micro_projects.tables.rows import Fault, Row, strip_formula_prefix
 
 TABLE = Table(
     (
@@ -101,17 +101,17 @@ def read(
     first_seen: dict[tuple[str, str], tuple[str, int]] = {}
     for row in rows:
         cells = row.cells
-        name, login = harmless(cells.get("name", "")), cells.get("login", "").lower()
+        name, login = strip_formula_prefix(cells.get("name", "")), cells.get("login", "").lower()
         role, place = cells.get("role", ""), cells.get("place", "")
-        from_on, until_on = _day(cells.get("from")), _day(cells.get("until"))
+        from_on, until_on = _parse_date(cells.get("from")), _parse_date(cells.get("until"))
         national_id = cells.get("national_id", "")
         checks: tuple[tuple[bool, str, dict[str, object]], ...] = (
             (not 0 < len(name) <= 40, _NAME, {}),
             (bool(login) and not _LOGIN_FORM.fullmatch(login), _LOGIN, {}),
             (login in taken, _TAKEN, {"login": login}),
-            _otherwise(first_seen, _OTHER, login, name, row.line),
-            _otherwise(first_seen, _OTHER_NUMBER, login, national_id, row.line),
-            _otherwise(first_seen, _TWO_NAMES, national_id, plain(name), row.line),
+            _check_consistent(first_seen, _OTHER, login, name, row.line),
+            _check_consistent(first_seen, _OTHER_NUMBER, login, national_id, row.line),
+            _check_consistent(first_seen, _TWO_NAMES, national_id, plain(name), row.line),
             (role not in role_by_label, _ROLE, {"role": role[:40]}),
             (role_by_label.get(role) in BY_SEATS, _SEAT, {"role": role[:40]}),
             (place not in places, _PLACE, {"place": place[:40], "known": "、".join(areas[:40])}),
@@ -143,7 +143,7 @@ def read(
     return valid_lines, faults
 
 
-def _otherwise(
+def _check_consistent(
     first_seen: dict[tuple[str, str], tuple[str, int]], message: str, key: str, value: str, line: int
 ) -> tuple[bool, str, dict[str, object]]:
     """Check that a staff file gives the login or ID number `key` the same value `value` as on its first row,
@@ -170,7 +170,7 @@ def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
     }
 
 
-def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
+def split_into_batches(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
     """Split a staff file's lines into batches for short transactions, with each person's lines in one batch."""
     by_person: dict[tuple[str, ...], list[RoleLine]] = {}
     for line in lines:
@@ -185,7 +185,7 @@ def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
         yield batch
 
 
-def _day(cell: object) -> date | None:
+def _parse_date(cell: object) -> date | None:
     """Return a cell as a date, or None if it is blank or invalid."""
     if isinstance(cell, date):
         return cell

@@ -14,7 +14,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
 
-def take_up(
+def import_roles(
     by: Actor,
     lines: Sequence[RoleLine],
     hashes: Mapping[str, str],
@@ -30,17 +30,17 @@ def take_up(
     persons: dict[tuple[str, ...], int] = {}
     for line in lines:
         if line.same not in persons:
-            persons[line.same] = _person(by, line, hashes, now)
+            persons[line.same] = _find_or_create_person(by, line, hashes, now)
         if line not in held:
             if line.role not in UNNAMED:
-                actions.name_in_full(persons[line.same])
+                actions.unmask_name(persons[line.same])
             actions.add_role_holding(
                 by, line.place_id, persons[line.same], line.role, line.from_on, line.until_on, now
             )
     return list(dict.fromkeys(persons.values()))
 
 
-def _person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
+def _find_or_create_person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime) -> int:
     """Find or create the person of a staff file line, and their account if the line has a login; return the person
     id.
     """

@@ -16,7 +16,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.text import is_masked
 
 
-def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
+def find_existing_holders(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
     """Return the person id for each line whose role is already held in that area for that exact term.
 
     People are matched by ID number or phone; failing both, by name and any login.
@@ -42,14 +42,14 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
     return holder_by_line
 
 
-def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
+def find_mismatched_id_numbers(lines: Sequence[RoleLine]) -> set[str]:
     """Return the lines' ID numbers that are registered under a clearly different name."""
     numbers: set[str] = set()
     for start in range(0, len(lines), AT_ONCE):
         name_by_number = {
             line.national_id: line.name for line in lines[start : start + AT_ONCE] if line.national_id
         }
-        person_by_number = queries.known(list(name_by_number))
+        person_by_number = queries.find_by_national_ids(list(name_by_number))
         names = queries.secrets(list(person_by_number.values()), "name")
         numbers |= {
             number

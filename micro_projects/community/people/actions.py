@@ -37,16 +37,16 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 
-def _unpadded(length: int) -> str:
+def _generate_random_base64(length: int) -> str:
     """Return `length` random bytes as unpadded base64."""
     return b64encode(secrets.token_bytes(length)).decode().rstrip("=")
 
 
 # Argon2id with OWASP's minimum parameters, so that sign-in stays fast on a small server.
 _HASHER = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
-_NOBODY = (  # a dummy hash, so that an unknown account takes as long to check as a real one
+_DUMMY_HASH = (  # a dummy hash, so that an unknown account takes as long to check as a real one
     f"$argon2id$v=19$m={_HASHER.memory_cost},t={_HASHER.time_cost},p={_HASHER.parallelism}"
-    f"${_unpadded(_HASHER.salt_len)}${_unpadded(_HASHER.hash_len)}"
+    f"${_generate_random_base64(_HASHER.salt_len)}${_generate_random_base64(_HASHER.hash_len)}"
 )
 
 
@@ -57,7 +57,7 @@ def hash_password(password: str) -> str:
 
 def hash_if_strong(password: str) -> str:
     """Hash a user-chosen password. Raises `Refused` if it is too weak."""
-    require(rules.strong(password), rules.WEAK_PASSWORD)
+    require(rules.is_strong_password(password), rules.WEAK_PASSWORD)
     return hash_password(password)
 
 
@@ -65,7 +65,7 @@ def password_fits(account: Account | None, password: str) -> bool:
     """Return whether the password is the account's. It takes equally long if there is no account or no password."""
     stored_hash = account.password_hash if account else ""
     try:
-        _HASHER.verify(stored_hash or _NOBODY, password)
+        _HASHER.verify(stored_hash or _DUMMY_HASH, password)
     except (VerifyMismatchError, InvalidHashError):
         return False
     return bool(stored_hash)
@@ -94,7 +94,7 @@ def attempt_keys(login: str, address: str) -> list[bytes]:
     return [queries.vault().index("attempt", f"{rules.typed_login(login)}|{address}")]
 
 
-def signed_in(by: Actor, now: datetime) -> None:
+def record_sign_in(by: Actor, now: datetime) -> None:
     """Write the audit entry for a sign-in."""
     journal.write_audit_entry(by, "people.sign_in", None, now)
 
@@ -171,7 +171,7 @@ def keep_address(person_id: int, kind: str, value: str, now: datetime) -> None:
         )
 
 
-def name_in_full(person_id: int) -> str:
+def unmask_name(person_id: int) -> str:
     """Unmask the public name of a person taking a public role, and return it. The caller writes the audit entry."""
     person = db.session.get_one(Person, person_id)
     if is_masked(person.public_name) and (name := queries.secret(person_id, "name")):
@@ -217,10 +217,10 @@ def reset_password(by: Actor, place: Place, account: Account, new_hash: str, now
     """
     permit(by, "people.reset_password", place.id, place.path)
     require(helped_by(by, place.path, [account.person_id], now), rules.NOT_THEIR_ACCOUNT)
-    set_anew(by, place, account, new_hash, now)
+    force_password_reset(by, place, account, new_hash, now)
 
 
-def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
+def force_password_reset(by: Actor, place: Place, account: Account, new_hash: str, now: datetime) -> None:
     """Reset someone's password without a permission check, ending their sessions, codes and two-step verification."""
     account.password_hash = new_hash
     account.epoch += 1
@@ -233,7 +233,7 @@ def set_anew(by: Actor, place: Place, account: Account, new_hash: str, now: date
     people_hooks.password_reset.emit(account.person_id, place, now)
 
 
-def require_own_hand(by: Actor, now: datetime) -> None:
+def require_independent_signer(by: Actor, now: datetime) -> None:
     """Raise `Refused` if the actor could be signing a payment as two people: an administrator, or one whose
     password others recently set.
     """
@@ -255,7 +255,7 @@ def give_role(
     require(term_queries.open_holding(person_id, role, place.id, from_on) is None, rules.HOLDS_ALREADY)
     require(until_on is None or until_on >= from_on, rules.WRONG_TERM)
     if role not in rules.UNNAMED:
-        name_in_full(person_id)
+        unmask_name(person_id)
     return add_role_holding(by, place.id, person_id, role, from_on, until_on, now)
 
 

@@ -33,10 +33,15 @@ def may_be_one_name(typed: str, known: str) -> bool:
         )
     if name_a and name_b and 2 * (matching_count + rare_count) <= min(len(name_a), len(name_b)):
         return False
-    return bool(rare_count) or name_a == name_b or len(name_a) != len(name_b) or _read_alike(name_a, name_b)
+    return (
+        bool(rare_count)
+        or name_a == name_b
+        or len(name_a) != len(name_b)
+        or _have_same_initials(name_a, name_b)
+    )
 
 
-def _read_alike(name_a: str, name_b: str) -> bool:
+def _have_same_initials(name_a: str, name_b: str) -> bool:
     """Return whether two names share their pinyin initials; true if either has none."""
     initials_a, initials_b = initials(name_a), initials(name_b)
     return not (initials_a and initials_b) or bool(initials_a & initials_b)

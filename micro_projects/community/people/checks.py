@@ -12,7 +12,7 @@ from typing import NamedTuple
 from flask import current_app
 from sqlalchemy import ColumnElement, and_, inspect, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people import joining_actions as joining
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import PersonKey, RoleHolding, RollEntry
@@ -62,12 +62,12 @@ class _Term(NamedTuple):
     until: date | None
 
 
-def holders() -> Iterator[Finding]:
+def check_transition_roles() -> Iterator[Finding]:
     """Yield a finding for each transition made by someone who lacked a permitted role in that area then.
 
     Three queries.
     """
-    steps, terms = list(_steps()), _terms()
+    steps, terms = list(_load_audited_steps()), _load_terms()
     causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
     roles_by_step = {
         (f"{machine.kind}.{transition.act}", transition.source, transition.target): transition.by
@@ -84,14 +84,14 @@ def holders() -> Iterator[Finding]:
             continue  # unknown transitions are reported by the audit trail's own check
         if step.act not in CAUSES and (step.person, step.at) in causes:
             continue
-        if not _holds(terms[step.person], allowed_roles, step):
+        if not _has_role_for_step(terms[step.person], allowed_roles, step):
             yield Finding(
                 CHECK,
                 f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(allowed_roles)}",
             )
 
 
-def _holds(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
+def _has_role_for_step(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
     """Return whether one of a person's role terms gave them a role in `allowed_roles` at the date and in the area of the
     audited transition `step`.
     """
@@ -106,24 +106,24 @@ def _holds(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> boo
     )
 
 
-def _steps() -> Iterator[Step]:
+def _load_audited_steps() -> Iterator[Step]:
     """Yield every audited transition made by a person, in order."""
     query = (
         select(
-            JournalEntry.at,
-            JournalEntry.person_id,
-            JournalEntry.act,
-            JournalEntry.subject_kind,
-            JournalEntry.subject_id,
+            AuditEntry.at,
+            AuditEntry.person_id,
+            AuditEntry.act,
+            AuditEntry.subject_kind,
+            AuditEntry.subject_id,
             SubjectRow.path,
-            JournalEntry.facts,
+            AuditEntry.facts,
         )
         .outerjoin(
             SubjectRow,
-            and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
+            and_(SubjectRow.id == AuditEntry.subject_id, SubjectRow.kind == AuditEntry.subject_kind),
         )
-        .where(*_taken())
-        .order_by(JournalEntry.id)
+        .where(*_build_step_conditions())
+        .order_by(AuditEntry.id)
     )
     for at, person, act, kind, key, path, facts in db.session.execute(query):
         parsed_facts = canonical.load(facts.encode())
@@ -132,16 +132,16 @@ def _steps() -> Iterator[Step]:
             yield Step(at, person, act, kind, key, path, str(parsed_facts["from"]), str(parsed_facts["to"]))
 
 
-def _taken() -> tuple[ColumnElement[bool], ...]:
+def _build_step_conditions() -> tuple[ColumnElement[bool], ...]:
     """Return the conditions that select audit entries for transitions made by people."""
     return (
-        JournalEntry.person_id.is_not(None),
-        JournalEntry.subject_kind.in_({machine.kind for machine in MACHINES.values()}),
-        JournalEntry.facts.contains('"from":'),
+        AuditEntry.person_id.is_not(None),
+        AuditEntry.subject_kind.in_({machine.kind for machine in MACHINES.values()}),
+        AuditEntry.facts.contains('"from":'),
     )
 
 
-def _terms() -> dict[int, list[_Term]]:
+def _load_terms() -> dict[int, list[_Term]]:
     """Return role and roll terms by person id. Roll terms are loaded only for people who made a transition."""
     by_person: dict[int, list[_Term]] = defaultdict(list)
     roles = select(
@@ -152,7 +152,7 @@ def _terms() -> dict[int, list[_Term]]:
     rolls = (
         select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
         .join(Place, Place.id == RollEntry.place_id)
-        .where(RollEntry.person_id.in_(select(JournalEntry.person_id).where(*_taken())))
+        .where(RollEntry.person_id.in_(select(AuditEntry.person_id).where(*_build_step_conditions())))
     )
     for person, path, added, removed in db.session.execute(rolls):
         until = removed.astimezone(ZONE).date() if removed else None
@@ -170,7 +170,7 @@ def one_person_each() -> Iterator[Finding]:
 
 def own_key() -> Iterator[Finding]:
     """Yield a finding unless the master key unwraps both the first and the last person's data key."""
-    if not all(_opened()):
+    if not all(_probe_master_key()):
         yield Finding("keys", OTHER_KEY)
 
 
@@ -181,7 +181,7 @@ def require_own_key() -> None:
     People added under a wrong key would be duplicated, and unreadable with the right one.
     """
     settings = current_app.extensions["settings"]
-    probe_results = _opened() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
+    probe_results = _probe_master_key() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
     db.session.rollback()
     if probe_results and not any(probe_results) and not (mark := settings.common / KEY_LOST).exists():
         raise WrongSetting(
@@ -191,7 +191,7 @@ def require_own_key() -> None:
         )
 
 
-def _opened() -> list[bool]:
+def _probe_master_key() -> list[bool]:
     """Return two flags: whether the master key unwraps the first and the last person's data key; empty if there are
     no keys.
     """
@@ -203,4 +203,4 @@ def _opened() -> list[bool]:
     return [queries.vault().fits(wrapped) for wrapped in wrapped_keys if wrapped]
 
 
-CHECKS = (holders, own_key, one_person_each)
+CHECKS = (check_transition_roles, own_key, one_person_each)

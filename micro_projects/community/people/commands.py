@@ -29,7 +29,7 @@ from micro_projects.community.people.checks import require_own_key
 from micro_projects.community.people.role_conflict_queries import format_warnings, list_conflicts
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
-from micro_projects.community.people.roll.chain import Chain
+from micro_projects.community.people.roll.chain import BatchedImport
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.table import WITH_HOME
 from micro_projects.community.places import queries as places
@@ -39,7 +39,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.tables.rows import Fault
 from micro_projects.web.context import now
 from micro_projects.web.import_commands import explain_refusal, report_reading, stop_at_faults
-from micro_projects.web.import_feedback import TOLD, note, told_in
+from micro_projects.web.import_feedback import TOLD, note, read_command_choices
 from micro_projects.web.import_memory import remember_choices
 from micro_projects.web.transactions import begin_write
 
@@ -62,12 +62,12 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     """Import a resident roll from FILE (XLSX, CSV). If any row is invalid, list the errors and import nothing."""
     require_own_key()
     place = places.named(community)
-    choices = told_in(WITH_HOME, columns, place.code)
+    choices = read_command_choices(WITH_HOME, columns, place.code)
     with explain_refusal(WITH_HOME):
-        parsed = roll_file.read(place, _read(file), now(), choices)
+        parsed = roll_file.read(place, _read_import_file(file), now(), choices)
     assert parsed.shown and parsed.shown.asked
     questions = parsed.shown.asked
-    _say(parsed.shown.notes)
+    _print_notes(parsed.shown.notes)
     stop_at_faults(parsed.faults, questions)
     if whole and not choices.hidden and any(layout.has_hidden_rows for layout in questions.layouts):
         raise click.UsageError(
@@ -76,15 +76,15 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     if (
         whole
         and not choices.sheets
-        and (unread := roll_file.list_unread_rolls(_read(file), questions.layouts))
+        and (unread := roll_file.list_unread_rolls(_read_import_file(file), questions.layouts))
     ):
         raise click.UsageError(
             f"--whole would remove the people on unread sheets ({', '.join(unread)}): "
             f"import each sheet without --whole, or add --sheet '{questions.sheet}' if that is the whole roll"
         )
-    renewal = comparing.renewal(place, parsed.lines)
+    renewal = comparing.compare_with_roll(place, parsed.lines)
     stop_at_faults(renewal.comparison.faults, questions)
-    _say([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
+    _print_notes([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
         def report_progress(done: int, of: int) -> None:
@@ -92,14 +92,14 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
             bar.length = of
             bar.update(done - bar.pos)
 
-        prepared = renewing.renew(
+        prepared = renewing.run_import(
             CLOCK_ACTOR,
             place,
             parsed.lines,
             renewal_actions.renew,
             leave=whole,
             arrivals=lambda _: True,
-            chain=Chain(CLOCK_ACTOR, place, report=report_progress),
+            chain=BatchedImport(CLOCK_ACTOR, place, report=report_progress),
         )
     remember_choices(WITH_HOME, choices, questions.layouts, place.code)
     comparison = prepared.renewal.comparison
@@ -144,17 +144,19 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     chooses one. Nothing is imported if any row is invalid. To resume an interrupted import, run it again.
     """
     require_own_key()
-    lines, existing = _role_lines(file, columns)
+    lines, existing = _parse_staff_file(file, columns)
     if existing:
         click.echo(f"{len(existing)} lines are there already", err=True)
     for name, (count, persons) in account_file.namesakes(lines).items():
         taken_for = "one person" if persons == 1 else f"{persons} people"
-        _say([f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"])
-    accounts = queries.taken([line.login for line in existing]) | {""}
+        _print_notes(
+            [f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"]
+        )
+    accounts = queries.find_taken_logins([line.login for line in existing]) | {""}
     new_lines = [line for line in lines if line not in existing or line.login not in accounts]
-    person_ids = [*existing.values(), *_take_up(new_lines, existing, with_passwords=not slips)]
+    person_ids = [*existing.values(), *_import_staff_lines(new_lines, existing, with_passwords=not slips)]
     imported = set(person_ids)
-    _say(
+    _print_notes(
         format_warnings(
             (conflict for conflict in list_conflicts([""]) if conflict.first.person in imported), now()
         )
@@ -168,24 +170,25 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
         )
 
 
-def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
+def _parse_staff_file(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dict[RoleLine, int]]:
     """Parse a staff file, exiting on errors; return its lines, and the person id for each line already imported."""
     table = account_file.TABLE
-    choices = told_in(table, columns)
+    choices = read_command_choices(table, columns)
     with explain_refusal(table):
-        parsed = tables.read(tables.read_workbook(_read(file)), table, choices)
-    place_ids = _known_places()
+        parsed = tables.read(tables.read_workbook(_read_import_file(file)), table, choices)
+    place_ids = _load_place_ids()
     grids = {place.id: place.parent_id or 0 for place in places.below([""]) if place.level == "grid"}
     valid_lines, _ = account_file.read(parsed.rows, place_ids, frozenset(), grids)
-    existing = account_file_queries.there_already(valid_lines)
+    existing = account_file_queries.find_existing_holders(valid_lines)
     imported_logins = account_file_queries.own_logins(existing) - {
         line.login for line in valid_lines if line not in existing
     }
     taken_logins = (
-        queries.taken([row.cells.get("login", "").lower() for row in parsed.rows]) - imported_logins
+        queries.find_taken_logins([row.cells.get("login", "").lower() for row in parsed.rows])
+        - imported_logins
     )
     lines, faults = account_file.read(parsed.rows, place_ids, taken_logins, grids)
-    mismatched_numbers = account_file_queries.of_strangers(
+    mismatched_numbers = account_file_queries.find_mismatched_id_numbers(
         [line for line in valid_lines if line not in existing]
     )
     faults += [
@@ -198,18 +201,20 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     return lines, existing
 
 
-def _take_up(lines: Sequence[RoleLine], existing: Container[RoleLine], *, with_passwords: bool) -> list[int]:
+def _import_staff_lines(
+    lines: Sequence[RoleLine], existing: Container[RoleLine], *, with_passwords: bool
+) -> list[int]:
     """Import a staff file's lines in short transactions, printing each batch's new passwords on commit; return the
     person ids. Lines in `existing` already have their role.
     """
     person_ids: list[int] = []
     heading = ["login,password"]
-    for batch in account_file.in_turns(lines):
-        passwords = {line.login: _password() for line in batch if line.login and with_passwords}
+    for batch in account_file.split_into_batches(lines):
+        passwords = {line.login: _generate_password() for line in batch if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
         with begin_write() as at:
-            person_ids += account_file_actions.take_up(CLOCK_ACTOR, batch, hashes, at, existing)
-        created_logins = queries.taken(list(passwords))
+            person_ids += account_file_actions.import_roles(CLOCK_ACTOR, batch, hashes, at, existing)
+        created_logins = queries.find_taken_logins(list(passwords))
         for login, password in passwords.items():
             if login in created_logins:
                 click.echo("\n".join([*heading, f"{login},{password}"]))
@@ -240,7 +245,7 @@ def print_slips(place: str, to: Path) -> None:
 
 def _print_slips(place: Place, person_ids: list[int], target: Path) -> None:
     """Write the slips to an owner-only PDF file, and only then activate their codes."""
-    new_codes = activating.draw(person_ids)
+    new_codes = activating.generate_codes(person_ids)
     pdf = printing.slips(place, new_codes, now())
     target.unlink(missing_ok=True)
     with os.fdopen(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
@@ -264,7 +269,7 @@ def join_people(kept: str, double: str) -> None:
     with begin_write() as at:
         round_codes = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
     click.echo(f"{double} is {kept} now")
-    _say(
+    _print_notes(
         [
             f"still twice on the frozen roll of {code}: tell its workers to give one ballot"
             for code in round_codes
@@ -290,27 +295,29 @@ def reset(login: str) -> None:
     if account is None or not place_ids:
         click.echo(f"no open account {login} with a role or on a roll", err=True)
         sys.exit(2)
-    password = _password()
+    password = _generate_password()
     new_hash = actions.hash_password(password)
     with begin_write() as at:
-        actions.set_anew(CLOCK_ACTOR, db.session.get_one(Place, place_ids[0]), account, new_hash, at)
+        actions.force_password_reset(
+            CLOCK_ACTOR, db.session.get_one(Place, place_ids[0]), account, new_hash, at
+        )
     click.echo(f"login,password\n{account.login},{password}")
 
 
-def _password() -> str:
+def _generate_password() -> str:
     """Return a random password without a leading hyphen, which a spreadsheet would read as a formula."""
     while (password := secrets.token_urlsafe(12)).startswith("-"):
         pass
     return password
 
 
-def _read(file: Path) -> bytes:
+def _read_import_file(file: Path) -> bytes:
     """Read a file, stopping just past the import size limit."""
     with file.open("rb") as stream:
         return stream.read(tables.LARGEST + 1)
 
 
-def _known_places() -> dict[str, int]:
+def _load_place_ids() -> dict[str, int]:
     """Return administrative area ids by code, and also by name where the name is unique."""
     all_places = places.below([""])
     names = Counter(place.name for place in all_places)
@@ -318,7 +325,7 @@ def _known_places() -> dict[str, int]:
     return {place.code: place.id for place in all_places} | by_name
 
 
-def _say(notes: Sequence[str]) -> None:
+def _print_notes(notes: Sequence[str]) -> None:
     """Print each note to stderr."""
     for message in notes:
         click.echo(message, err=True)

@@ -49,13 +49,15 @@ class ChangePassword(Form):
     submit = SubmitField(_l("更改密码"))
 
 
-_CODE = {"autocomplete": "one-time-code", "inputmode": "numeric", "spellcheck": "false"}
+_CODE_INPUT_ATTRS = {"autocomplete": "one-time-code", "inputmode": "numeric", "spellcheck": "false"}
 
 
 class SignInCode(Form):
     """Form for the two-step verification code at sign-in."""
 
-    code = StringField(_l("动态码"), [required(_l("请填写动态码。")), at_most(20)], render_kw=_CODE)
+    code = StringField(
+        _l("动态码"), [required(_l("请填写动态码。")), at_most(20)], render_kw=_CODE_INPUT_ATTRS
+    )
     submit = SubmitField(_l("登录"))
 
 
@@ -63,7 +65,7 @@ class SetUpTwoStep(Form):
     """Form for enabling two-step verification: the generated secret, a code that proves setup, and the password."""
 
     secret = HiddenField()
-    code = StringField(_l("手机上显示的六位动态码"), [required(), at_most(20)], render_kw=_CODE)
+    code = StringField(_l("手机上显示的六位动态码"), [required(), at_most(20)], render_kw=_CODE_INPUT_ATTRS)
     password = PasswordField(
         _l("当前密码"), [required(), at_most(256)], render_kw={"autocomplete": "current-password"}
     )
@@ -73,7 +75,7 @@ class SetUpTwoStep(Form):
 class StopTwoStep(Form):
     """Form for disabling two-step verification; it needs a code in case the screen was left unattended."""
 
-    code = StringField(_l("动态码或恢复码"), [required(), at_most(20)], render_kw=_CODE)
+    code = StringField(_l("动态码或恢复码"), [required(), at_most(20)], render_kw=_CODE_INPUT_ATTRS)
     submit = SubmitField(_l("停用两步验证"))
 
 

@@ -22,7 +22,7 @@ from micro_projects.tables.kinds import compact, telephone
 AT_ONCE = 500
 
 
-class Said(Protocol):
+class IdentityDetails(Protocol):
     """A person's identifying details; unknown ones are empty."""
 
     @property
@@ -41,13 +41,13 @@ class Newcomer(NamedTuple):
     phone: str = ""
 
 
-def match_people(said: Sequence[Said]) -> list[int | None]:
+def match_people(said: Sequence[IdentityDetails]) -> list[int | None]:
     """Return the existing person id for each entry, in order, or None if new. Three queries per 500.
 
     Different ID numbers are always different people. Without a matching number, phone and name must match exactly
     one person.
     """
-    by_number = queries.known([person.national_id for person in said if person.national_id])
+    by_number = queries.find_by_national_ids([person.national_id for person in said if person.national_id])
     matches = by_phone([None if person.national_id in by_number else person for person in said])
     return [
         by_number.get(person.national_id, phone_match)
@@ -55,7 +55,7 @@ def match_people(said: Sequence[Said]) -> list[int | None]:
     ]
 
 
-def by_phone(said: Sequence[Said | None]) -> list[int | None]:
+def by_phone(said: Sequence[IdentityDetails | None]) -> list[int | None]:
     """Return the id of the one existing person with each entry's phone and name, in order; None where there is no
     unique match or the entry is None.
     """
@@ -65,12 +65,12 @@ def by_phone(said: Sequence[Said | None]) -> list[int | None]:
     ]
     for start in range(0, len(candidates), AT_ONCE):
         batch = dict(candidates[start : start + AT_ONCE])
-        for position, person_id in zip(batch, _by_phone([*batch.values()]), strict=True):
+        for position, person_id in zip(batch, _match_batch_by_phone([*batch.values()]), strict=True):
             matches[position] = person_id
     return matches
 
 
-def _by_phone(identities: Sequence[Said]) -> list[int | None]:
+def _match_batch_by_phone(identities: Sequence[IdentityDetails]) -> list[int | None]:
     """Return the unique person matching each entry's phone and name, or None, for one batch."""
     vault = queries.vault()
     forms = [{vault.index("phone", form) for form in phone_forms(person.phone)} for person in identities]
@@ -110,7 +110,7 @@ def phone_forms(phone: str) -> set[str]:
     return {phone, plain, telephone(plain), "".join(filter(str.isdigit, plain))} - {""}
 
 
-def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -> int:
+def person_for(by: Actor, said: IdentityDetails, now: datetime, *, in_full: bool = False) -> int:
     """Return the id of the person with these identifying details, creating one if needed. `in_full` unmasks their
     public name.
 
@@ -122,7 +122,7 @@ def person_for(by: Actor, said: Said, now: datetime, *, in_full: bool = False) -
             by, said.name, now, in_full=in_full, national_id=said.national_id, phone=said.phone
         ).id
     if in_full:
-        actions.name_in_full(person_id)
+        actions.unmask_name(person_id)
     if said.national_id and (not by.person_id or administered(by, person_id)):
         keep_number(person_id, said.national_id)
     return person_id

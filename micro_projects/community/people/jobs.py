@@ -23,23 +23,23 @@ from micro_projects.web.formatting import ZONE
 
 AT_ONCE = 150
 """Rows per transaction, to keep the write lock short."""
-_WITHOUT = RollEntry.has_clues.is_(None) & RollEntry.removed_at.is_(None)
+_UNINDEXED = RollEntry.has_clues.is_(None) & RollEntry.removed_at.is_(None)
 
 
-def without_clues(now: datetime) -> Iterator[Due]:
+def list_due_indexing(now: datetime) -> Iterator[Due]:
     """Yield a due item if any roll entry still lacks its partial-search blind indexes."""
-    first = db.session.scalar(select(RollEntry.id).where(_WITHOUT).order_by(RollEntry.id).limit(1))
+    first = db.session.scalar(select(RollEntry.id).where(_UNINDEXED).order_by(RollEntry.id).limit(1))
     if first is not None:
         yield Due(f"{first}:{now.isoformat()}", now)
 
 
-def read_ahead(due: Due) -> clues.Prepared:
+def prepare_blind_indexes(due: Due) -> clues.PreparedIndex:
     """Decrypt the next batch of roll entries and compute their blind indexes, before the write lock is taken."""
-    query = select(RollEntry).where(_WITHOUT).order_by(RollEntry.id).limit(AT_ONCE)
+    query = select(RollEntry).where(_UNINDEXED).order_by(RollEntry.id).limit(AT_ONCE)
     return clues.prepare(db.session.scalars(query).all())
 
 
-def keep_clues(due: Due, now: datetime, ready: clues.Prepared) -> None:
+def store_blind_indexes(due: Due, now: datetime, ready: clues.PreparedIndex) -> None:
     """Store the prepared blind indexes.
 
     Raises `Refused`, to retry on the next pass, if an entry changed meanwhile.
@@ -65,7 +65,7 @@ def lapse_request(due: Due, now: datetime) -> None:
     lapse(CLOCK_ACTOR, db.session.get_one(PersonRequest, int(due.key)), now)
 
 
-def forgotten(now: datetime) -> Iterator[Due]:
+def list_due_erasures(now: datetime) -> Iterator[Due]:
     """Yield a due item for each person whose personal data has passed its retention period."""
     cutoff = now - data_rules.KEPT
     day = cutoff.astimezone(ZONE).date()
@@ -90,11 +90,18 @@ def forget(due: Due, now: datetime) -> None:
 _RESIDENTS = any_of(data_queries.select_forgotten(NOW - data_rules.KEPT, TODAY - data_rules.KEPT))
 _STAFF = any_of(data_queries.select_forgotten_staff(TODAY - data_rules.KEPT))
 JOBS = (
-    Job("roll.clues", without_clues, keep_clues, ahead=read_ahead, among=_WITHOUT, affects=()),
+    Job(
+        "roll.clues",
+        list_due_indexing,
+        store_blind_indexes,
+        ahead=prepare_blind_indexes,
+        among=_UNINDEXED,
+        affects=(),
+    ),
     Job("people.requests", old_requests, lapse_request, among=_UNDECIDED),
     Job(
         "people.forget",
-        forgotten,
+        list_due_erasures,
         forget,
         among=any_of(select(true()).where(_RESIDENTS | _STAFF)),
     ),

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import Select, delete, func, or_, select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
@@ -27,7 +27,7 @@ MOVED = ("national_id", *CONTACTS)
 REASON = N_("重复登记，已合并")
 
 
-class Frozen(NamedTuple):
+class FrozenRollEntry(NamedTuple):
     """A person's entry on the frozen roll of an unfinished round."""
 
     entry_id: int
@@ -49,17 +49,17 @@ def doubles() -> Iterator[tuple[int, ...]]:
     """Yield groups of duplicate person ids: the same ID number, or the same phone and name without conflicting
     numbers.
     """
-    by_number = _sharing("national_id")
+    by_number = _list_groups_sharing_field("national_id")
     yield from by_number
     numbers = dict(
         db.session.execute(
             select(PersonSecret.person_id, PersonSecret.blind_index).where(
                 PersonSecret.kind == "national_id",
-                PersonSecret.person_id.in_(_of_several("phone", PersonSecret.person_id)),
+                PersonSecret.person_id.in_(_select_shared_secrets("phone", PersonSecret.person_id)),
             )
         ).all()
     )
-    for group in _sharing("phone"):
+    for group in _list_groups_sharing_field("phone"):
         by_name: defaultdict[str, list[int]] = defaultdict(list)
         for person_id, name in queries.secrets(group, "name").items():
             by_name[bare(name)].append(person_id)
@@ -73,16 +73,16 @@ def doubles() -> Iterator[tuple[int, ...]]:
                 yield tuple(sorted(namesakes))
 
 
-def _sharing(kind: str) -> list[tuple[int, ...]]:
+def _list_groups_sharing_field(kind: str) -> list[tuple[int, ...]]:
     """Return the groups of person ids that share a value of the personal field `kind`."""
-    query = _of_several(kind, PersonSecret.blind_index, PersonSecret.person_id)
+    query = _select_shared_secrets(kind, PersonSecret.blind_index, PersonSecret.person_id)
     groups: defaultdict[bytes | None, list[int]] = defaultdict(list)
     for index, person_id in db.session.execute(query.order_by(PersonSecret.person_id)):
         groups[index].append(person_id)
     return [tuple(group) for group in groups.values()]
 
 
-def _of_several(kind: str, *columns: Any) -> Select[Any]:
+def _select_shared_secrets(kind: str, *columns: Any) -> Select[Any]:
     """Select `columns` from the `PersonSecret` rows of `kind` whose value several people share."""
     shared_indexes = (
         select(PersonSecret.blind_index)
@@ -97,10 +97,10 @@ def has_acted(person_id: int) -> bool:
     """Return whether anything beyond account, roll and inbox changes was done by or for a person, which prevents
     merging them away.
     """
-    query = select(JournalEntry.id).where(
-        or_(JournalEntry.person_id == person_id, JournalEntry.on_behalf_of == person_id),
-        ~JournalEntry.act.startswith("people."),
-        ~JournalEntry.act.startswith("letters."),
+    query = select(AuditEntry.id).where(
+        or_(AuditEntry.person_id == person_id, AuditEntry.on_behalf_of == person_id),
+        ~AuditEntry.act.startswith("people."),
+        ~AuditEntry.act.startswith("letters."),
     )
     has_audit_entry = db.session.scalar(query.limit(1)) is not None
     return has_audit_entry or any(people_hooks.check_anonymous_activity.emit(person_id))
@@ -113,8 +113,8 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     role or took part in anything, since merging could hide a conflict of interest.
     """
     require(kept.id != double.id, rules.SAME_PERSON)
-    require(_may_go(double.id, now), rules.DOUBLE_HAS_ACTED)
-    kept_entries, duplicate_entries = _frozen_on(kept.id), _frozen_on(double.id)
+    require(_can_be_merged_away(double.id, now), rules.DOUBLE_HAS_ACTED)
+    kept_entries, duplicate_entries = _load_frozen_entries(kept.id), _load_frozen_entries(double.id)
     double_vote_rounds = [
         code
         for code in duplicate_entries
@@ -125,17 +125,17 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
         for code in double_vote_rounds
     ):
         # merging the other way round would leave just one vote
-        require(not _may_go(kept.id, now), rules.DOUBLE_HAS_ACTED)
-    _keep_vote(
+        require(not _can_be_merged_away(kept.id, now), rules.DOUBLE_HAS_ACTED)
+    _reassign_frozen_entries(
         kept.id,
         double.id,
         {frozen.entry_id for code, frozen in duplicate_entries.items() if code not in kept_entries},
         now,
     )
-    _enrol(kept.id, double.id, now)
-    double_vote_rounds = _end_second_vote(duplicate_entries, double_vote_rounds)
+    _transfer_roll_entry(kept.id, double.id, now)
+    double_vote_rounds = _block_second_vote(duplicate_entries, double_vote_rounds)
     ending.end_wechat_link(double.id)
-    _hand_over(kept.id, double.id)
+    _transfer_personal_data(kept.id, double.id)
     account = db.session.get(Account, double.id)
     if account is not None and account.closed_at is None:
         account.closed_at, account.epoch = now, account.epoch + 1
@@ -144,20 +144,22 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     return double_vote_rounds
 
 
-def _may_go(person_id: int, now: datetime) -> bool:
+def _can_be_merged_away(person_id: int, now: datetime) -> bool:
     """Return whether a person can be merged away: they hold no role and took part in nothing."""
     return not require_found(queries.actor(person_id, now), rules.NO_PERSON).holdings and not has_acted(
         person_id
     )
 
 
-def _frozen_on(person_id: int) -> dict[str, Frozen]:
+def _load_frozen_entries(person_id: int) -> dict[str, FrozenRollEntry]:
     """Return a person's entries on the frozen voter rolls of unfinished voting rounds, by round code."""
     results = people_hooks.list_frozen_roll_entries.emit(person_id)
-    return {code: Frozen(*values) for by_round in results for code, values in by_round.items()}
+    return {code: FrozenRollEntry(*values) for by_round in results for code, values in by_round.items()}
 
 
-def _end_second_vote(duplicate_entries: Mapping[str, Frozen], double_vote_rounds: list[str]) -> list[str]:
+def _block_second_vote(
+    duplicate_entries: Mapping[str, FrozenRollEntry], double_vote_rounds: list[str]
+) -> list[str]:
     """When merging duplicate people, block the duplicate's frozen roll entries (`duplicate_entries`, by round code) from
     voting unless they voted or are needed; return those of the rounds `double_vote_rounds` where two votes remain.
     """
@@ -171,7 +173,7 @@ def _end_second_vote(duplicate_entries: Mapping[str, Frozen], double_vote_rounds
     return [code for code in double_vote_rounds if duplicate_entries[code].entry_id in needed]
 
 
-def _keep_vote(kept_id: int, duplicate_id: int, entry_ids: set[int], now: datetime) -> None:
+def _reassign_frozen_entries(kept_id: int, duplicate_id: int, entry_ids: set[int], now: datetime) -> None:
     """Reassign to `kept_id` the frozen roll entries that only the duplicate has, since a frozen roll cannot change."""
     for entry_id in entry_ids:
         entry = db.session.get_one(RollEntry, entry_id)
@@ -185,7 +187,7 @@ def _keep_vote(kept_id: int, duplicate_id: int, entry_ids: set[int], now: dateti
             placeholder.removed_at, placeholder.removed_reason = now, REASON
 
 
-def _enrol(kept_id: int, duplicate_id: int, now: datetime) -> None:
+def _transfer_roll_entry(kept_id: int, duplicate_id: int, now: datetime) -> None:
     """When merging duplicate people, remove the duplicate's roll entry, recreating it for the person `kept_id` if they
     have none.
     """
@@ -207,7 +209,7 @@ def _enrol(kept_id: int, duplicate_id: int, now: datetime) -> None:
         )
 
 
-def _hand_over(kept_id: int, duplicate_id: int) -> None:
+def _transfer_personal_data(kept_id: int, duplicate_id: int) -> None:
     """When merging duplicate people, re-encrypt for the person `kept_id` the ID number and contacts that only `duplicate_id`
     has, and delete them from `duplicate_id`.
     """

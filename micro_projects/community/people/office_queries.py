@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
 from micro_projects.community.people.rules import SET_BY_OTHERS, TYPED_BY_OTHERS
@@ -29,26 +29,24 @@ def password_set_by_others(person_id: int, since: datetime) -> datetime | None:
 @built_once
 def _select_password_set_by_others(person_id: int, since: datetime) -> Select[datetime]:
     """Select the latest time after `since` that someone else created the person's account or set its password."""
-    return select(func.max(JournalEntry.at)).where(
-        JournalEntry.at > since,
-        JournalEntry.act.in_(SET_BY_OTHERS),
-        JournalEntry.on_behalf_of == person_id,
+    return select(func.max(AuditEntry.at)).where(
+        AuditEntry.at > since,
+        AuditEntry.act.in_(SET_BY_OTHERS),
+        AuditEntry.on_behalf_of == person_id,
     )
 
 
-def password_typed_by_other(person_id: int) -> JournalEntry | None:
+def password_typed_by_other(person_id: int) -> AuditEntry | None:
     """Return the audit entry in which staff typed the person's current password, or None if they did not."""
-    query = select(JournalEntry).where(
-        JournalEntry.on_behalf_of == person_id, JournalEntry.act.in_(SET_BY_OTHERS)
-    )
+    query = select(AuditEntry).where(AuditEntry.on_behalf_of == person_id, AuditEntry.act.in_(SET_BY_OTHERS))
     last = max(db.session.scalars(query), key=lambda entry: entry.id, default=None)
     if last is None or last.person_id in (None, person_id) or last.act not in TYPED_BY_OTHERS:
         return None
-    changed = select(JournalEntry.id).where(
-        JournalEntry.person_id == person_id,
-        JournalEntry.subject_id.is_(None),
-        JournalEntry.id > last.id,
-        JournalEntry.act == "people.change_password",
+    changed = select(AuditEntry.id).where(
+        AuditEntry.person_id == person_id,
+        AuditEntry.subject_id.is_(None),
+        AuditEntry.id > last.id,
+        AuditEntry.act == "people.change_password",
     )
     return None if db.session.scalar(changed.limit(1)) else last
 
@@ -89,16 +87,16 @@ def administrators_terms() -> list[tuple[date, date | None]]:
 
 def is_dismissed_founder(holding: RoleHolding) -> bool:
     """Return whether an administrator's term began on the day of initial setup and an administrator ended it."""
-    founded = db.session.scalar(select(func.min(JournalEntry.at)))
+    founded = db.session.scalar(select(func.min(AuditEntry.at)))
     if holding.until_on is None or founded is None or holding.from_on != founded.astimezone(ZONE).date():
         return False
     facts = canonical.dump({"person": holding.person_id, "place": holding.place_id, "role": holding.role})
-    query = select(JournalEntry.id).where(
-        JournalEntry.person_id.in_(
+    query = select(AuditEntry.id).where(
+        AuditEntry.person_id.in_(
             select(RoleHolding.person_id).filter_by(place_id=holding.place_id, role="admin")
         ),
-        JournalEntry.act == "people.end_role",
-        JournalEntry.facts == facts.decode(),
+        AuditEntry.act == "people.end_role",
+        AuditEntry.facts == facts.decode(),
     )
     return db.session.scalar(query.limit(1)) is not None
 
@@ -115,15 +113,15 @@ class Office(NamedTuple):
 
 def offices(paths: Sequence[str], now: datetime) -> Sequence[Office]:
     """Return the current roles in the areas with these paths, ordered by area (top first), role and appointment."""
-    return _offices(Place.path.in_(paths), now)
+    return _load_current_offices(Place.path.in_(paths), now)
 
 
 def offices_of(person_id: int, now: datetime) -> Sequence[Office]:
     """Return a person's current roles in all areas."""
-    return _offices(Person.id == person_id, now)
+    return _load_current_offices(Person.id == person_id, now)
 
 
-def _offices(condition: ColumnElement[bool], now: datetime) -> Sequence[Office]:
+def _load_current_offices(condition: ColumnElement[bool], now: datetime) -> Sequence[Office]:
     """Return the current roles that match the condition `condition`."""
     today = now.astimezone(ZONE).date()
     query = (

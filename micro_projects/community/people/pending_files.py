@@ -28,7 +28,7 @@ def keep(data: str, purpose: str) -> str:
     """Store an upload that awaits confirmation in a temporary file, encrypted and bound to `purpose`, and return
     the token that retrieves it. Also deletes expired ones.
     """
-    folder = _folder()
+    folder = _get_pending_folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     sweep()
     token = secrets.token_urlsafe(18)
@@ -44,7 +44,7 @@ def load_pending_file(token: str, purpose: str) -> str:
     """Return a pending file's content. Raises `Refused` if it is gone or was stored for another purpose."""
     from cryptography.exceptions import InvalidTag
 
-    path = _folder() / token
+    path = _get_pending_folder() / token
     if not _TOKEN.fullmatch(token) or not path.is_file():
         raise Refused(PENDING_GONE)
     content = path.read_bytes()
@@ -69,20 +69,20 @@ def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
 def drop(token: str) -> None:
     """Delete the temporary file of an upload that awaited confirmation, if it exists."""
     if _TOKEN.fullmatch(token):
-        (_folder() / token).unlink(missing_ok=True)
+        (_get_pending_folder() / token).unlink(missing_ok=True)
 
 
 def sweep() -> None:
     """Delete pending files older than an hour, except those of running roll imports. Safe to run concurrently."""
     under_way = select(RollImport.file).where(RollImport.ended_at.is_(None))
-    for path in _folder().glob("*"):
+    for path in _get_pending_folder().glob("*"):
         with suppress(FileNotFoundError):
             is_expired = time.time() - path.stat().st_mtime > KEPT_SECONDS
             if is_expired and path.name not in db.session.scalars(under_way).all():
                 path.unlink()
 
 
-def _folder() -> Path:
+def _get_pending_folder() -> Path:
     """Return the directory for uploads that await confirmation."""
     folder: Path = current_app.extensions["settings"].common / "pending"
     return folder

@@ -59,7 +59,7 @@ def actor(person_id: int, now: datetime) -> Actor | None:
     """Load a person as an `Actor` with current roles and roll entries, in one query; None if there is no such
     person.
     """
-    return _actor_of(person_id, db.session.execute(*_actor(person_id, now)).all())
+    return _build_actor(person_id, db.session.execute(*_prepare_actor_query(person_id, now)).all())
 
 
 def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False) -> Actor | None:
@@ -67,12 +67,12 @@ def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False)
 
     With `alone`, the query runs outside a transaction, for requests that only write afterwards.
     """
-    statement = _actor(person_id, now)
+    statement = _prepare_actor_query(person_id, now)
     rows = read_alone(*statement) if alone else db.session.connection().execute(*statement).all()
-    return _actor_of(person_id, rows) if any(row[0] == "-" and row[3] == epoch for row in rows) else None
+    return _build_actor(person_id, rows) if any(row[0] == "-" and row[3] == epoch for row in rows) else None
 
 
-def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
+def _build_actor(person_id: int, rows: Sequence[Any]) -> Actor | None:
     """Build an `Actor` from the rows of the sign-in query, whose first column marks each as the person, a role, a
     roll entry or the unread count; None if the person does not exist.
     """
@@ -88,14 +88,14 @@ def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
     )
 
 
-def _actor(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
+def _prepare_actor_query(person_id: int, now: datetime) -> tuple[Executable, dict[str, Any]]:
     """Return the cached statement and parameters that load an actor."""
     today = now.astimezone(ZONE).date()
-    return _actor_as_text(db.engine.dialect.name), {"person_id": person_id, "today": today}
+    return _compile_actor_query(db.engine.dialect.name), {"person_id": person_id, "today": today}
 
 
 @cache
-def _actor_as_text(dialect: str) -> Executable:
+def _compile_actor_query(dialect: str) -> Executable:
     """Return the query that loads a person with their roles and roll entry, precompiled for the database dialect."""
     return as_text(_select_actor, db.engine.dialect, person_id=Integer(), today=Date())
 
@@ -126,39 +126,42 @@ def in_force(today: Day):  # type: ignore[no-untyped-def]
     )
 
 
-def _kept_as(login: str) -> set[str]:
+def _list_login_spellings(login: str) -> set[str]:
     """Return the forms in which a login may be stored; the first release normalised it less."""
     return {typed_login(login), login.strip().lower()}
 
 
 def account(login: str) -> Account | None:
     """Return the open account with this login, or None."""
-    return db.session.scalars(*_open_account(_kept_as(login))).first()
+    return db.session.scalars(*_select_open_accounts(_list_login_spellings(login))).first()
 
 
 @built_once
-def _open_account(logins: Collection[str]) -> Select[Account]:
+def _select_open_accounts(logins: Collection[str]) -> Select[Account]:
     """Select the open accounts with these logins."""
     return select(Account).where(Account.login.in_(logins), Account.closed_at.is_(None))
 
 
 def login_taken(login: str) -> bool:
     """Return whether any account, open or closed, has this login."""
-    return db.session.scalar(select(Account.person_id).where(Account.login.in_(_kept_as(login)))) is not None
+    return (
+        db.session.scalar(select(Account.person_id).where(Account.login.in_(_list_login_spellings(login))))
+        is not None
+    )
 
 
-def taken(logins: Sequence[str]) -> frozenset[str]:
+def find_taken_logins(logins: Sequence[str]) -> frozenset[str]:
     """Return those of the logins that an account, open or closed, already has."""
     return frozenset(db.session.scalars(select(Account.login).where(Account.login.in_(logins))))
 
 
 def attempts(keys: Sequence[bytes], since: datetime) -> list[datetime]:
     """Return the times of the attempts recorded after `since` under any of the rate-limit `keys`."""
-    return list(db.session.scalars(*_attempts(keys, since)))
+    return list(db.session.scalars(*_select_attempts(keys, since)))
 
 
 @built_once
-def _attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
+def _select_attempts(keys: Sequence[bytes], since: datetime) -> Select[datetime]:
     """Select the times of the attempts under these keys after `since`."""
     return select(SignInAttempt.at).where(SignInAttempt.key.in_(keys), SignInAttempt.at > since)
 
@@ -180,12 +183,14 @@ class Holder(NamedTuple):
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
     """Return the current holders of `roles` (default all) in the area at `path` or above it."""
-    statement = _holders(now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles)
+    statement = _select_holders(
+        now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles
+    )
     return [Holder(*row) for row in db.session.execute(*statement)]
 
 
 @built_once
-def _holders(
+def _select_holders(
     today: date, paths: Sequence[str], roles: Sequence[str], *, every: bool
 ) -> Select[*tuple[Any, ...]]:
     """Select (holding id, person id, name, role, area name, start, end, area path) for the roles in force on
@@ -304,7 +309,7 @@ def holding(holding_id: int) -> RoleHolding:
 
 
 @unpacks_until("login")
-class Listed(NamedTuple):
+class RollListing(NamedTuple):
     """A current roll entry with its public name, grid name and login."""
 
     entry: RollEntry
@@ -315,10 +320,10 @@ class Listed(NamedTuple):
     """The person's URL token."""
 
 
-def listed(code: str, place_id: int) -> Listed:
+def get_roll_listing(code: str, place_id: int) -> RollListing:
     """Return a community's current roll entry by code. Raises `Refused` (404) if there is none."""
     row = db.session.execute(*_select_listed(code, place_id)).first()
-    return Listed(*require_found(row, NO_ENTRY))
+    return RollListing(*require_found(row, NO_ENTRY))
 
 
 @built_once
@@ -362,7 +367,7 @@ def _select_my_entry(person_id: int) -> Select[str, str, str, str, datetime]:
     )
 
 
-def known(national_ids: Sequence[str]) -> dict[str, int]:
+def find_by_national_ids(national_ids: Sequence[str]) -> dict[str, int]:
     """Return person ids by national ID number, omitting unknown numbers; one query per 500."""
     by_index = {vault().index("national_id", number): number for number in national_ids}
     found_ids: dict[str, int] = {}

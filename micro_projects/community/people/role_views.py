@@ -24,7 +24,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.kernel.pii import RESIDENT_ID
 from micro_projects.kernel.refusal import Refused, require, require_found
-from micro_projects.kernel.text import told_apart
+from micro_projects.kernel.text import disambiguate_names
 from micro_projects.tables import kinds
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -50,10 +50,10 @@ def administration() -> Any:
 @allow("people.give_role")
 def place_roles(place: str) -> Any:
     """Show an area's role holders, with the forms for granting and ending roles."""
-    return _page(_mine(place))
+    return _render_roles_page(_get_permitted_place(place))
 
 
-def _page(place: Place, **forms: Any) -> str:
+def _render_roles_page(place: Place, **forms: Any) -> str:
     """Render an area's roles page; `forms` passes a submitted form and its errors."""
     form_classes = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
     page_forms = {name: forms.get(name) or form(None, prefix=name) for name, form in form_classes.items()}
@@ -62,7 +62,7 @@ def _page(place: Place, **forms: Any) -> str:
         SelectChoice("", _("请选择")),
         *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
     ]
-    page_forms["ending"].holding.choices = _choices(
+    page_forms["ending"].holding.choices = _build_term_choices(
         [term for term in terms if term.role not in rules.BY_SEATS]
     )
     return render_template(
@@ -74,13 +74,13 @@ def _page(place: Place, **forms: Any) -> str:
         extra=forms.get("extra", {}),
         sends=codes.open_channels(),
         without=len(codes.own_officials(get_actor(), place.path, now())),
-        helped=_helped(place, terms),
+        helped=_find_resettable_tokens(place, terms),
         conflicts=format_warnings(list_conflicts([place.path]), now()),
         **page_forms,
     )
 
 
-def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
+def _find_resettable_tokens(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
     """Return the person tokens of those role holders whose account access the current user may restore."""
     people = codes.of_tokens([term.token for term in terms])
     return {people[person_id] for person_id in codes.helped_by(get_actor(), place.path, list(people), now())}
@@ -90,30 +90,32 @@ def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
 @allow("people.give_role")
 def give_role(place: str) -> Any:
     """Process the form for granting a role."""
-    area, form = _mine(place), GiveRole(prefix="giving")
+    area, form = _get_permitted_place(place), GiveRole(prefix="giving")
     return handle_form(
         form,
         lambda at: actions.give_role(
             get_actor(),
             area,
-            _who(form, area, at),
+            _find_or_create_holder(form, area, at),
             form.role.data,
             form.from_on.data,
             form.until_on.data,
             at,
         ),
-        lambda refused: _page(area, giving=form, extra={"giving": format_refusal_lines(refused)}),
-        lambda _: _back(area),
+        lambda refused: _render_roles_page(
+            area, giving=form, extra={"giving": format_refusal_lines(refused)}
+        ),
+        lambda _: _redirect_to_roles(area),
     )
 
 
-def _who(form: GiveRole, place: Place, at: datetime) -> int:
+def _find_or_create_holder(form: GiveRole, place: Place, at: datetime) -> int:
     """Return the id of the person with the form's login or ID number, creating them if they are new and a name is
     given.
     """
     account = queries.account(form.login.data)
     if account is not None:
-        return _named(account.person_id, form.name.data or "")
+        return _require_matching_name(account.person_id, form.name.data or "")
     if form.name.data and not place.needs_id_number and not RESIDENT_ID.fullmatch(form.login.data):
         newcomer = Newcomer(form.name.data, phone=kinds.compact(form.phone.data or ""))
         return invitations.reserve_account(get_actor(), place, newcomer, form.login.data, at)
@@ -124,11 +126,11 @@ def _who(form: GiveRole, place: Place, at: datetime) -> int:
         raise Refused(rules.NO_ACCOUNT) from error
     identity = Newcomer(form.name.data or "", number, phone)
     if identity.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
-        return _named(person_for(get_actor(), identity, at), identity.name)
-    return _named(require_found(match_people([identity])[0], rules.WHO_IS_IT), identity.name)
+        return _require_matching_name(person_for(get_actor(), identity, at), identity.name)
+    return _require_matching_name(require_found(match_people([identity])[0], rules.WHO_IS_IT), identity.name)
 
 
-def _named(person_id: int, name: str) -> int:
+def _require_matching_name(person_id: int, name: str) -> int:
     """Return `person_id`, or raise `Refused` if `name` clearly differs from theirs, as after a mistyped digit."""
     require(may_be_one_name(name, queries.secret(person_id, "name") or ""), rules.OTHER_NAME)
     return person_id
@@ -138,13 +140,15 @@ def _named(person_id: int, name: str) -> int:
 @allow("people.end_role")
 def end_role(place: str) -> Any:
     """Process the form for ending a role."""
-    area, form = _mine(place), EndRole(prefix="ending")
-    form.holding.choices = _choices(term_queries.terms_in(area.id, now()))
+    area, form = _get_permitted_place(place), EndRole(prefix="ending")
+    form.holding.choices = _build_term_choices(term_queries.terms_in(area.id, now()))
     return handle_form(
         form,
         lambda at: actions.end_role(get_actor(), area, queries.holding(form.holding.data), form.on.data, at),
-        lambda refused: _page(area, ending=form, extra={"ending": format_refusal_lines(refused)}),
-        lambda _: _back(area),
+        lambda refused: _render_roles_page(
+            area, ending=form, extra={"ending": format_refusal_lines(refused)}
+        ),
+        lambda _: _redirect_to_roles(area),
     )
 
 
@@ -152,11 +156,11 @@ def end_role(place: str) -> Any:
 @allow("people.close_account_for")
 def close_account(place: str) -> Any:
     """Close the account of someone who died or left, after a page that confirms whose it is."""
-    area, form = _mine(place), CloseAccount(prefix="closing")
+    area, form = _get_permitted_place(place), CloseAccount(prefix="closing")
 
     def render_page(refused: Refused | None) -> str:
         """Render the roles page with the close-account form and its errors."""
-        return _page(area, closing=form, extra={"closing": format_refusal_lines(refused)})
+        return _render_roles_page(area, closing=form, extra={"closing": format_refusal_lines(refused)})
 
     if token := request.form.get("person"):
         return handle_form(
@@ -168,12 +172,12 @@ def close_account(place: str) -> Any:
     if not form.validate():
         return render_page(None), 422
     try:
-        return _whose(area, _known(form.login.data))
+        return _render_close_confirmation(area, _find_person_id(form.login.data))
     except Refused as refused:
         return render_page(refused), refused.refusal.status
 
 
-def _whose(place: Place, person_id: int) -> str:
+def _render_close_confirmation(place: Place, person_id: int) -> str:
     """Render the page that confirms whose account will be closed."""
     require_closable(get_actor(), place, person_id, now())
     return render_template(
@@ -181,11 +185,11 @@ def _whose(place: Place, person_id: int) -> str:
         place=place,
         person=queries.persons([person_id])[0],
         theirs=db.session.get(Account, person_id),
-        were=codes.ever_at(person_id),
+        were=codes.list_past_and_present_places(person_id),
     )
 
 
-def _known(login_or_number: str) -> int:
+def _find_person_id(login_or_number: str) -> int:
     """Return the id of the person with this login or ID number. Raises `Refused` (422) if there is none."""
     if (account := queries.account(login_or_number)) is not None:
         return account.person_id
@@ -203,32 +207,32 @@ def add_account(place: str) -> Any:
 
     For scripted clients; the interface issues activation slips instead.
     """
-    area, form = _mine(place), AddAccount(prefix="adding")
+    area, form = _get_permitted_place(place), AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
         actions.open_account(
             get_actor(), area, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
         )
-    return _back(area)
+    return _redirect_to_roles(area)
 
 
 @bp.post("/people/<place>/password")
 @allow("people.reset_password")
 def reset_password(place: str) -> Any:
     """Set an account's password by login. For scripted clients; the interface issues activation slips instead."""
-    area, form = _mine(place), ResetAccount(prefix="resetting")
+    area, form = _get_permitted_place(place), ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
         account = require_found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
         actions.reset_password(get_actor(), area, account, new_hash, at)
-    return _back(area)
+    return _redirect_to_roles(area)
 
 
-def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
+def _build_term_choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
     """Return select choices for role terms, distinguishing equal names by login."""
-    names = told_apart(
+    names = disambiguate_names(
         [f"{_(rules.ROLES[term.role])} · {term.name}" for term in terms],
         [term.login or "—" for term in terms],
     )
@@ -238,12 +242,12 @@ def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
     ]
 
 
-def _back(place: Place) -> Any:
+def _redirect_to_roles(place: Place) -> Any:
     """Redirect to the area's roles page."""
     return redirect(url_for("people.place_roles", place=place.code), 303)
 
 
-def _mine(code: str) -> Place:
+def _get_permitted_place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (403) unless the user may grant roles there."""
     place = places.place(code)
     require(may(get_actor(), "people.give_role", place.id, place.path), NOT_ALLOWED)

@@ -193,7 +193,7 @@ def may_help(by: Actor, path: str, theirs: Ties) -> bool:
     return all(by.holds(frozenset({"admin"}), area_path) for area_path in paths)
 
 
-def strong(password: str) -> bool:
+def is_strong_password(password: str) -> bool:
     """Return whether a password has 12 to 256 characters. There are no composition rules (ASVS 5.0, 6.2.1)."""
     return 12 <= len(password) <= 256
 

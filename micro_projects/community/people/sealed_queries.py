@@ -13,7 +13,7 @@ from micro_projects.community.people.vault import Vault
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 
-_AT_ONCE = 30_000
+_BATCH_SIZE = 30_000
 """People per query; SQLite allows 32,766 parameters and PostgreSQL 65,535."""
 
 
@@ -87,7 +87,9 @@ def secrets(person_ids: Sequence[int], kind: str) -> dict[int, str]:
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
         .where(PersonSecret.kind == kind)
     )
-    batches = (person_ids[start : start + _AT_ONCE] for start in range(0, len(person_ids) or 1, _AT_ONCE))
+    batches = (
+        person_ids[start : start + _BATCH_SIZE] for start in range(0, len(person_ids) or 1, _BATCH_SIZE)
+    )
     rows = [
         row for batch in batches for row in db.session.execute(query.where(PersonSecret.person_id.in_(batch)))
     ]

@@ -20,7 +20,7 @@ from micro_projects.tables.kinds import compact, telephone
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
-from micro_projects.web.logout_marker import leave_for
+from micro_projects.web.logout_marker import sign_out_and_redirect
 from micro_projects.web.transactions import begin_write
 
 
@@ -29,10 +29,10 @@ from micro_projects.web.transactions import begin_write
 def sign_in() -> Any:
     """Show the sign-in page."""
     form = SignIn(next=request.args.get("next", ""))
-    return _sign_in_page(form)
+    return _render_sign_in_page(form)
 
 
-def _sign_in_page(form: SignIn) -> str:
+def _render_sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
     has_sso = bool(current_app.extensions["settings"].oidc_issuer)
     return render_template("community/people/sign_in.html", form=form, by_city=has_sso)
@@ -47,18 +47,18 @@ def sign_in_post() -> Any:
     """
     form = SignIn()
     if not form.validate():
-        return _sign_in_page(form), 422
+        return _render_sign_in_page(form), 422
     try:
-        account = _checked(form)
+        account = _authenticate(form)
     except Refused as refused:
         form.password.errors = format_refusal_lines(refused)
-        return _sign_in_page(form), refused.refusal.status
+        return _render_sign_in_page(form), refused.refusal.status
     if queries.has_two_step(account.person_id):
         return two_step_views.ask_code(account, form.next.data)
-    return two_step_views.enter(account, form.next.data)
+    return two_step_views.complete_sign_in(account, form.next.data)
 
 
-def _checked(form: SignIn) -> Account:
+def _authenticate(form: SignIn) -> Account:
     """Return the account for the login or phone number and the password. Raises `Refused` if wrong or rate-limited."""
     login, by_login = form.login.data, queries.account(form.login.data)
     accounts = [by_login] if by_login else []
@@ -75,7 +75,7 @@ def _checked(form: SignIn) -> Account:
 @allow("people.sign_out")
 def sign_out() -> Any:
     """Sign out and redirect home. This also applies to an expired session, as the browser may be shared."""
-    return leave_for(url_for("front.home"))
+    return sign_out_and_redirect(url_for("front.home"))
 
 
 @bp.route("/account", methods=["GET", "POST"])
@@ -85,9 +85,9 @@ def account() -> Any:
     form = ChangePassword()
     if form.validate_on_submit():
         own_account = db.session.get_one(Account, get_actor().id)
-        if errors := two_step_views.not_own_password(own_account, form.old.data):
+        if errors := two_step_views.list_password_errors(own_account, form.old.data):
             form.old.errors = errors
-        elif not rules.strong(form.new.data):
+        elif not rules.is_strong_password(form.new.data):
             form.new.errors = format_refusal_lines(Refused(rules.WEAK_PASSWORD))
         else:
             new_hash = actions.hash_password(form.new.data)

@@ -70,7 +70,7 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     db.session.add(version)
     db.session.flush()
     first_by_year = {line.on.year: line for line in reversed(lines)}
-    _put(
+    _insert_calendar_rows(
         CalendarYear,
         version.id,
         [
@@ -79,11 +79,11 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
         ],
     )
     unusual = [line for line in lines if line.working != (line.on.weekday() < 5)]
-    _put(
+    _insert_calendar_rows(
         CalendarDay, version.id, [{"on": day.on, "working": day.working, "name": day.name} for day in unusual]
     )
     if previous_version is not None:
-        _keep(previous_version, version.id, years)
+        _copy_unchanged_years(previous_version, version.id, years)
     journal.write_audit_entry(
         by, "places.import_calendar", None, now, version=version.id, years=sorted(years)
     )
@@ -96,13 +96,15 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     return version
 
 
-def _put(model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[str, object]]) -> None:
+def _insert_calendar_rows(
+    model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[str, object]]
+) -> None:
     """Insert year or day rows for a calendar version."""
     if rows:
         db.session.connection().execute(insert(model).values(version_id=version), rows)
 
 
-def _keep(previous_version: int, version: int, replaced: set[int]) -> None:
+def _copy_unchanged_years(previous_version: int, version: int, replaced: set[int]) -> None:
     """Copy the years not in `replaced` from the calendar version `previous_version` to `version`."""
     years = select(literal(version), CalendarYear.year, CalendarYear.source, CalendarYear.provisional).where(
         CalendarYear.version_id == previous_version, CalendarYear.year.not_in(replaced)

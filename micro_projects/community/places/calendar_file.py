@@ -10,17 +10,17 @@ from io import StringIO
 
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Column, Table, kinds
-from micro_projects.tables.rows import Fault, Row, quoted
+from micro_projects.tables.rows import Fault, Row, escape_formula
 
-_ON = "上班 1 班 补班 调休上班 工作日 是 yes true".split()  # zh only
-_OFF = "放假 0 休 休息 休假 假 节假日 否 no false".split()  # zh only
+_WORKING_WORDS = "上班 1 班 补班 调休上班 工作日 是 yes true".split()  # zh only
+_HOLIDAY_WORDS = "放假 0 休 休息 休假 假 节假日 否 no false".split()  # zh only
 CALENDAR = Table(
     (
         Column("date", "日期", kinds.DAY, "时间 年月日", required=True),
         Column(
             "working",
             "上班",
-            kinds.choice(dict.fromkeys(_ON, True) | dict.fromkeys(_OFF, False)),
+            kinds.choice(dict.fromkeys(_WORKING_WORDS, True) | dict.fromkeys(_HOLIDAY_WORDS, False)),
             "工作日 是否上班 上班或放假",
             required=True,
         ),
@@ -51,7 +51,7 @@ class Day:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class CurrentCalendar:
     """The current calendar: its special days, and each year's source and provisional flag."""
 
     days: Mapping[date, Day]
@@ -89,56 +89,60 @@ def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
     return days, faults
 
 
-def written(days: Sequence[Day]) -> str:
+def to_csv(days: Sequence[Day]) -> str:
     """Serialise days as CSV in the import format."""
     text = StringIO()
     writer = csv.writer(text)
     for day in days:
         working, provisional = "上班" if day.working else "放假", "是" if day.provisional else "否"  # zh only
-        writer.writerow([day.on.isoformat(), working, quoted(day.name), quoted(day.source), provisional])
+        writer.writerow(
+            [day.on.isoformat(), working, escape_formula(day.name), escape_formula(day.source), provisional]
+        )
     return SAMPLE + text.getvalue()
 
 
-def laid_over(
-    days: Sequence[Day], standing: Standing, *, whole_years: bool = False, partly: Collection[int] = ()
+def merge_days(
+    days: Sequence[Day], standing: CurrentCalendar, *, whole_years: bool = False, partly: Collection[int] = ()
 ) -> Changes:
     """Merge imported days into the current calendar.
 
     With `whole_years`, they replace their years entirely, except those in `partly`.
     """
-    imported, years = {day.on: day for day in days}, _years(days)
+    imported, years = {day.on: day for day in days}, _collect_years(days)
     replaced_years = years.difference(partly) if whole_years else set()
     others = [day for on, day in standing.days.items() if on.year in years and on not in imported]
     retained = [day for day in others if day.on.year not in replaced_years]
     removed = [day for day in others if day.on.year in replaced_years]
-    changed = [day for on, day in imported.items() if _works(day.on, standing) != day.working]
+    changed = [day for on, day in imported.items() if _is_working_day(day.on, standing) != day.working]
     return Changes(
-        _as_of_year([*days, *retained], days, standing),
+        _apply_year_sources([*days, *retained], days, standing),
         changed,
         removed,
         len(imported) - len(changed) + len(retained),
     )
 
 
-def _years(days: Sequence[Day]) -> set[int]:
+def _collect_years(days: Sequence[Day]) -> set[int]:
     """Return the years that the days fall in."""
     return {day.on.year for day in days}
 
 
-def _works(on: date, current: Standing) -> bool:
+def _is_working_day(on: date, current: CurrentCalendar) -> bool:
     """Return whether the date is a working day in the current calendar."""
     special_day = current.days.get(on)
     return special_day.working if special_day else on.weekday() < 5
 
 
-def _as_of_year(all_days: Sequence[Day], imported: Sequence[Day], current: Standing) -> list[Day]:
+def _apply_year_sources(
+    all_days: Sequence[Day], imported: Sequence[Day], current: CurrentCalendar
+) -> list[Day]:
     """Return the calendar days sorted, each with its year's source and provisional flag as set by the imported days
     `imported`.
 
     Importing only a few days does not make a year final.
     """
     source_by_year: dict[int, tuple[str, bool]] = {}
-    for year in _years(imported):
+    for year in _collect_years(imported):
         lines = [day for day in imported if day.on.year == year]
         source, provisional = lines[0].source, lines[0].provisional
         if len(lines) < ANNOUNCED:

@@ -49,7 +49,7 @@ class Calendar:
         Check this wherever a deadline from `add_working_days` is shown.
         """
         last = _local_day(max(start, end - timedelta.resolution), self)
-        return _rests_on_provisional(_local_day(start, self), last, self)
+        return _has_provisional_year(_local_day(start, self), last, self)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,9 +82,9 @@ def notice_period(posted_at: datetime, days: int, calendar: Calendar) -> Period:
     return Period(
         starts=posted_at.astimezone(UTC),
         ends=_midnight_after(last, calendar),
-        gate_confirmed=_at(_nth_working_day(last, CONFIRMED_AFTER, calendar), NOON, calendar),
-        gate_unconfirmed=_at(unconfirmed, NOON, calendar),
-        provisional=_rests_on_provisional(posted + DAY, unconfirmed, calendar),
+        gate_confirmed=_local_to_utc(_nth_working_day(last, CONFIRMED_AFTER, calendar), NOON, calendar),
+        gate_unconfirmed=_local_to_utc(unconfirmed, NOON, calendar),
+        provisional=_has_provisional_year(posted + DAY, unconfirmed, calendar),
         first_day=first,
         last_day=last,
     )
@@ -135,7 +135,7 @@ def _nth_working_day(day: date, n: int, calendar: Calendar, stride: timedelta = 
     return day
 
 
-def _rests_on_provisional(first: date, last: date, calendar: Calendar) -> bool:
+def _has_provisional_year(first: date, last: date, calendar: Calendar) -> bool:
     """Return whether the calendar lacks official holiday data for any year from `first` to `last`."""
     return any(calendar.is_provisional(date(year, 1, 1)) for year in range(first.year, last.year + 1))
 
@@ -149,9 +149,9 @@ def _local_day(instant: datetime, calendar: Calendar) -> date:
 
 def _midnight_after(day: date, calendar: Calendar) -> datetime:
     """Return 24:00 local time on `day`, in UTC."""
-    return _at(day + DAY, time.min, calendar)
+    return _local_to_utc(day + DAY, time.min, calendar)
 
 
-def _at(day: date, local: time, calendar: Calendar) -> datetime:
+def _local_to_utc(day: date, local: time, calendar: Calendar) -> datetime:
     """Return a local date and time as UTC."""
     return datetime.combine(day, local, calendar.zone).astimezone(UTC)

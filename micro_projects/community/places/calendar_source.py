@@ -13,7 +13,7 @@ from importlib.metadata import version
 from typing import NamedTuple
 
 from micro_projects.community.places import calendar_file
-from micro_projects.community.places.calendar_file import Day, Standing
+from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 
 YEARS = range(2025, 2028)
 """The years a new district starts with."""
@@ -40,7 +40,7 @@ class Row(NamedTuple):
 def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
     """Yield every day of `years`, from official data where announced and provisional otherwise."""
     for year in years:
-        build_day = _announced if is_announced(year) else _stand_in
+        build_day = _build_official_day if is_announced(year) else _build_provisional_day
         day = date(year, 1, 1)
         while day.year == year:
             yield build_day(day)
@@ -54,7 +54,7 @@ def is_announced(year: int) -> bool:
     return any(working for working, _ in _load_special_days(year).values())
 
 
-def complete_year(year: int, standing: Standing) -> list[Day]:
+def complete_year(year: int, standing: CurrentCalendar) -> list[Day]:
     """Return the days to import to give a newly announced `year` its holidays, preserving days that staff entered.
 
     Empty if the year is already final or staff entered a full table for it.
@@ -70,13 +70,13 @@ def complete_year(year: int, standing: Standing) -> list[Day]:
     for row in rows([year]):
         weekday = row.date.weekday() < 5
         current = standing.days.get(row.date) or Row(row.date, weekday, "", source, provisional)
-        default = _stand_in(row.date).working if from_stand_in else weekday
+        default = _build_provisional_day(row.date).working if from_stand_in else weekday
         chosen = row if current.working == default else current
         days.append(Day(row.date, chosen.working, chosen.name, source, provisional=False))
-    return calendar_file.laid_over([*_find_new_december_days(year - 1, standing), *days], standing).days
+    return calendar_file.merge_days([*_find_new_december_days(year - 1, standing), *days], standing).days
 
 
-def _find_new_december_days(year: int, current: Standing) -> list[Day]:
+def _find_new_december_days(year: int, current: CurrentCalendar) -> list[Day]:
     """Return `year`'s December special days that the calendar lacks; the next year's notice may add them for New
     Year.
     """
@@ -115,13 +115,13 @@ def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
     return days
 
 
-def _announced(day: date) -> Row:
+def _build_official_day(day: date) -> Row:
     """Return a day according to the official holiday notice."""
     working, name = _load_special_days(day.year).get(day, (day.weekday() < 5, ""))
     return Row(day, working, name, ANNOUNCED, provisional=False)
 
 
-def _stand_in(day: date) -> Row:
+def _build_provisional_day(day: date) -> Row:
     """Return a provisional day: Monday to Friday are worked, except holidays with fixed dates."""
     name = _FIXED.get((day.month, day.day), "")
     return Row(day, not name and day.weekday() < 5, name, STAND_IN, provisional=True)

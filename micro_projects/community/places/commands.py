@@ -52,11 +52,11 @@ def import_calendar(
     if holiday_notice.is_notice(book.text):
         year = year or holiday_notice.find_year(book.text)
         days = holiday_notice.read(book.text, year)
-        changes = calendar_file.laid_over(days, current, whole_years=True, partly=[year - 1])
+        changes = calendar_file.merge_days(days, current, whole_years=True, partly=[year - 1])
     else:
         days = _read_table(book, columns, remember=not check)
-        changes = calendar_file.laid_over(days, current, whole_years=whole_years)
-    _say(changes)
+        changes = calendar_file.merge_days(days, current, whole_years=whole_years)
+    _print_changes(changes)
     if check:
         return
     lines = [
@@ -71,7 +71,7 @@ def import_calendar(
 def _read_table(book: tables.Workbook, columns: Sequence[str], *, remember: bool) -> list[calendar_file.Day]:
     """Parse a calendar table, printing its notes and exiting on errors."""
     table = calendar_file.CALENDAR
-    choices = said.told_in(table, columns)
+    choices = said.read_command_choices(table, columns)
     with explain_refusal(table):
         parsed = tables.read(book, table, choices)
     days, faults = calendar_file.read(parsed.rows)
@@ -81,7 +81,7 @@ def _read_table(book: tables.Workbook, columns: Sequence[str], *, remember: bool
     return days
 
 
-def _say(changes: calendar_file.Changes) -> None:
+def _print_changes(changes: calendar_file.Changes) -> None:
     """Print the days that an import changes, and the totals."""
     for day in changes.changed:
         click.echo(f"{day.on} {_('上班') if day.working else _('放假')} {day.name}")

@@ -33,12 +33,12 @@ NO_YEAR = Refusal(
 )
 _HEAD = r"[一二三四五六七八九十]+[、.．]([^:：\n]{2,20})[:：]"  # zh only
 _ITEM = re.compile(rf"(?m)^{_HEAD}(.+)$")
-_BROKEN = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
+_WRAPPED_LINE = re.compile(rf"(?<!。)\n(?!{_HEAD})|\n(?=\d)")  # zh only
 """Matches a line break inside an item, as in text copied from a PDF."""
 _DAY = r"(?:(\d{4})年)?(?:(\d{1,2})月)?(\d{1,2})日(?:[(（]([^)）]*)[)）])?"  # zh only
-_ONE = re.compile(_DAY)
+_SINGLE_DATE = re.compile(_DAY)
 _SPAN = re.compile(rf"{_DAY}(?:\s*[至到—-]\s*{_DAY})?")  # zh only
-_INSTEAD = re.compile(r"([^，,]+)补[休假]")  # zh only
+_SUBSTITUTE_DAYS = re.compile(r"([^，,]+)补[休假]")  # zh only
 """Matches the days off in lieu of a holiday that falls on a weekend."""
 _WEEK = "一二三四五六日"  # zh only
 _FEASTS = ("元旦", "春节", "清明", "劳动", "端午", "中秋", "国庆")  # zh only
@@ -67,14 +67,14 @@ def read(text: str, year: int) -> list[Day]:
     """
     special: dict[date, tuple[bool, str]] = {}
     lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
-    for name, item_text in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
+    for name, item_text in _ITEM.findall(_WRAPPED_LINE.sub("", "\n".join(lines))):
         for sentence in re.split(r"[。；;]", item_text):  # zh only
             if "上班" in sentence:  # zh only
-                special |= dict.fromkeys(_days(sentence, year), (True, f"{name}调休上班"))  # zh only
+                special |= dict.fromkeys(_parse_dates(sentence, year), (True, f"{name}调休上班"))  # zh only
             elif "放假" in sentence:  # zh only
-                special |= dict.fromkeys(_span(sentence, year), (False, name))
-            for clause in _INSTEAD.findall(sentence):
-                special |= dict.fromkeys(_days(clause, year), (False, name))
+                special |= dict.fromkeys(_parse_date_range(sentence, year), (False, name))
+            for clause in _SUBSTITUTE_DAYS.findall(sentence):
+                special |= dict.fromkeys(_parse_dates(clause, year), (False, name))
     holiday_names = "".join(name for working, name in special.values() if not working)
     festival_count = sum(feast in holiday_names for feast in _FEASTS)
     require(festival_count >= FEWEST, NO_HOLIDAYS, found=festival_count, wanted=FEWEST)
@@ -88,27 +88,27 @@ def read(text: str, year: int) -> list[Day]:
     ]
 
 
-def _span(sentence: str, year: int) -> list[date]:
+def _parse_date_range(sentence: str, year: int) -> list[date]:
     """Return every date of the first date range in the sentence; empty if it has none."""
     match = _SPAN.search(sentence)
     if match is None:
         return []
-    first = _day(match.groups()[:4], year, 1)
-    last = _day(match.groups()[4:], year, first.month) if match[7] else first
+    first = _build_date(match.groups()[:4], year, 1)
+    last = _build_date(match.groups()[4:], year, first.month) if match[7] else first
     return [first + timedelta(days=offset) for offset in range((last - first).days + 1)]
 
 
-def _days(sentence: str, year: int) -> list[date]:
+def _parse_dates(sentence: str, year: int) -> list[date]:
     """Return each date mentioned in the sentence."""
     days: list[date] = []
-    for match in _ONE.finditer(sentence):
+    for match in _SINGLE_DATE.finditer(sentence):
         same_month = days and not match[2]  # a day without a month is in the last month mentioned
         defaults = (days[-1].year, days[-1].month) if same_month else (year, 1)
-        days.append(_day(match.groups(), *defaults))
+        days.append(_build_date(match.groups(), *defaults))
     return days
 
 
-def _day(groups: tuple[str | None, ...], year: int, month: int) -> date:
+def _build_date(groups: tuple[str | None, ...], year: int, month: int) -> date:
     """Build a date from the (year, month, day, weekday remark) matched in a holiday notice, defaulting to `year`
     and `month`. Raises `Refused` if it does not exist or is not the stated weekday.
     """

@@ -68,14 +68,14 @@ class Area(NamedTuple):
     y: int
 
 
-class Way(NamedTuple):
+class Road(NamedTuple):
     """A road or a path."""
 
     kind: str
     course: str
 
 
-class Named(NamedTuple):
+class Landmark(NamedTuple):
     """A labelled landmark."""
 
     name: str
@@ -89,8 +89,8 @@ class Drawing:
 
     to: Projection
     areas: tuple[Area, ...]
-    ways: tuple[Way, ...]
-    named: tuple[Named, ...]
+    ways: tuple[Road, ...]
+    named: tuple[Landmark, ...]
 
 
 def draw(map_: Map) -> Drawing:
@@ -99,14 +99,15 @@ def draw(map_: Map) -> Drawing:
     while True:
         rings = {
             grid.code: [
-                _thinned([projector.place(*position) for position in ring], step)
+                _simplify_points([projector.place(*position) for position in ring], step)
                 for poly in grid.polygons
                 for ring in poly
             ]
             for grid in map_.grids
         }
         roads = [
-            _thinned([projector.place(*position) for position in line.points], step) for line in map_.lines
+            _simplify_points([projector.place(*position) for position in line.points], step)
+            for line in map_.lines
         ]
         if (
             step > SIDE
@@ -118,9 +119,12 @@ def draw(map_: Map) -> Drawing:
     areas = tuple(
         Area(
             map_grid.code,
-            "".join(f"{_path(outline)}Z" for outline in rings[map_grid.code]),
-            *_name_at(
-                [[projector.place(*position) for position in ring] for ring in _main(map_grid.polygons)]
+            "".join(f"{_format_svg_path(outline)}Z" for outline in rings[map_grid.code]),
+            *_find_label_position(
+                [
+                    [projector.place(*position) for position in ring]
+                    for ring in _find_largest_polygon(map_grid.polygons)
+                ]
             ),
         )
         for map_grid in map_.grids
@@ -128,12 +132,12 @@ def draw(map_: Map) -> Drawing:
     return Drawing(
         projector,
         areas,
-        tuple(Way(line.kind, _path(road)) for line, road in zip(map_.lines, roads, strict=True)),
-        tuple(Named(spot.name, *projector.place(*spot.at)) for spot in map_.spots),
+        tuple(Road(line.kind, _format_svg_path(road)) for line, road in zip(map_.lines, roads, strict=True)),
+        tuple(Landmark(spot.name, *projector.place(*spot.at)) for spot in map_.spots),
     )
 
 
-def _thinned(points: Sequence[Spot], step: int) -> list[Spot]:
+def _simplify_points(points: Sequence[Spot], step: int) -> list[Spot]:
     """Drop the points closer than `step` to the previous retained one; the endpoints always stay."""
     retained = [points[0]]
     for point in points[1:-1]:
@@ -142,17 +146,17 @@ def _thinned(points: Sequence[Spot], step: int) -> list[Spot]:
     return [*retained, points[-1]]
 
 
-def _path(points: Sequence[Spot]) -> str:
+def _format_svg_path(points: Sequence[Spot]) -> str:
     """Return SVG path data through the points."""
     return "M" + " ".join(f"{x} {y}" for x, y in points)
 
 
-def _main(polygons: Sequence[Polygon]) -> Polygon:
+def _find_largest_polygon(polygons: Sequence[Polygon]) -> Polygon:
     """Return the polygon with the largest outer ring."""
     return max(polygons, key=lambda polygon: doubled_area(polygon[0]))
 
 
-def _name_at(rings: Sequence[Sequence[Spot]]) -> Spot:
+def _find_label_position(rings: Sequence[Sequence[Spot]]) -> Spot:
     """Return a label position inside the polygon: the midpoint of its longest interior span at half height."""
     heights = [y for _x, y in rings[0]]
     y = (min(heights) + max(heights)) / 2 + 0.5
@@ -182,18 +186,25 @@ APART = 66
 _AROUND = ((1, 0), (-1, 0), (0, 1), (0, -1), (1, 1), (-1, -1), (1, -1), (-1, 1))
 
 
-def apart(dots: Sequence[Dot], to: Projection) -> list[Dot]:
+def spread_markers(dots: Sequence[Dot], to: Projection) -> list[Dot]:
     """Return the markers, moving overlapping ones to an adjacent free position where possible."""
     occupied: dict[tuple[int, int], Dot] = {}
     placed = []
     for dot in dots:
-        marker = next((candidate for candidate in _beside(dot, to) if not _covers(candidate, occupied)), dot)
+        marker = next(
+            (
+                candidate
+                for candidate in _list_candidate_positions(dot, to)
+                if not _overlaps_marker(candidate, occupied)
+            ),
+            dot,
+        )
         occupied[marker.x // APART, marker.y // APART] = marker
         placed.append(marker)
     return placed
 
 
-def _beside(dot: Dot, projector: Projection) -> list[Dot]:
+def _list_candidate_positions(dot: Dot, projector: Projection) -> list[Dot]:
     """Return a marker's candidate positions: its own, then the adjacent ones inside the drawing."""
     moved = [(dot.x + dx * APART, dot.y + dy * APART) for dx, dy in _AROUND]
     return [
@@ -202,7 +213,7 @@ def _beside(dot: Dot, projector: Projection) -> list[Dot]:
     ]
 
 
-def _covers(dot: Dot, occupied: dict[tuple[int, int], Dot]) -> bool:
+def _overlaps_marker(dot: Dot, occupied: dict[tuple[int, int], Dot]) -> bool:
     """Return whether a marker would overlap one already placed."""
     column, row = dot.x // APART, dot.y // APART
     near = (occupied.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))

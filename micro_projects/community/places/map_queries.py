@@ -56,7 +56,7 @@ def in_force(place_id: int) -> Edition | None:
     if newest is None:
         return None
     if len(edition(newest).grids) != count:
-        _edition.cache_clear()
+        _load_edition.cache_clear()
     return edition(newest)
 
 
@@ -67,19 +67,19 @@ def _select_in_force(place_id: int) -> Select[*tuple[Any, ...]]:
     return select(func.max(PlaceMap.id), grids).where(PlaceMap.place_id == place_id)
 
 
-def learn(map_id: int, grid: str) -> None:
+def refresh_if_grid_unknown(map_id: int, grid: str) -> None:
     """Clear the map cache if the cached version `map_id` lacks this grid, which was added after it was loaded."""
     if grid not in edition(map_id).grids:
-        _edition.cache_clear()
+        _load_edition.cache_clear()
 
 
 def edition(map_id: int) -> Edition:
     """Return the map version with this id, cached per process."""
-    return _edition(str(db.engine.url), map_id)
+    return _load_edition(str(db.engine.url), map_id)
 
 
 @lru_cache(maxsize=64)
-def _edition(database: str, map_id: int) -> Edition:
+def _load_edition(database: str, map_id: int) -> Edition:
     """Load and draw a map version; `database` only separates the cache entries."""
     row = db.session.get_one(PlaceMap, map_id)
     grids = {grid.code: GridName(grid.id, grid.name, grid.name_en) for grid in queries.grids(row.place_id)}
@@ -88,7 +88,7 @@ def _edition(database: str, map_id: int) -> Edition:
     return Edition(row.id, place, row.edition, map_, draw(map_), grids)
 
 
-def looked_at(place: Place, map_: Map) -> Edition:
+def build_preview_edition(place: Place, map_: Map) -> Edition:
     """Return an unsaved map as a version, for previewing."""
     grids = {grid.code: GridName(grid.id, grid.name, grid.name_en) for grid in queries.grids(place.id)}
     return Edition(0, place.code, editions(place.id) + 1, map_, draw(map_), grids)
@@ -99,16 +99,16 @@ def editions(place_id: int) -> int:
     return db.session.scalar(select(func.max(PlaceMap.edition)).where(PlaceMap.place_id == place_id)) or 0
 
 
-class Past(NamedTuple):
+class EditionSummary(NamedTuple):
     """A map version's number and upload time."""
 
     number: int
     at: datetime
 
 
-def all_editions(place_id: int) -> Sequence[Past]:
+def all_editions(place_id: int) -> Sequence[EditionSummary]:
     """Return a community's latest 50 map versions, newest first."""
-    return [Past(*row) for row in db.session.execute(*_select_all_editions(place_id))]
+    return [EditionSummary(*row) for row in db.session.execute(*_select_all_editions(place_id))]
 
 
 @built_once
@@ -118,7 +118,7 @@ def _select_all_editions(place_id: int) -> Select[int, datetime]:
     return query.order_by(PlaceMap.edition.desc()).limit(50)
 
 
-def written(place_id: int) -> str | None:
+def get_geojson(place_id: int) -> str | None:
     """Return the GeoJSON of a community's current map, or None."""
     query = select(PlaceMap.geojson).where(PlaceMap.place_id == place_id)
     return db.session.scalar(query.order_by(PlaceMap.id.desc()).limit(1))

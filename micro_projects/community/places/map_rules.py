@@ -30,53 +30,57 @@ GRID = ("grid", "网格编号", "网格", "code", "编号")  # zh only
 """Accepted names of the property that holds a grid's code, in order of preference."""
 UNIT = 1_000_000
 
-_MEND = N_("请改好文件，再上传一次；现在用的地图没有变。")
+_FIX_HINT = N_("请改好文件，再上传一次；现在用的地图没有变。")
 
 
-def _refusal(code: str, why: str, next_step: str = _MEND) -> Refusal:
+def _build_refusal(code: str, why: str, next_step: str = _FIX_HINT) -> Refusal:
     """Return a 422 refusal for an invalid map; `next_step` is the next step."""
     return Refusal(f"map_{code}", why, next_step, 422)
 
 
-TOO_LARGE = _refusal(
+TOO_LARGE = _build_refusal(
     "too_large", N_("文件超过 200 kB。"), N_("请在制图软件里简化边界（每个网格几十个点就够），再上传一次。")
 )
-NOT_JSON = _refusal("not_json", N_("文件不是 GeoJSON：读不出来，或者不是 UTF-8 编码。"))
-NOT_COLLECTION = _refusal("not_collection", N_("文件最外层要是 FeatureCollection，里面是 features 列表。"))
-OTHER_SYSTEM = _refusal(
+NOT_JSON = _build_refusal("not_json", N_("文件不是 GeoJSON：读不出来，或者不是 UTF-8 编码。"))
+NOT_COLLECTION = _build_refusal(
+    "not_collection", N_("文件最外层要是 FeatureCollection，里面是 features 列表。")
+)
+OTHER_SYSTEM = _build_refusal(
     "other_system",
     N_("文件写明了别的坐标系（crs）。地图只收 WGS-84、CGCS2000、GCJ-02 或 BD-09 经纬度。"),
     N_("请在制图软件里导出为 WGS-84（EPSG:4326），再上传一次。"),
 )
 NO_SYSTEM = N_("文件没有写明坐标系。选错了，位置会偏几百米；不清楚的，请问画图的人用的是哪家地图。")
-KML = _refusal(
+KML = _build_refusal(
     "kml",
     N_("这是 KML 文件，不是 GeoJSON。"),
     N_("请在制图软件里导出为 GeoJSON（WGS-84），再上传一次。"),
 )
-SHAPEFILE = _refusal("shapefile", N_("这是 Shapefile 或压缩包，不是 GeoJSON。"), KML.next)
-LATITUDE_FIRST = _refusal(
+SHAPEFILE = _build_refusal("shapefile", N_("这是 Shapefile 或压缩包，不是 GeoJSON。"), KML.next)
+LATITUDE_FIRST = _build_refusal(
     "latitude_first",
     N_("第 %(n)s 个要素的坐标先写了纬度，再写经度，次序反了。"),
     N_("GeoJSON 先写经度（深圳约 114），再写纬度（约 22.5）。请重新导出，再上传一次。"),
 )
-NOT_FEATURE = _refusal("not_feature", N_("第 %(n)s 个要素不完整：要有 geometry 和 properties。"))
-WRONG_SHAPE = _refusal("wrong_shape", N_("第 %(n)s 个要素的形状不能用：网格用面，路用线，有名字的地方用点。"))
-NO_CODE = _refusal("no_code", N_("第 %(n)s 个要素是面，但没有写网格编号（grid）。"))
-UNKNOWN_GRID = _refusal("unknown_grid", N_("第 %(n)s 个要素的网格编号“%(grid)s”不是本社区的网格。"))
-TWICE = _refusal("twice", N_("网格“%(grid)s”出现了两次；一个网格有几块的，请合成一个 MultiPolygon。"))
-WRONG_KIND = _refusal("wrong_kind", N_("第 %(n)s 个要素是线，种类（kind）只能是 road 或 path。"))
-WRONG_NAME = _refusal("wrong_name", N_("第 %(n)s 个要素是点，名字（name）要有 1 到 20 个字。"))
-WRONG_POSITION = _refusal("wrong_position", N_("第 %(n)s 个要素里有不成对的坐标，或者坐标不是数字。"))
-OFF_EARTH = _refusal(
+NOT_FEATURE = _build_refusal("not_feature", N_("第 %(n)s 个要素不完整：要有 geometry 和 properties。"))
+WRONG_SHAPE = _build_refusal(
+    "wrong_shape", N_("第 %(n)s 个要素的形状不能用：网格用面，路用线，有名字的地方用点。")
+)
+NO_CODE = _build_refusal("no_code", N_("第 %(n)s 个要素是面，但没有写网格编号（grid）。"))
+UNKNOWN_GRID = _build_refusal("unknown_grid", N_("第 %(n)s 个要素的网格编号“%(grid)s”不是本社区的网格。"))
+TWICE = _build_refusal("twice", N_("网格“%(grid)s”出现了两次；一个网格有几块的，请合成一个 MultiPolygon。"))
+WRONG_KIND = _build_refusal("wrong_kind", N_("第 %(n)s 个要素是线，种类（kind）只能是 road 或 path。"))
+WRONG_NAME = _build_refusal("wrong_name", N_("第 %(n)s 个要素是点，名字（name）要有 1 到 20 个字。"))
+WRONG_POSITION = _build_refusal("wrong_position", N_("第 %(n)s 个要素里有不成对的坐标，或者坐标不是数字。"))
+OFF_EARTH = _build_refusal(
     "off_earth", N_("第 %(n)s 个要素的经纬度超出范围：先写经度（±180 以内），再写纬度（±90 以内）。")
 )
-TOO_MANY = _refusal("too_many", N_("文件里的坐标超过 20000 个。"), TOO_LARGE.next)
-SHORT_LINE = _refusal("short_line", N_("第 %(n)s 个要素是线，至少要有两个点。"))
-OPEN_RING = _refusal("open_ring", N_("第 %(n)s 个要素的边界至少要有三个不同的点。"))
-FLAT_RING = _refusal("flat_ring", N_("第 %(n)s 个要素的边界围不出面积。"))
-NO_GRIDS = _refusal("no_grids", N_("文件里没有网格。地图至少要画出一个网格。"))
-TOO_WIDE = _refusal("too_wide", N_("地图超过 0.3 度（大约 30 公里），不像一个社区；请核对坐标。"))
+TOO_MANY = _build_refusal("too_many", N_("文件里的坐标超过 20000 个。"), TOO_LARGE.next)
+SHORT_LINE = _build_refusal("short_line", N_("第 %(n)s 个要素是线，至少要有两个点。"))
+OPEN_RING = _build_refusal("open_ring", N_("第 %(n)s 个要素的边界至少要有三个不同的点。"))
+FLAT_RING = _build_refusal("flat_ring", N_("第 %(n)s 个要素的边界围不出面积。"))
+NO_GRIDS = _build_refusal("no_grids", N_("文件里没有网格。地图至少要画出一个网格。"))
+TOO_WIDE = _build_refusal("too_wide", N_("地图超过 0.3 度（大约 30 公里），不像一个社区；请核对坐标。"))
 
 Position = tuple[int, int]
 Ring = tuple[Position, ...]
@@ -90,7 +94,7 @@ class Grid(NamedTuple):
     polygons: tuple[Polygon, ...]
 
 
-class Line(NamedTuple):
+class Road(NamedTuple):
     """A road or path, shown for orientation."""
 
     kind: str
@@ -122,18 +126,20 @@ class Map:
     """A validated community map."""
 
     grids: tuple[Grid, ...]
-    lines: tuple[Line, ...]
+    lines: tuple[Road, ...]
     spots: tuple[Spot, ...]
 
     @property
     def extent(self) -> Extent:
         """Return the bounding box of the grids."""
-        return _around([point for grid in self.grids for polygon in grid.polygons for point in polygon[0]])
+        return _compute_extent(
+            [point for grid in self.grids for polygon in grid.polygons for point in polygon[0]]
+        )
 
     def grid_at(self, lon: int, lat: int) -> str:
         """Return the code of the map's grid that contains a position (in millionths of a degree), or ""."""
         for grid in self.grids:
-            if any(_inside(polygon, lon, lat) for polygon in grid.polygons):
+            if any(_is_inside(polygon, lon, lat) for polygon in grid.polygons):
                 return grid.code
         return ""
 
@@ -145,7 +151,7 @@ class Map:
             grid.code
             for grid in self.grids
             if any(
-                _inside(polygon, lon, lat) or _border(polygon, lon, lat) <= metres
+                _is_inside(polygon, lon, lat) or _distance_to_border(polygon, lon, lat) <= metres
                 for polygon in grid.polygons
             )
         ]
@@ -153,17 +159,19 @@ class Map:
     def written(self) -> str:
         """Serialise the validated features as compact GeoJSON."""
         features = [
-            _feature(
+            _build_feature(
                 "MultiPolygon",
-                [[_degrees(ring) for ring in polygon] for polygon in grid.polygons],
+                [[_to_degrees(ring) for ring in polygon] for polygon in grid.polygons],
                 {"grid": grid.code},
             )
             for grid in self.grids
         ]
         features += [
-            _feature("LineString", _degrees(road.points), {"kind": road.kind}) for road in self.lines
+            _build_feature("LineString", _to_degrees(road.points), {"kind": road.kind}) for road in self.lines
         ]
-        features += [_feature("Point", _degrees((spot.at,))[0], {"name": spot.name}) for spot in self.spots]
+        features += [
+            _build_feature("Point", _to_degrees((spot.at,))[0], {"name": spot.name}) for spot in self.spots
+        ]
         document = {"type": "FeatureCollection", "features": features}
         return json.dumps(document, ensure_ascii=False, separators=(",", ":"))
 
@@ -177,13 +185,13 @@ def read(data: bytes, codes: Set[str], *, kept: bool = False, system: str = "wgs
     require(kept or len(data) <= LARGEST, TOO_LARGE)
     require(b"<kml" not in data[:1000].lower(), KML)
     require(not data.startswith((b"PK", b"\0\0\x27\x0a")), SHAPEFILE)
-    document = _json(data)
+    document = _parse_json(data)
     system = _read_system(document) or system
     if isinstance(document, dict) and document.get("type") == "Feature":
         document = {"type": "FeatureCollection", "features": [document]}
     require(isinstance(document, dict) and document.get("type") == "FeatureCollection", NOT_COLLECTION)
     require(isinstance(document.get("features"), list), NOT_COLLECTION)
-    builder = _Reading(codes, system)
+    builder = _MapBuilder(codes, system)
     for feature_number, feature in enumerate(document["features"], 1):
         builder.take(feature_number, feature)
     return builder.made()
@@ -192,7 +200,7 @@ def read(data: bytes, codes: Set[str], *, kept: bool = False, system: str = "wgs
 def codes_in(data: bytes) -> set[str]:
     """Return the grid codes in a GeoJSON file (empty if it is malformed), for validating it without a community."""
     try:
-        document = _json(data)
+        document = _parse_json(data)
         features = document.get("features", [document])
         codes = [
             properties.get(name)
@@ -207,7 +215,7 @@ def codes_in(data: bytes) -> set[str]:
 
 def find_system(data: bytes) -> str | None:
     """Return the coordinate system that a valid map file names, if any."""
-    return _read_system(_json(data))
+    return _read_system(_parse_json(data))
 
 
 # Planning offices use CGCS2000 (EPSG:4490), which is within about a metre of WGS-84.
@@ -231,20 +239,20 @@ def _read_system(document: Any) -> str | None:
     raise Refused(OTHER_SYSTEM)
 
 
-def _json(data: bytes) -> Any:
+def _parse_json(data: bytes) -> Any:
     """Parse UTF-8 JSON, rejecting NaN and Infinity. Raises `Refused` if it is invalid."""
     try:
-        return json.loads(data.decode("utf-8-sig"), parse_constant=_no_number)
+        return json.loads(data.decode("utf-8-sig"), parse_constant=_reject_json_constant)
     except (ValueError, RecursionError) as error:
         raise Refused(NOT_JSON) from error
 
 
-def _no_number(constant: str) -> NoReturn:
+def _reject_json_constant(constant: str) -> NoReturn:
     """Reject a non-standard JSON constant such as NaN."""
     raise ValueError(constant)
 
 
-class _Reading:
+class _MapBuilder:
     """Accumulates and validates the features of one file."""
 
     def __init__(self, codes: Set[str], system: str) -> None:
@@ -252,7 +260,7 @@ class _Reading:
         self.codes, self.system = codes, system
         self.left = COORDINATES
         self.grids: dict[str, Grid] = {}
-        self.lines: list[Line] = []
+        self.lines: list[Road] = []
         self.spots: list[Spot] = []
 
     def take(self, n: int, feature: Any) -> None:
@@ -270,10 +278,10 @@ class _Reading:
             )
         elif kind in ("LineString", "MultiLineString"):
             require(properties.get("kind") in KINDS, WRONG_KIND, n=n)
-            for line in [coordinates] if kind == "LineString" else _list(n, coordinates):
+            for line in [coordinates] if kind == "LineString" else _require_list(n, coordinates):
                 points = self._positions(n, line)
                 require(len(points) > 1, SHORT_LINE, n=n)
-                self.lines.append(Line(properties["kind"], points))
+                self.lines.append(Road(properties["kind"], points))
         else:
             require(kind == "Point", WRONG_SHAPE, n=n)
             name = properties.get("name")
@@ -290,8 +298,8 @@ class _Reading:
         require(code in self.codes, UNKNOWN_GRID, n=feature_number, grid=code[:40])
         require(code not in self.grids, TWICE, grid=code)
         parsed = [
-            [self._ring(feature_number, ring) for ring in _list(feature_number, polygon)]
-            for polygon in _list(feature_number, polygons)
+            [self._ring(feature_number, ring) for ring in _require_list(feature_number, polygon)]
+            for polygon in _require_list(feature_number, polygons)
         ]
         # Merging plots leaves slivers, as holes or parts, that have no area after rounding; drop them.
         valid_polygons = tuple(
@@ -312,9 +320,9 @@ class _Reading:
         """Validate the GeoJSON coordinates of feature number `feature_number`, counting them against the file's limit; return
         them in millionths of a degree.
         """
-        self.left -= len(_list(feature_number, coordinates))
+        self.left -= len(_require_list(feature_number, coordinates))
         require(self.left >= 0, TOO_MANY)
-        return tuple(_position(feature_number, point, self.system) for point in coordinates)
+        return tuple(_parse_position(feature_number, point, self.system) for point in coordinates)
 
     def made(self) -> Map:
         """Return the finished map. Raises `Refused` if it has no grids or is too wide."""
@@ -328,18 +336,18 @@ class _Reading:
         all_points += [point for line in map_.lines for point in line.points] + [
             spot.at for spot in map_.spots
         ]
-        west, south, east, north = _around(all_points)
+        west, south, east, north = _compute_extent(all_points)
         require(east - west < WIDEST and north - south < WIDEST, TOO_WIDE)
         return map_
 
 
-def _list(feature_number: int, value: Any) -> list[Any]:
+def _require_list(feature_number: int, value: Any) -> list[Any]:
     """Return `value` if it is a non-empty list, else raise `Refused` for feature number `feature_number`."""
     require(isinstance(value, list) and value, WRONG_POSITION, n=feature_number)
     return list(value)
 
 
-def _position(feature_number: int, pair: Any, system: str) -> Position:
+def _parse_position(feature_number: int, pair: Any, system: str) -> Position:
     """Validate a coordinate pair of feature number `feature_number` and return it in millionths of a degree."""
     require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=feature_number)
     numbers = all(type(value) in (int, float) for value in pair)  # infinity fails the range check below
@@ -350,27 +358,27 @@ def _position(feature_number: int, pair: Any, system: str) -> Position:
     return round(lon * UNIT), round(lat * UNIT)
 
 
-def _around(points: list[Position]) -> Extent:
+def _compute_extent(points: list[Position]) -> Extent:
     """Return the bounding box of the points."""
     lons, lats = [point[0] for point in points], [point[1] for point in points]
     return Extent(min(lons), min(lats), max(lons), max(lats))
 
 
-def _edges(ring: Ring) -> Iterator[tuple[Position, Position]]:
+def _iter_edges(ring: Ring) -> Iterator[tuple[Position, Position]]:
     """Iterate over the ring's edges as pairs of positions."""
     return pairwise(ring)
 
 
 def doubled_area(ring: Ring) -> int:
     """Return twice the area enclosed by a closed ring (shoelace formula)."""
-    return abs(sum(a[0] * b[1] - b[0] * a[1] for a, b in _edges(ring)))
+    return abs(sum(a[0] * b[1] - b[0] * a[1] for a, b in _iter_edges(ring)))
 
 
-def _inside(polygon: Polygon, x: int, y: int) -> bool:
+def _is_inside(polygon: Polygon, x: int, y: int) -> bool:
     """Return whether a position is inside the polygon, by ray casting."""
     crossed = False
     for ring in polygon:
-        for (ax, ay), (bx, by) in _edges(ring):
+        for (ax, ay), (bx, by) in _iter_edges(ring):
             if (ay > y) != (by > y):
                 # is the point left of the edge? (exact integer arithmetic)
                 side = (x - ax) * (by - ay) - (bx - ax) * (y - ay)
@@ -382,17 +390,17 @@ METRES = 0.11132
 """Metres per millionth of a degree of latitude."""
 
 
-def _border(polygon: Polygon, x: int, y: int) -> float:
+def _distance_to_border(polygon: Polygon, x: int, y: int) -> float:
     """Return the distance in metres from a position to the polygon's nearest edge, assuming a flat earth."""
     narrow = cos(radians(y / UNIT))
     return METRES * min(
-        _apart(((ax - x) * narrow, ay - y), ((bx - x) * narrow, by - y))
+        _distance_to_segment(((ax - x) * narrow, ay - y), ((bx - x) * narrow, by - y))
         for ring in polygon
-        for (ax, ay), (bx, by) in _edges(ring)
+        for (ax, ay), (bx, by) in _iter_edges(ring)
     )
 
 
-def _apart(a: tuple[float, float], b: tuple[float, float]) -> float:
+def _distance_to_segment(a: tuple[float, float], b: tuple[float, float]) -> float:
     """Return the distance from the origin to the segment from `a` to `b`."""
     dx, dy = b[0] - a[0], b[1] - a[1]
     length = dx * dx + dy * dy
@@ -400,12 +408,12 @@ def _apart(a: tuple[float, float], b: tuple[float, float]) -> float:
     return hypot(a[0] + along * dx, a[1] + along * dy)
 
 
-def _degrees(points: tuple[Position, ...]) -> list[list[float]]:
+def _to_degrees(points: tuple[Position, ...]) -> list[list[float]]:
     """Convert positions from millionths of a degree to GeoJSON coordinates."""
     return [[lon / UNIT, lat / UNIT] for lon, lat in points]
 
 
-def _feature(kind: str, coordinates: Any, properties: dict[str, str]) -> dict[str, Any]:
+def _build_feature(kind: str, coordinates: Any, properties: dict[str, str]) -> dict[str, Any]:
     """Return a GeoJSON feature with this geometry type, coordinates and properties."""
     shape = {"type": kind, "coordinates": coordinates}
     return {"type": "Feature", "properties": properties, "geometry": shape}

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable
 
 
-def written(codes: Iterable[str]) -> str:
+def build_geojson(codes: Iterable[str]) -> str:
     """Return GeoJSON with a placeholder square for each grid code."""
     squares = []
     for index, code in enumerate(codes):

@@ -13,7 +13,7 @@ from sqlalchemy import Executable, Select, func, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import calendar_rules, naming
-from micro_projects.community.places.calendar_file import Day, Standing
+from micro_projects.community.places.calendar_file import CurrentCalendar, Day
 from micro_projects.community.places.calendar_rules import Calendar
 from micro_projects.community.places.models import CalendarDay, CalendarVersion, CalendarYear, Place
 from micro_projects.community.places.naming import Key
@@ -21,7 +21,7 @@ from micro_projects.db.expressions import in_or_below, starts_with
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal, require, require_found
-from micro_projects.kernel.text import told_apart
+from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web import sole_community
 from micro_projects.web.formatting import ZONE
 
@@ -35,17 +35,17 @@ SEVERAL_PLACES = Refusal(
 
 def place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (404) if there is none."""
-    return require_found(_of_code(code), NO_PLACE)
+    return require_found(_find_by_code(code), NO_PLACE)
 
 
-def _of_code(code: str) -> Place | None:
+def _find_by_code(code: str) -> Place | None:
     """Return the area with this code, or None."""
-    row: Place | None = db.session.scalars(*_coded(code)).first()
+    row: Place | None = db.session.scalars(*_select_by_code(code)).first()
     return row
 
 
 @built_once
-def _coded(code: str) -> Select[Place]:
+def _select_by_code(code: str) -> Select[Place]:
     """Select the area with this code."""
     return select(Place).where(Place.code == code)
 
@@ -57,19 +57,19 @@ def by_id(place_id: int) -> Place:
 
 def at(path: str) -> Place:
     """Return the area with this path, which must exist."""
-    row: Place = db.session.scalars(*_at(path)).one()
+    row: Place = db.session.scalars(*_select_by_path(path)).one()
     return row
 
 
 @built_once
-def _at(path: str) -> Select[Place]:
+def _select_by_path(path: str) -> Select[Place]:
     """Select the area with this path."""
     return select(Place).where(Place.path == path)
 
 
 def community(code: str) -> Place:
     """Return the community with this code. Raises `Refused` (404) if there is none or it is another kind of area."""
-    area = _of_code(code)
+    area = _find_by_code(code)
     return require_found(area if area and area.level == "community" else None, NO_PLACE)
 
 
@@ -86,7 +86,8 @@ def named(typed: str, level: str = "community") -> Place:
     """Return the area of `level` ("" for any) with this code or name. Raises `Refused` if none or several match."""
     all_places = by_names()
     matches = [
-        all_places[key] for key in naming.found(typed, {key: row.code for key, row in all_places.items()})
+        all_places[key]
+        for key in naming.match_areas(typed, {key: row.code for key, row in all_places.items()})
     ]
     matches = [row for row in matches if level in ("", row.level)]
     require(len(matches) < 2, SEVERAL_PLACES, codes="、".join(row.code for row in matches))
@@ -115,11 +116,11 @@ def get_sole_community_code() -> str:
 
 def communities(path: str = "") -> Sequence[Place]:
     """Return the communities in or below `path` (default all), ordered by code."""
-    return db.session.scalars(*_communities(path)).all()
+    return db.session.scalars(*_select_communities(path)).all()
 
 
 @built_once
-def _communities(path: str) -> Select[Place]:
+def _select_communities(path: str) -> Select[Place]:
     """Select the communities in or below `path`, by code."""
     query = select(Place).where(Place.level == "community", starts_with(Place.path, path))
     return query.order_by(Place.code)
@@ -136,11 +137,11 @@ def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
     by_parent: dict[int | None, list[Place]] = {}
     for area in every:
         by_parent.setdefault(area.parent_id, []).append(area)
-    return [(parent, by_parent[parent.id]) for parent in db.session.scalars(*_with_ids(list(by_parent)))]
+    return [(parent, by_parent[parent.id]) for parent in db.session.scalars(*_select_by_ids(list(by_parent)))]
 
 
 @built_once
-def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
+def _select_by_ids(ids: Sequence[int | None]) -> Select[Place]:
     """Select the areas with these ids, by code."""
     return select(Place).where(Place.id.in_(ids)).order_by(Place.code)
 
@@ -149,11 +150,15 @@ def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("n
     """Return select labels by area code, distinguishing equal names by their parent area and then by code."""
     names = [name(area) for area in every]
     if len(set(names)) < len(names):
-        parents = db.session.scalars(*_with_ids(list({area.parent_id for area in every})))
+        parents = db.session.scalars(*_select_by_ids(list({area.parent_id for area in every})))
         parent_names: dict[int | None, str] = {parent.id: name(parent) for parent in parents}
-        names = told_apart(names, [parent_names.get(area.parent_id, area.code) for area in every])
+        names = disambiguate_names(names, [parent_names.get(area.parent_id, area.code) for area in every])
     return dict(
-        zip((area.code for area in every), told_apart(names, [area.code for area in every]), strict=True)
+        zip(
+            (area.code for area in every),
+            disambiguate_names(names, [area.code for area in every]),
+            strict=True,
+        )
     )
 
 
@@ -195,11 +200,11 @@ def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
 
 def grids(community_id: int) -> Sequence[Place]:
     """Return a community's grids in order of creation."""
-    return db.session.scalars(*_grids(community_id)).all()
+    return db.session.scalars(*_select_grids(community_id)).all()
 
 
 @built_once
-def _grids(community_id: int) -> Select[Place]:
+def _select_grids(community_id: int) -> Select[Place]:
     """Select a community's grids in order of creation."""
     return select(Place).where(Place.parent_id == community_id, Place.level == "grid").order_by(Place.id)
 
@@ -211,14 +216,14 @@ def code_of(place_id: int) -> str:
 
 def calendar() -> Calendar:
     """Return the current working-day calendar (plain Monday to Friday if there is none), cached by version."""
-    version = db.session.scalars(*_calendar()).first()
+    version = db.session.scalars(*_select_newest_calendar_id()).first()
     if version is None:
         return Calendar({}, frozenset(), frozenset(), ZONE, "0")
-    return _edition(str(db.engine.url), version)
+    return _load_calendar_version(str(db.engine.url), version)
 
 
 @built_once
-def _calendar() -> Executable:
+def _select_newest_calendar_id() -> Executable:
     """Select the id of the newest calendar version."""
     return select(func.max(CalendarVersion.id))
 
@@ -230,11 +235,11 @@ def due_after(start: datetime, days: int) -> datetime:
 
 def edition(version: str) -> Calendar:
     """Return a calendar by the version number that a notice stores, cached per process; "0" gives the current one."""
-    return _edition(str(db.engine.url), int(version)) if version != "0" else calendar()
+    return _load_calendar_version(str(db.engine.url), int(version)) if version != "0" else calendar()
 
 
 @lru_cache(maxsize=64)
-def _edition(database: str, version: int) -> Calendar:
+def _load_calendar_version(database: str, version: int) -> Calendar:
     """Load a calendar version with its predecessors; `database` only separates the cache entries."""
     edition = db.session.get_one(CalendarVersion, version)
     years = db.session.scalars(select(CalendarYear).where(CalendarYear.version_id == version)).all()
@@ -247,7 +252,9 @@ def _edition(database: str, version: int) -> Calendar:
         provisional=frozenset(year.year for year in years if year.provisional),
         zone=ZoneInfo(edition.zone),
         version=str(version),
-        replaced=(edition.made_at, _edition(database, previous_version)) if previous_version else None,
+        replaced=(edition.made_at, _load_calendar_version(database, previous_version))
+        if previous_version
+        else None,
     )
 
 
@@ -273,10 +280,10 @@ def calendar_days() -> Sequence[CalendarDay]:
     ).all()
 
 
-def standing_calendar() -> Standing:
+def standing_calendar() -> CurrentCalendar:
     """Return the current working-day calendar's special days, and each year's source and provisional flag, for
     merging an import into.
     """
     years = {year.year: (year.source, year.provisional) for year in calendar_years()}
     days = {day.on: Day(day.on, day.working, day.name, *years[day.on.year]) for day in calendar_days()}
-    return Standing(days, years)
+    return CurrentCalendar(days, years)

@@ -51,7 +51,7 @@ def map_picture(place: str) -> Response:
 @allow("places.map")
 def map_file(place: str) -> Response:
     """Download the current map as GeoJSON."""
-    geojson = require_found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
+    geojson = require_found(map_queries.get_geojson(queries.community(place).id), map_queries.NO_MAP)
     response = Response(geojson, mimetype="application/geo+json")
     save_as(response, f"{place}.geojson")
     return response
@@ -61,15 +61,15 @@ def map_file(place: str) -> Response:
 @allow("places.import_map")
 def import_map(place: str) -> Any:
     """Show the map upload form."""
-    return _upload_page(_kept_by_me(place), ImportMap())
+    return _render_upload_page(_get_permitted_community(place), ImportMap())
 
 
 @bp.get("/c/<place>/map/sample.geojson")
 @allow("places.import_map")
 def sample_map(place: str) -> Response:
     """Download a GeoJSON template with a square for each of the community's grids."""
-    community = _kept_by_me(place)
-    geojson = map_sample.written(grid.code for grid in queries.grids(community.id))
+    community = _get_permitted_community(place)
+    geojson = map_sample.build_geojson(grid.code for grid in queries.grids(community.id))
     response = Response(geojson, mimetype="application/geo+json")
     save_as(response, "map.geojson")
     return response
@@ -79,15 +79,15 @@ def sample_map(place: str) -> Response:
 @allow("places.import_map")
 def look_at_map(place: str) -> Any:
     """Validate an uploaded map and preview it beside the current one, without saving."""
-    community, form = _kept_by_me(place), ImportMap()
+    community, form = _get_permitted_community(place), ImportMap()
     if not form.validate():
-        return _upload_page(community, form), 422
+        return _render_upload_page(community, form), 422
     data = form.file.data.stream.read(map_rules.LARGEST + 1)
     try:
         parsed_map = map_rules.read(data, {grid.code for grid in queries.grids(community.id)})
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _upload_page(community, form), refused.refusal.status
+        return _render_upload_page(community, form), refused.refusal.status
     system = map_rules.find_system(data)
     return _render_preview(community, parsed_map, None if system else ChooseSystem(None), system)
 
@@ -102,12 +102,14 @@ def _render_preview(
         system=SYSTEMS.get(system or ""),
         place=community,
         old=map_queries.in_force(community.id),
-        new=map_queries.looked_at(community, parsed_map),
+        new=map_queries.build_preview_edition(community, parsed_map),
         written=parsed_map.written(),
     )
 
 
-def _read(community: Place, form: ImportMap, geojson: str, system: str = "wgs84") -> map_rules.Map:
+def _parse_submitted_map(
+    community: Place, form: ImportMap, geojson: str, system: str = "wgs84"
+) -> map_rules.Map:
     """Parse the previewed GeoJSON `geojson` if given, else the form's file."""
     data = geojson.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
     return map_rules.read(
@@ -119,35 +121,35 @@ def _read(community: Place, form: ImportMap, geojson: str, system: str = "wgs84"
 @allow("places.import_map")
 def import_map_post(place: str) -> Any:
     """Validate an uploaded or previewed map and save it as the new version."""
-    community, form = _kept_by_me(place), ImportMap()
+    community, form = _get_permitted_community(place), ImportMap()
     geojson = request.form.get("written", "")
     # Clients that skip the preview are not asked: GeoJSON is in WGS-84 unless they say otherwise.
     question, asks_system = ChooseSystem(), "ask_system" in request.form or "system" in request.form
     if asks_system and (geojson or form.validate()) and not question.validate():
-        return _render_preview(community, _read(community, form, geojson), question), 422
+        return _render_preview(community, _parse_submitted_map(community, form, geojson), question), 422
 
     def render_page(refused: Refused | None) -> Any:
         """Render the map upload page, with any refusal as the file field's error."""
         form.file.errors = format_refusal_lines(refused) or form.file.errors
-        return _upload_page(community, form)
+        return _render_upload_page(community, form)
 
     return handle_form(
         None if geojson else form,
         lambda at, parsed_map: map_actions.import_map(get_actor(), community, parsed_map, at),
         render_page,
         lambda row: url_for("places.map_page", place=community.code, done=row.edition),
-        ahead=lambda: _read(community, form, geojson, question.system.data or "wgs84"),
+        ahead=lambda: _parse_submitted_map(community, form, geojson, question.system.data or "wgs84"),
     )
 
 
-def _upload_page(community: Place, form: ImportMap) -> str:
+def _render_upload_page(community: Place, form: ImportMap) -> str:
     """Render the page for uploading a community's map, listing its grids."""
     return render_template(
         "community/map_upload.html", place=community, form=form, grids=queries.grids(community.id)
     )
 
 
-def _kept_by_me(code: str) -> Place:
+def _get_permitted_community(code: str) -> Place:
     """Return the community with this code. Raises `Refused` (403) unless the user may import its map."""
     community = queries.community(code)
     require(may(get_actor(), "places.import_map", community.id, community.path), NOT_ALLOWED)

@@ -10,19 +10,19 @@ from typing import IO
 from sqlalchemy import select
 
 from micro_projects.community.files import decoding, rules
-from micro_projects.community.files.exif import NOTHING, Told, parse_tags
+from micro_projects.community.files.exif import NOTHING, ExifData, parse_tags
 from micro_projects.community.files.models import File
 from micro_projects.community.files.rules import NOT_A_PHOTO
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries
 from micro_projects.community.people.account_file import TABLE
-from micro_projects.community.people.activation.message_actions import note_all
+from micro_projects.community.people.activation.message_actions import record_delivery
 from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.requests import rules as request_rules
 from micro_projects.community.people.roll import comparing, renewal_actions, sealing
 from micro_projects.community.people.roll import rules as roll_rules
-from micro_projects.community.people.roll.file import Checked, read
+from micro_projects.community.people.roll.file import ParsedRoll, read
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.people.roll.table import ROLL
 from micro_projects.community.places.calendar_rules import Period
@@ -37,7 +37,7 @@ from micro_projects.web.access import permit
 # From community.files.exif
 
 
-def told(stream: IO[bytes]) -> Told:
+def told(stream: IO[bytes]) -> ExifData:
     """Return the EXIF details of the photo in `stream` (`NOTHING` if it is not a photo), and rewind the stream."""
     try:
         return parse_tags(decoding.read_exif(stream.read(rules.MOST_BYTES)))
@@ -69,10 +69,10 @@ HEIC = replace(NOT_A_PHOTO, code="heic")
 
 def took_part(person_id: int, ref: Subject) -> bool:
     """Return whether the audit trail has any entry by this person on the subject."""
-    query = select(JournalEntry.id).where(
-        JournalEntry.subject_id == ref.id,
-        JournalEntry.subject_kind == ref.kind,
-        JournalEntry.person_id == person_id,
+    query = select(AuditEntry.id).where(
+        AuditEntry.subject_id == ref.id,
+        AuditEntry.subject_kind == ref.kind,
+        AuditEntry.person_id == person_id,
     )
     return db.session.scalar(query.limit(1)) is not None
 
@@ -95,7 +95,7 @@ def note(activation_id: int, now: datetime, *, arrived: bool) -> None:
 
     An undelivered code is cancelled so that a slip can replace it.
     """
-    note_all([activation_id], now, arrived=arrived)
+    record_delivery([activation_id], now, arrived=arrived)
 
 
 # From community.people.requests.actions
@@ -128,13 +128,13 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
 
     Raises `Refused` if anyone is already on a roll.
     """
-    known = queries.known([line.national_id for line in lines])
+    known = queries.find_by_national_ids([line.national_id for line in lines])
     there = queries.rolls_of(list(known.values()))
     listed = {number: there[person] for number, person in known.items() if person in there}
     faults = already(lines, listed, place.id)
     if faults:
         raise Refused(roll_rules.WRONG_ROLL, count=len(faults))
-    ready = sealing.ready(comparing.renewal(place, lines, by), leave=False, arrivals=False)
+    ready = sealing.prepare_import(comparing.compare_with_roll(place, lines, by), leave=False, arrivals=False)
     renewal_actions.renew(by, ready, now)
     return len(lines)
 
@@ -142,11 +142,11 @@ def enrol_all(by: Actor, place: Place, lines: Sequence[RollLine], now: datetime)
 # From community.people.roll.file
 
 
-def check(place: Place, data: bytes, now: datetime) -> Checked:
+def check(place: Place, data: bytes, now: datetime) -> ParsedRoll:
     """Check a roll of new people: anyone without an ID number, or already on a roll, is a fault."""
     checked = read(place, data, now)
     lines = checked.lines
-    known = queries.known([line.national_id for line in lines if line.national_id])
+    known = queries.find_by_national_ids([line.national_id for line in lines if line.national_id])
     there = queries.rolls_of(list(known.values()))
     listed = {number: there[person] for number, person in known.items() if person in there}
     faults = [

@@ -13,12 +13,12 @@ from wtforms import DateField, SelectField, StringField, SubmitField, TextAreaFi
 from wtforms.fields import SelectChoice
 from wtforms.validators import Optional
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.conduct.models import HiddenReading
 from micro_projects.deliberation.council.motions.vote_effects import void_about_each
 from micro_projects.deliberation.council.recusals.actions import interests_in_each
-from micro_projects.deliberation.council.recusals.finding import Asked, grounds_of
+from micro_projects.deliberation.council.recusals.finding import ConflictSubject, grounds_of
 from micro_projects.deliberation.council.refusals import NO_SESSION
 from micro_projects.deliberation.council.seats.models import ByElection, CouncilSeat, Vacancy
 from micro_projects.deliberation.council.seats.queries import vacancies_in, waiting_in
@@ -30,9 +30,13 @@ from micro_projects.deliberation.council.sessions.models import (
     CouncilVote,
     Motion,
 )
-from micro_projects.deliberation.council.sessions.queries import decided_about_each, name, named
+from micro_projects.deliberation.council.sessions.queries import (
+    decided_about_each,
+    find_people_by_tokens,
+    name,
+)
 from micro_projects.deliberation.council.sessions.rules import CHOSEN
-from micro_projects.deliberation.discussion.comments.forms import SayingForm
+from micro_projects.deliberation.discussion.comments.forms import CommentOrQuestionForm
 from micro_projects.deliberation.discussion.opinions import price_rows
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.deliberation.discussion.opinions.queries import blocked, held
@@ -101,7 +105,7 @@ def interests(session: CouncilSession, item: AgendaItem, people: Collection[int]
 # From deliberation.council.recusals.finding
 
 
-def grounds(asked: Asked, members: Collection[int], on: date) -> dict[int, str]:
+def grounds(asked: ConflictSubject, members: Collection[int], on: date) -> dict[int, str]:
     """Return the first applicable ground of conflict of interest on the date `on`, by member id, for the subject
     `asked`.
     """
@@ -172,7 +176,7 @@ class EndMember(Form):
 
 def people_of(tokens: Collection[str]) -> dict[str, int]:
     """Map the person tokens used in form choices to person ids, in one query."""
-    return {token: person for token, (person, _) in named(tokens).items()}
+    return {token: person for token, (person, _) in find_people_by_tokens(tokens).items()}
 
 
 def passed_on(place_id: int) -> Sequence[tuple[Motion, str]]:
@@ -223,18 +227,18 @@ def version(code: str) -> str:
 def who_took(ref: Subject, act: str) -> Actor:
     """Return the actor of the latest audit entry `act` on a subject, or the scheduler if there is none."""
     db.session.flush()
-    query = select(JournalEntry.person_id).where(
-        JournalEntry.subject_id == ref.id, JournalEntry.subject_kind == ref.kind, JournalEntry.act == act
+    query = select(AuditEntry.person_id).where(
+        AuditEntry.subject_id == ref.id, AuditEntry.subject_kind == ref.kind, AuditEntry.act == act
     )
-    person = db.session.scalar(query.order_by(JournalEntry.id.desc()).limit(1))
+    person = db.session.scalar(query.order_by(AuditEntry.id.desc()).limit(1))
     return Actor(person, name(person)) if person is not None else CLOCK_ACTOR
 
 
 # From deliberation.discussion.comments.forms
 
 
-class CommentForm(SayingForm):
-    """The name of `SayingForm` in 0.1.0."""
+class CommentForm(CommentOrQuestionForm):
+    """The name of `CommentOrQuestionForm` in 0.1.0."""
 
 
 # From deliberation.discussion.opinions.price_rows

@@ -9,11 +9,11 @@ from typing import Any
 from sqlalchemy import or_, select
 
 from micro_projects.cycles import pack_table
-from micro_projects.cycles.pack import Pack
-from micro_projects.disclosure.log.drawing import ordered
-from micro_projects.disclosure.log.models import Log, LogEntry, Lot
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.disclosure.log.drawing import compute_order
+from micro_projects.disclosure.log.models import Log, LogEntry, RandomDraw
 from micro_projects.disclosure.notices.page_queries import with_nodes
-from micro_projects.disclosure.objections.holds import of_subject, shown
+from micro_projects.disclosure.objections.holds import of_subject, render_holds
 from micro_projects.disclosure.sheets.queries import newest
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -27,15 +27,15 @@ def pack_lines(facts: Mapping[str, Any]) -> list[Any]:
     empty if it has none.
     """
     pack = facts.get("pack")
-    return pack_table.lines(Pack.said(pack), frozenset(pack)) if pack else []
+    return pack_table.lines(Ruleset.said(pack), frozenset(pack)) if pack else []
 
 
 # From disclosure.log.drawing
 
 
-def order(lot: Lot) -> Draw:
+def order(lot: RandomDraw) -> Draw:
     """Return the result of a random draw. Its inputs are frozen, so no lock is needed."""
-    return ordered(lot).draw
+    return compute_order(lot).draw
 
 
 # From disclosure.notices.page_queries
@@ -67,7 +67,7 @@ def root(log_id: int, size: int) -> bytes:
 
 def part(proposal: Any, actor: Actor | None, now: datetime) -> str:
     """Render the objections to a proposal for its page; `actor` and `now` are unused."""
-    return shown(of_subject(proposal.id).objections)
+    return render_holds(of_subject(proposal.id).objections)
 
 
 # From disclosure.periods.actions

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from micro_projects.disclosure.facts.view import Block
+from micro_projects.disclosure.facts.view import FactBlock
 from micro_projects.kernel.money import Money
 
 QUIET = ("calendar.", "people.", "roll.", "log.", "uptime.")
@@ -24,7 +24,7 @@ class Step(NamedTuple):
     subject: str | None
     sentence: str | None
     """None if redacted."""
-    block: Block
+    block: FactBlock
     pictures: Sequence[str]
     papers: Sequence[str]
     withheld: Sequence[str]

@@ -9,7 +9,7 @@ from sqlalchemy import func, select
 from micro_projects.execution.bank.models import BankLine, BankStatement
 from micro_projects.execution.bank.statements.queries import unmatched
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.funds.top_ups.queries import Waiting, to_confirm
+from micro_projects.execution.funds.top_ups.queries import PendingTopUp, to_confirm
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.conditions import advance_left
 from micro_projects.execution.payments.models import PaymentRequest
@@ -55,7 +55,7 @@ def asked(mending_id: int) -> Money:
 # From execution.funds.top_ups.queries
 
 
-def waiting() -> Sequence[Waiting]:
+def waiting() -> Sequence[PendingTopUp]:
     """Return the pending budget top-ups of active cycles, oldest first."""
     return [one for one, strike in to_confirm() if strike is None]
 

@@ -11,7 +11,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.neighbourhood.service_requests.clock_actions import note_all_overdue
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.queries import reported_by
 
 # From neighbourhood.lists.rules
@@ -27,7 +27,7 @@ NO_LIST = Refusal(
 # From neighbourhood.service_requests.clock_actions
 
 
-def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
+def note_overdue(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     """Disclose that a service request is overdue, naming the responsible office, and escalate it."""
     note_all_overdue(by, [matter], now)
 
@@ -35,10 +35,12 @@ def note_overdue(by: Actor, matter: Matter, now: datetime) -> None:
 # From neighbourhood.service_requests.queries
 
 
-def to_confirm(person_id: int, limit: int) -> Sequence[Matter]:
+def to_confirm(person_id: int, limit: int) -> Sequence[ServiceRequest]:
     """Return the person's answered service requests that await their confirmation, earliest deadline first."""
-    query = select(Matter).where(Matter.id.in_(reported_by(person_id)), Matter.state == "answered")
-    return db.session.scalars(query.order_by(Matter.due_at, Matter.id).limit(limit)).all()
+    query = select(ServiceRequest).where(
+        ServiceRequest.id.in_(reported_by(person_id)), ServiceRequest.state == "answered"
+    )
+    return db.session.scalars(query.order_by(ServiceRequest.due_at, ServiceRequest.id).limit(limit)).all()
 
 
 # From neighbourhood.indicators.queries

@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.refusal import require_found as refusal_found
 from micro_projects.supervision.audits import rules
 from micro_projects.supervision.audits.flags import rules as flag_rules
-from micro_projects.supervision.audits.flags.money_rules import Hung
+from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
 from micro_projects.supervision.audits.flags.queries import (
     LastMinute,
     LatePosting,
     Window,
     counts,
     cycles,
-    late_and_hung,
-    posted,
-    with_contracts,
+    find_late_postings,
+    list_notice_postings,
+    load_projects_and_contracts,
 )
-from micro_projects.supervision.audits.flags.shown import Flag, looked
+from micro_projects.supervision.audits.flags.shown import Flag, evaluate_flags
 from micro_projects.supervision.audits.models import AuditSample
 from micro_projects.web.forms import Form
 
@@ -32,14 +32,14 @@ LOOKED_AT, ROUNDS, MONEY_LOOKED_AT, PAIRS_LOOKED_AT = 500, 200, 1_500, 5_000
 """Former limits on the rows read; the flags now read all."""
 
 
-def packs(paths: Sequence[str]) -> dict[int, Pack]:
+def packs(paths: Sequence[str]) -> dict[int, Ruleset]:
     """Return the cycle rules, by cycle id, for the areas under `paths`."""
     return cycles(paths)[0]
 
 
-def projects(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[flag_rules.Project]:
+def projects(paths: Sequence[str], by_cycle: dict[int, Ruleset]) -> list[flag_rules.Project]:
     """Return the project data that red flags examine for the areas under `paths`, newest first, in one query."""
-    return with_contracts(paths, by_cycle)[0]
+    return load_projects_and_contracts(paths, by_cycle)[0]
 
 
 def channels(paths: Sequence[str]) -> dict[str, dict[str, int]]:
@@ -61,7 +61,7 @@ def late_postings(paths: Sequence[str], now: datetime) -> list[LatePosting]:
 
 def postings(paths: Sequence[str], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
     """Return the notices posted late, and those posted only just before the step they hold, in one query."""
-    return late_and_hung(posted(paths), now)
+    return find_late_postings(list_notice_postings(paths), now)
 
 
 # From supervision.audits.flags.rules
@@ -75,7 +75,7 @@ SOLVED = 60
 
 def found(paths: Sequence[str], now: datetime) -> list[Flag]:
     """Return all red flags for the areas under `paths`, those about money paid out first."""
-    return looked(paths, now).flags
+    return evaluate_flags(paths, now).flags
 
 
 # From supervision.audits.queries

@@ -18,7 +18,13 @@ from micro_projects.tables.rows import Fault, Row
 from micro_projects.voting.counting.file_count import FileCount
 from micro_projects.voting.entry.table import BALLOTS, table
 from micro_projects.voting.opening import actions as count_actions
-from micro_projects.voting.opening.import_actions import Ahead, ahead, begin, read, show
+from micro_projects.voting.opening.import_actions import (
+    PreparedImport,
+    begin,
+    prepare_import,
+    publish_import,
+    read,
+)
 from micro_projects.voting.paper.models import PaperEntry, PaperSerial, PaperStub
 from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import select_to_vote
@@ -95,19 +101,21 @@ def import_round(path: str | Path, community: str, by: Actor, now: datetime) -> 
     return bring_in(by, places.place(community), read(path), now)
 
 
-def bring_in(by: Actor, place: Place, counted: FileCount, now: datetime, found: Ahead | None = None) -> Round:
+def bring_in(
+    by: Actor, place: Place, counted: FileCount, now: datetime, found: PreparedImport | None = None
+) -> Round:
     """Store a counted file as a round, with its ballots, result and explanations.
 
-    `found` is a precomputed result of `ahead`.
+    `found` is a precomputed result of `prepare_import`.
     """
     permit(by, "round.import", place.id, place.path)
-    found = found or ahead(counted)
+    found = found or prepare_import(counted)
     round_ = begin(place, counted, now)
     ballots = [Content(ballot) for ballot, times in counted.file.ballots for _ in range(times)]
     count_actions.keep_records(round_, ballots)
     count_actions.keep_result(round_, found.counted, found.explanations)
     count_actions.check(round_)
-    show(by, round_, counted, now)
+    publish_import(by, round_, counted, now)
     return round_
 
 

@@ -5,7 +5,7 @@ The planning form, validation and rule pages are generated from `GROUPS`. Read `
 
 from __future__ import annotations
 
-from micro_projects.cycles.pack_entry import Entry, Group
+from micro_projects.cycles.pack_entry import Group, RuleSpec
 from micro_projects.cycles.pack_groups.contracts import CONTRACTS
 from micro_projects.cycles.pack_groups.council import COUNCIL
 from micro_projects.cycles.pack_groups.money import MONEY_RULES
@@ -25,5 +25,5 @@ GROUPS: tuple[Group, ...] = (
     CONTRACTS,
     WORKS,
 )
-ENTRIES: dict[str, Entry] = {entry.name: entry for group in GROUPS for entry in group.entries}
+ENTRIES: dict[str, RuleSpec] = {entry.name: entry for group in GROUPS for entry in group.entries}
 """All rule definitions by name, in display order."""

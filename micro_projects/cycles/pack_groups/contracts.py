@@ -1,6 +1,6 @@
 """Rule definitions for approval, procurement, contracts and payment terms."""
 
-from micro_projects.cycles.pack_entry import DAYS, MONEY, MONTHS, SHARE, Entry, Group
+from micro_projects.cycles.pack_entry import DAYS, MONEY, MONTHS, SHARE, Group, RuleSpec
 from micro_projects.kernel.refusal import N_
 
 CONTRACTS = Group(
@@ -8,23 +8,23 @@ CONTRACTS = Group(
     N_("审定、选单位、签合同"),
     N_("入选以后多久审定，多少钱以上要比价，合同里的预付款、质保金和违约金。"),
     (
-        Entry(
+        RuleSpec(
             "approval_days",
             N_("审定时限"),
             N_("决议公示期满以后，街道在这个期限内审定；逾期转到区里，并且每天在首页上公开。"),
         ),
-        Entry(
+        RuleSpec(
             "refusal_days",
             N_("对不予审定提出复议的时限"),
             N_("街道不予审定的，议事会可以在这个期限内请区里再看一次。"),
             why=N_("太短来不及开会，太长钱一直占着。"),
         ),
-        Entry(
+        RuleSpec(
             "procure_days",
             N_("邀请报价的时限"),
             N_("项目审定以后，街道在这个期限内邀请单位报价。"),
         ),
-        Entry(
+        RuleSpec(
             "quotations_from",
             N_("须比价的金额起点"),
             N_("达到这个金额的项目要请几家单位一起报价；不到的可以只请一家，但是要写明理由。"),
@@ -33,7 +33,7 @@ CONTRACTS = Group(
             MONEY,
             N_("起点太高，就等于不比价。"),
         ),
-        Entry(
+        RuleSpec(
             "quotations",
             N_("比价最少报价家数"),
             N_(
@@ -44,7 +44,7 @@ CONTRACTS = Group(
             N_("%(n)s 家"),
             N_("少于两家没有比较，太多请不齐。"),
         ),
-        Entry(
+        RuleSpec(
             "quote_days",
             N_("给单位报价的时间"),
             N_("从邀请到开启报价，至少隔这么多天，让单位看现场、算价钱。"),
@@ -52,11 +52,11 @@ CONTRACTS = Group(
             30,
             why=N_("太短只有早就知道的单位赶得上；太长耽误开工。"),
         ),
-        Entry(
+        RuleSpec(
             "award_days", N_("确定中选单位的时限"), N_("开启报价以后，街道在这个期限内选定单位，并且公示。")
         ),
-        Entry("contract_days", N_("签订合同的时限"), N_("中选公示期满以后，在这个期限内签合同。")),
-        Entry(
+        RuleSpec("contract_days", N_("签订合同的时限"), N_("中选公示期满以后，在这个期限内签合同。")),
+        RuleSpec(
             "advance",
             N_("预付款上限"),
             N_("开工前最多先付合同金额的这个比例。"),
@@ -65,7 +65,7 @@ CONTRACTS = Group(
             SHARE,
             N_("先付超过一半，活没干好就不好追回。"),
         ),
-        Entry(
+        RuleSpec(
             "retention",
             N_("质保金比例"),
             N_("每次付节点款扣下这个比例，质保期满没有缺陷才付；预付款不扣。"),
@@ -74,7 +74,7 @@ CONTRACTS = Group(
             SHARE,
             N_("扣得太多，小单位做不起。"),
         ),
-        Entry(
+        RuleSpec(
             "retention_months",
             N_("质保月数"),
             N_("从启用那天算起，质保金扣这么多个月。"),
@@ -83,7 +83,7 @@ CONTRACTS = Group(
             MONTHS,
             N_("太短看不出毛病，太长小单位做不起。"),
         ),
-        Entry(
+        RuleSpec(
             "penalty",
             N_("逾期完工每天的违约金"),
             N_("承接单位每晚一天，扣合同金额的这个比例；填 0 就是不扣。"),
@@ -92,7 +92,7 @@ CONTRACTS = Group(
             SHARE,
             N_("每天超过 1% 就不合常理，单位会把它算进报价。"),
         ),
-        Entry(
+        RuleSpec(
             "penalty_most",
             N_("逾期违约金上限"),
             N_("不管晚多少天，违约金合起来不超过合同金额的这个比例。"),
@@ -101,7 +101,7 @@ CONTRACTS = Group(
             SHARE,
             N_("太高，单位会把它算进报价。"),
         ),
-        Entry(
+        RuleSpec(
             "suspension_months",
             N_("失信单位暂停承接的月数"),
             N_("承接单位有弄虚作假等事实，公示以后这么多个月内不能再报价。"),
@@ -110,7 +110,7 @@ CONTRACTS = Group(
             MONTHS,
             N_("至少一个月；超过三年就等于永远不让做。"),
         ),
-        Entry(
+        RuleSpec(
             "variation",
             N_("变更须经议事会的比例"),
             N_("合同签订后增减的金额合起来超过这个比例，要由居民议事会表决并且公示。"),
@@ -119,12 +119,12 @@ CONTRACTS = Group(
             SHARE,
             N_("改动超过三成，就不是居民决定的那个项目了。"),
         ),
-        Entry(
+        RuleSpec(
             "vary_days",
             N_("办理变更的时限"),
             N_("项目要变更，议事会和街道各在这个期限内决定；换单位、街道确认终止也照此办理。"),
         ),
-        Entry(
+        RuleSpec(
             "pay_days",
             N_("付款时限"),
             N_("节点交付以后，最迟这么多天付款给承接单位。"),

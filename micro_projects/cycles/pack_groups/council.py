@@ -1,6 +1,6 @@
 """Rule definitions for sessions of the residents' council."""
 
-from micro_projects.cycles.pack_entry import DAYS, PEOPLE, SHARE, Entry, Group
+from micro_projects.cycles.pack_entry import DAYS, PEOPLE, SHARE, Group, RuleSpec
 from micro_projects.kernel.refusal import N_
 
 COUNCIL = Group(
@@ -8,7 +8,7 @@ COUNCIL = Group(
     N_("居民议事会"),
     N_("多少人到会才能开会，多少人赞成才算通过，会议怎么召集。"),
     (
-        Entry(
+        RuleSpec(
             "quorum",
             N_("议事会法定人数"),
             N_("到会成员达到这个比例才能开会和表决；须回避的人不算在内。"),
@@ -17,7 +17,7 @@ COUNCIL = Group(
             SHARE,
             N_("少数人不能替全体作决定。"),
         ),
-        Entry(
+        RuleSpec(
             "majority",
             N_("议事会通过比例"),
             N_("赞成的要多于到会有权表决人数的这个比例；弃权也算到会。"),
@@ -26,7 +26,7 @@ COUNCIL = Group(
             SHARE,
             N_("至少要过半；“多于 100%”谁也做不到。"),
         ),
-        Entry(
+        RuleSpec(
             "convene_days",
             N_("会议提前通知天数"),
             N_("议事会会议和协商会至少提前这些天通知，议题和材料一起发。"),
@@ -35,13 +35,13 @@ COUNCIL = Group(
             DAYS,
             N_("太短来不及看材料，太长急事开不了会。"),
         ),
-        Entry(
+        RuleSpec(
             "minutes_days",
             N_("会议纪要签署时限"),
             N_("散会以后，主持人和抽签产生的两位成员在这个期限内签字；签好以后纪要才生效、公开。"),
             high=30,
         ),
-        Entry(
+        RuleSpec(
             "residents_require",
             N_("居民联名要求开会的人数"),
             N_("名册上有这么多位居民联名，召集人就必须开会；成员联名要五分之一。"),
@@ -50,13 +50,13 @@ COUNCIL = Group(
             PEOPLE,
             N_("至少一位。"),
         ),
-        Entry(
+        RuleSpec(
             "require_days",
             N_("被要求后召集会议的时限"),
             N_("联名够数以后，召集人在这个期限内召集会议；逾期由街道召集。"),
             high=30,
         ),
-        Entry(
+        RuleSpec(
             "observers",
             N_("会议旁听席"),
             N_("每次会议给居民留几个旁听的座位，先报名先得。"),
@@ -65,7 +65,7 @@ COUNCIL = Group(
             PEOPLE,
             N_("可以不设，不能超过会场坐得下的人数。"),
         ),
-        Entry(
+        RuleSpec(
             "speech_seconds",
             N_("每次发言时限"),
             N_("会上一次发言最多多久，大屏幕和主持人的页面上倒数。"),
@@ -74,7 +74,7 @@ COUNCIL = Group(
             N_("%(n)s 秒"),
             N_("太短说不清一件事，太长别人没有时间说。"),
         ),
-        Entry(
+        RuleSpec(
             "recall_minutes",
             N_("会中人数不足等候多久"),
             N_("会开到一半人数不够了，等离开的人回来；等满这个时间就自动休会。"),
@@ -83,7 +83,7 @@ COUNCIL = Group(
             N_("%(n)s 分钟"),
             N_("至少等一分钟；太长，留下的人也坐不住。"),
         ),
-        Entry(
+        RuleSpec(
             "recusal_metres",
             N_("离项目多近须回避"),
             N_("成员登记的住处或房产离项目地点不超过这个距离，表决时自动回避。"),
@@ -92,7 +92,7 @@ COUNCIL = Group(
             N_("%(n)s 米"),
             N_("太远，整个社区的成员都要回避，会就开不成。"),
         ),
-        Entry(
+        RuleSpec(
             "vacancy_days",
             N_("席位空缺后补选的时限"),
             N_("议事会有席位空出来，在这个期限内补选；逾期会公开。"),

@@ -1,6 +1,6 @@
 """Rule definitions for public notice periods and objections."""
 
-from micro_projects.cycles.pack_entry import Entry, Group
+from micro_projects.cycles.pack_entry import Group, RuleSpec
 from micro_projects.kernel.refusal import N_
 
 NOTICES = {
@@ -21,7 +21,7 @@ NOTICE_RULES = Group(
     N_("公示和异议"),
     N_("每一步公示几天，提了异议多久答复。"),
     (
-        Entry(
+        RuleSpec(
             "notice_days",
             N_("公示工作日"),
             N_("每一种公示挂多久；期满而且没有未答复的异议，才能进入下一步。"),
@@ -30,19 +30,19 @@ NOTICE_RULES = Group(
             why=N_("太短看不到，太长后面的步骤都要往后推。"),
             words=NOTICES,
         ),
-        Entry(
+        RuleSpec(
             "acknowledge_days",
             N_("异议受理时限"),
             N_("收到异议后，在这个期限内告诉提出的人已经受理、由谁处理。"),
             high=10,
         ),
-        Entry(
+        RuleSpec(
             "decide_days",
             N_("异议答复时限"),
             N_("受理以后，由没有参与这件事的人在这个期限内答复；答复以前不进入下一步。"),
             high=30,
         ),
-        Entry(
+        RuleSpec(
             "appeal_days",
             N_("不服答复的申请时限"),
             N_("对异议的答复不服，或者自己的发言被隐藏，可以在这个期限内请上一级再看一次。"),

@@ -1,6 +1,6 @@
 """Rule definitions for the simplified procedure (简易程序) and for rules by kind of project."""
 
-from micro_projects.cycles.pack_entry import DAYS, MONEY, ONE, YES, Entry, Group
+from micro_projects.cycles.pack_entry import DAYS, MONEY, ONE, YES, Group, RuleSpec
 from micro_projects.cycles.pack_groups.voting import RESOLVE_BY
 from micro_projects.kernel.refusal import N_
 
@@ -11,14 +11,14 @@ SIMPLIFIED = Group(
     N_("简易程序"),
     N_("小项目少填表、少等待；三议三公开、异议和回避照常。"),
     (
-        Entry(
+        RuleSpec(
             "procedure",
             N_("小额项目的办理程序"),
             N_("简易程序：初审、可行性和价格一次填完；上一步公示生效就进入下一步，不等日程上的日期。"),
             unit=ONE,
             words={"simplified": N_("简易程序"), "standard": N_("一般程序")},
         ),
-        Entry(
+        RuleSpec(
             "simplified_limit",
             N_("简易程序限额"),
             N_("不超过这个金额的项目走简易程序；后来超过的，改走一般程序。"),
@@ -28,7 +28,7 @@ SIMPLIFIED = Group(
             N_("太低用不上，太高就不是小项目了。"),
             (_ENABLED,),
         ),
-        Entry(
+        RuleSpec(
             "simplified_notice_days",
             N_("简易程序公示期"),
             N_("简易程序项目的公示挂这么久；一般程序规定得更短的，按短的算。"),
@@ -37,7 +37,7 @@ SIMPLIFIED = Group(
             why=N_("太短看不到，太长后面的步骤都要往后推。"),
             when=(_ENABLED,),
         ),
-        Entry(
+        RuleSpec(
             "simplified_resolve_by",
             N_("简易程序由谁决议"),
             N_("小额项目由居民议事会记名表决，还是请居民用几天时间投票。"),
@@ -45,7 +45,7 @@ SIMPLIFIED = Group(
             when=(_ENABLED,),
             words=RESOLVE_BY,
         ),
-        Entry(
+        RuleSpec(
             "simplified_round_days",
             N_("简易程序投票天数"),
             N_("小额项目的居民投票开放这么多天。"),
@@ -55,7 +55,7 @@ SIMPLIFIED = Group(
             N_("太短赶不上，太长大家就忘了。"),
             (_ENABLED, "simplified_resolve_by=residents"),
         ),
-        Entry(
+        RuleSpec(
             "by_kind",
             N_("按项目类别办理"),
             N_("服务和货物各用各的验收办法，不要求管养承诺；服务和小额货物不扣质保金。"),

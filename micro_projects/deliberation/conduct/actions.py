@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from datetime import datetime
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.conduct import queries, rules
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.extensions import db
@@ -16,7 +16,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def enforce_posting_limit(
-    by: Actor, place_id: int, path: str, now: datetime, pack: Pack, *, speaker: int | None = None
+    by: Actor, place_id: int, path: str, now: datetime, pack: Ruleset, *, speaker: int | None = None
 ) -> None:
     """Check the permission to post and the cycle's `said_per_hour` rate limit, which counts all kinds of post
     together.
@@ -25,16 +25,16 @@ def enforce_posting_limit(
     Call this before writing anything. It does not apply to objections or to questions asked at the service counter.
     """
     permit(by, "conduct.say", place_id, path)
-    keep_pace(speaker if speaker is not None else by.id, pack, now)
+    require_below_hourly_limit(speaker if speaker is not None else by.id, pack, now)
 
 
-def keep_pace(speaker: int, pack: Pack, now: datetime) -> None:
+def require_below_hourly_limit(speaker: int, pack: Ruleset, now: datetime) -> None:
     """Raise `Refused` (429) if the person has reached the hourly posting limit.
 
     Checks no permission, so it suits posts from people who are not on the roll.
     """
     newest = queries.newest_of(speaker, pack.said_per_hour)
-    allowed_at = rules.possible_again(newest, pack.said_per_hour, now)
+    allowed_at = rules.next_allowed_time(newest, pack.said_per_hour, now)
     require(allowed_at is None, rules.TOO_MANY, most=pack.said_per_hour, opens=allowed_at)
 
 

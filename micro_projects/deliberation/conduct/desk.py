@@ -6,17 +6,17 @@ from datetime import datetime
 
 from micro_projects.deliberation.conduct import review_queries as queries
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 DECIDE = {"open": N_("处理一件对发言的举报"), "appealed": N_("处理对隐藏发言的申诉")}
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the reports and appeals awaiting the actor's decision, most urgent first."""
     if actor.person_id is None:
         return []
     return [
-        DeskItem(DECIDE[row.state], "conduct.review", {"token": row.token}, row.due_at)
+        TaskItem(DECIDE[row.state], "conduct.review", {"token": row.token}, row.due_at)
         for row in queries.waiting_below(actor)
     ]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.deliberation.conduct.rules import OFFICES
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose
@@ -31,7 +31,7 @@ OVERDUE = {
 assert set(OVERDUE) == set(OFFICES)
 
 
-def hidden(review: WordsReview, ground: str, reason: str, office: str, now: datetime) -> None:
+def hidden(review: ModerationReview, ground: str, reason: str, office: str, now: datetime) -> None:
     """Publish a log entry that a contribution was hidden, with the ground, reason and appeal deadline."""
     facts = {
         "ground": ground,
@@ -39,17 +39,19 @@ def hidden(review: WordsReview, ground: str, reason: str, office: str, now: date
         "decided_by": office,
         "appeal_until": review.due_at.isoformat(),
     }
-    _disclose("conduct.hidden", build_message(HIDDEN[ground], until=review.due_at), review, facts, now)
+    _disclose_review("conduct.hidden", build_message(HIDDEN[ground], until=review.due_at), review, facts, now)
 
 
-def appeal_decided(review: WordsReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
+def appeal_decided(review: ModerationReview, upheld: bool, reason: str, office: str, now: datetime) -> None:
     """Publish a log entry with the outcome of an appeal against hiding."""
     facts = {"upheld": upheld, "reason": own_parts.mark_user_text(reason), "decided_by": office}
-    _disclose("conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now)
+    _disclose_review(
+        "conduct.appeal_decided", build_message(RESTORED if upheld else CONFIRMED), review, facts, now
+    )
 
 
 @renamed(held="office")
-def overdue(review: WordsReview, office: str, until: datetime, now: datetime) -> None:
+def overdue(review: ModerationReview, office: str, until: datetime, now: datetime) -> None:
     """Publish a log entry that the role `office` missed the deadline `until` on a report or appeal."""
     facts = {
         "step": "report" if review.state == "open" else "appeal",
@@ -57,11 +59,11 @@ def overdue(review: WordsReview, office: str, until: datetime, now: datetime) ->
         "held_by": office,
         "passed_to": review.office if review.office != office else None,
     }
-    _disclose("conduct.overdue", build_message(OVERDUE[office], until=until), review, facts, now)
+    _disclose_review("conduct.overdue", build_message(OVERDUE[office], until=until), review, facts, now)
 
 
-def _disclose(
-    kind: str, sentence: Sentence, review: WordsReview, facts: dict[str, Any], now: datetime
+def _disclose_review(
+    kind: str, sentence: Sentence, review: ModerationReview, facts: dict[str, Any], now: datetime
 ) -> None:
     """Append an entry about a moderation review to the public log."""
     disclose(

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.deliberation.conduct import review_actions as actions
 from micro_projects.deliberation.conduct import review_queries as queries
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.proposals.proposal.queries import done_keys
@@ -18,7 +18,7 @@ OVERDUE = "conduct.overdue"
 
 def unappealed(now: datetime) -> Iterator[Due]:
     """Yield a job for each hidden contribution whose appeal period has expired."""
-    for review in queries.over(("hidden",), now):
+    for review in queries.list_past_deadline(("hidden",), now):
         yield Due(f"{review.id}:{review.due_at.isoformat()}", review.due_at)
 
 
@@ -32,7 +32,7 @@ def late(now: datetime) -> Iterator[Due]:
     its deadline.
     """
     done = done_keys(OVERDUE)
-    for review in queries.over(("open", "appealed"), now):
+    for review in queries.list_past_deadline(("open", "appealed"), now):
         key = f"{review.id}:{review.state}:{review.office}"
         if key not in done:
             yield Due(key, review.due_at)
@@ -44,6 +44,6 @@ def note_late(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job(CLOSE, unappealed, close, among=WordsReview.state == "hidden"),
-    Job(OVERDUE, late, note_late, among=WordsReview.state.in_(("open", "appealed"))),
+    Job(CLOSE, unappealed, close, among=ModerationReview.state == "hidden"),
+    Job(OVERDUE, late, note_late, among=ModerationReview.state.in_(("open", "appealed"))),
 )

@@ -11,7 +11,7 @@ from micro_projects.deliberation.conduct.rules import GROUNDS, HIDING, KINDS, MA
 from micro_projects.extensions import Base
 
 
-def _one_of(column: str, codes: object) -> str:
+def _build_in_condition(column: str, codes: object) -> str:
     """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
@@ -24,7 +24,7 @@ class Contribution(Base):
 
     __tablename__ = "contribution"
     __table_args__ = (
-        CheckConstraint(_one_of("kind", KINDS), name="kind"),
+        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
         Index("ix_contribution_author_id_at", "author_id", "at"),
         Index("ix_contribution_place_id_month", "place_id", "month"),
     )
@@ -41,13 +41,13 @@ class Contribution(Base):
     """Local calendar month of `at`, such as ``2026-03``."""
 
 
-class WordsReview(HasState, Base):
+class ModerationReview(HasState, Base):
     """Moderation case (举报处理) for a reported contribution; there is at most one per edition of its text."""
 
     __tablename__ = "words_review"
     __table_args__ = (
-        CheckConstraint(_one_of("kind", KINDS), name="kind"),
-        CheckConstraint(_one_of("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
+        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
         UniqueConstraint("kind", "said_id", "edition"),
         Index("ix_words_review_place_id_state", "place_id", "state"),
         Index("ix_words_review_state_since", "state_since"),
@@ -76,7 +76,7 @@ class Report(Base):
 
     __tablename__ = "report"
     __table_args__ = (
-        CheckConstraint(_one_of("ground", GROUNDS), name="ground"),
+        CheckConstraint(_build_in_condition("ground", GROUNDS), name="ground"),
         UniqueConstraint("review_id", "reporter_id"),
     )
 
@@ -88,18 +88,18 @@ class Report(Base):
     at: Mapped[datetime]
 
 
-class WordsDecision(Base):
+class ModerationDecision(Base):
     """Decision on a reported contribution, either the initial one or the one on appeal."""
 
     __tablename__ = "words_decision"
     __table_args__ = (
-        CheckConstraint(_one_of("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
         CheckConstraint(
             "(on_appeal AND outcome IN ('confirm','restore')) OR (NOT on_appeal AND outcome IN ('keep','hide'))",
             name="outcome",
         ),
         CheckConstraint(
-            f"(outcome = 'hide' AND {_one_of('ground', GROUNDS)}) OR (outcome <> 'hide' AND ground = '')",
+            f"(outcome = 'hide' AND {_build_in_condition('ground', GROUNDS)}) OR (outcome <> 'hide' AND ground = '')",
             name="ground",
         ),
         CheckConstraint("reason <> ''", name="reason"),
@@ -115,7 +115,7 @@ class WordsDecision(Base):
     at: Mapped[datetime]
 
 
-class WordsAppeal(Base):
+class ModerationAppeal(Base):
     """The author's appeal against hiding; one per review."""
 
     __tablename__ = "words_appeal"

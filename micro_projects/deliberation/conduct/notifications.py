@@ -9,7 +9,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.letters import passing_on
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.deliberation.conduct.review_queries import Deciders
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import build_message
@@ -31,7 +31,7 @@ RESTORED = N_("您的申诉成立，发言已经恢复显示。")
 CONFIRMED = N_("您的申诉不成立，发言仍然隐藏，理由见决定。")
 
 
-def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datetime) -> None:
+def notify(people: Iterable[int | None], msgid: str, review: ModerationReview, now: datetime) -> None:
     """Send the notification `msgid` to `people`, linking to the moderation review's page."""
     facts: dict[str, object] = {"until": review.due_at} if "%(until)" in msgid else {}
     if msgid in (HID, KEPT):
@@ -39,13 +39,13 @@ def to(people: Iterable[int | None], msgid: str, review: WordsReview, now: datet
     inbox.send_notification(people, build_message(msgid, **facts), f"/words/reviews/{review.token}", now)
 
 
-def to_author(review: WordsReview, now: datetime) -> None:
+def to_author(review: ModerationReview, now: datetime) -> None:
     """Notify the author that their contribution was hidden.
 
     If notifications cannot reach the author, ask community workers to pass it on. Where authorship is confidential,
     only those who may know it are asked.
     """
-    to([review.author_id], HIDDEN, review, now)
+    notify([review.author_id], HIDDEN, review, now)
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
         counter_url = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
         message = build_message(TELL_HIDDEN, until=review.due_at)
@@ -56,6 +56,6 @@ def to_author(review: WordsReview, now: datetime) -> None:
             passing_on.ask_workers(review.path, [(message, counter_url)], now)
 
 
-def to_office(review: WordsReview, deciders: Deciders, msgid: str, now: datetime) -> None:
+def to_office(review: ModerationReview, deciders: Deciders, msgid: str, now: datetime) -> None:
     """Send the notification `msgid` to the non-recused holders of the role that must decide the review."""
-    to(deciders.holders[review.office] - deciders.apart, msgid, review, now)
+    notify(deciders.holders[review.office] - deciders.apart, msgid, review, now)

@@ -18,10 +18,10 @@ from micro_projects.deliberation.conduct import review_queries as queries
 from micro_projects.deliberation.conduct.models import (
     Contribution,
     HiddenReading,
+    ModerationAppeal,
+    ModerationDecision,
+    ModerationReview,
     Report,
-    WordsAppeal,
-    WordsDecision,
-    WordsReview,
 )
 from micro_projects.deliberation.conduct.rules import MACHINE
 from micro_projects.disclosure.periods import making_up
@@ -40,60 +40,62 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
     Raises `Refused` for one's own contribution, a repeated or rate-limited report, or text that is already hidden
     or has been reviewed in this edition.
     """
-    content = queries.said(words.kind, words.said_id)
+    content = queries.get_contribution_text(words.kind, words.said_id)
     permit(by, "conduct.report", content.place_id, content.path)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
-    text = _fit(text)
+    text = _validate_reason(text)
     require(by.id != content.author_id, rules.OWN_WORDS)
-    limit = cycles.pack_of(content.place_id).said_per_hour
-    allowed_at = rules.possible_again(queries.newest_reports(by.id, limit), limit, now)
+    limit = cycles.ruleset_of(content.place_id).said_per_hour
+    allowed_at = rules.next_allowed_time(queries.newest_reports(by.id, limit), limit, now)
     require(allowed_at is None, rules.TOO_MANY_REPORTS, most=limit, opens=allowed_at)
-    review = queries.of_words(words.kind, words.said_id)
+    review = queries.find_latest_review(words.kind, words.said_id)
     if review is not None:
         was_edited = review.state != "open" and review.edition < content.edition
         require(queries.my_report(review.id, by.id) is None or was_edited, rules.REPORTED)
         require(review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
         require(review.state == "open" or review.edition < content.edition, rules.DECIDED)
     if review is None or review.state != "open":
-        review = _open(words, content, by, now)
+        review = _open_review(words, content, by, now)
     row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "conduct.report", _ref(review), now, ground=ground)
-    _hand_on(review, content, now)
+    journal.write_audit_entry(by, "conduct.report", _to_subject(review), now, ground=ground)
+    _escalate_if_all_recused(review, content, now)
     return row
 
 
-def words_changed(kind: str, said_id: int, now: datetime) -> None:
+def recheck_edited_contribution(kind: str, said_id: int, now: datetime) -> None:
     """Recheck an edited contribution's open review, escalating it if the new text concerns the role due to decide."""
-    review = queries.of_words(kind, said_id)
+    review = queries.find_latest_review(kind, said_id)
     if review is not None and review.state == "open":
-        _hand_on(review, queries.said(kind, said_id), now)
+        _escalate_if_all_recused(review, queries.get_contribution_text(kind, said_id), now)
 
 
-def _hand_on(review: WordsReview, content: rules.ContributionText, now: datetime) -> None:
+def _escalate_if_all_recused(
+    review: ModerationReview, content: rules.ContributionText, now: datetime
+) -> None:
     """Escalate a moderation review to the next role if every holder of the current one is recused."""
-    deciders = _deciders(review, content, now)
+    deciders = _load_deciders(review, content, now)
     if review.office != rules.CHAIN[-1] and not deciders.holders[review.office] - deciders.apart:
-        _to_next(review, deciders, notifications.REPORTED, now)
+        _escalate_review(review, deciders, notifications.REPORTED, now)
 
 
-def _to_next(review: WordsReview, deciders: queries.Deciders, msgid: str, now: datetime) -> None:
+def _escalate_review(review: ModerationReview, deciders: queries.Deciders, msgid: str, now: datetime) -> None:
     """Assign a moderation review to the next eligible role, restart its deadline and send that role the
     notification `msgid`.
     """
     review.office = deciders.office(review.office)
-    review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
+    review.due_at = due_after(now, cycles.ruleset_of(review.place_id).report_days)
     db.session.flush()
     notifications.to_office(review, deciders, msgid, now)
 
 
-def _open(
+def _open_review(
     contribution: Contribution, content: rules.ContributionText, by: Actor, now: datetime
-) -> WordsReview:
+) -> ModerationReview:
     """Create and return a moderation review of a contribution, and notify the role that must decide it."""
     deciders = queries.deciders(content.path, content, (by.id,), now)
-    review = WordsReview(
+    review = ModerationReview(
         token=secrets.token_hex(8),  # letters and digits only: it appears in public log entries
         kind=contribution.kind,
         said_id=contribution.said_id,
@@ -103,7 +105,7 @@ def _open(
         path=content.path,
         opened_at=now,
         office=deciders.office(),
-        due_at=due_after(now, cycles.pack_of(content.place_id).report_days),
+        due_at=due_after(now, cycles.ruleset_of(content.place_id).report_days),
         state=MACHINE.start,
         state_since=now,
     )
@@ -113,40 +115,40 @@ def _open(
     return review
 
 
-def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str, now: datetime) -> None:
+def decide(by: Actor, review: ModerationReview, hide: bool, ground: str, reason: str, now: datetime) -> None:
     """Decide an open review: hide the contribution or keep it, and notify the reporters.
 
     Hiding requires a ground, starts the appeal period, notifies the author and is published in the log.
     """
     permit(by, "conduct.decide", review.place_id, review.path)
     require(review.state == "open", WRONG_STATE)
-    reason = _fit(reason)
+    reason = _validate_reason(reason)
     require(not hide or ground in rules.GROUNDS, rules.NO_GROUND)
-    office = _office_of(by, review, now)
+    office = _require_deciding_role(by, review, now)
     outcome, ground = ("hide", ground) if hide else ("keep", "")
-    _write(review, False, by, office, outcome, ground, reason, now)
+    _store_decision(review, False, by, office, outcome, ground, reason, now)
     journal.apply_transition(review, MACHINE, "hide" if hide else "keep", by=by, at=now, ground=ground)
-    notifications.to(
+    notifications.notify(
         queries.reporters(review.id), notifications.HID if hide else notifications.KEPT, review, now
     )
     if hide:
         review.office = office
-        review.due_at = due_after(now, cycles.pack_of(review.place_id).appeal_days)
+        review.due_at = due_after(now, cycles.ruleset_of(review.place_id).appeal_days)
         db.session.flush()
         notifications.to_author(review, now)
         disclosing.hidden(review, ground, reason, office, now)
-        _tell_of_quotations(review, ground, now)
+        _notify_of_quotations(review, ground, now)
 
 
-def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None:
+def _notify_of_quotations(review: ModerationReview, ground: str, now: datetime) -> None:
     """Notify officers if the hidden text is still quoted in the public log, so that they can request redaction."""
-    content = queries.said(review.kind, review.said_id)
+    content = queries.get_contribution_text(review.kind, review.said_id)
     if queries.still_disclosed(review, ground, content.text):
-        holders = _deciders(review, content, now).holders
-        notifications.to(holders["officer"] or holders["district"], notifications.QUOTED, review, now)
+        holders = _load_deciders(review, content, now).holders
+        notifications.notify(holders["officer"] or holders["district"], notifications.QUOTED, review, now)
 
 
-def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
+def appeal(by: Actor, review: ModerationReview, text: str, now: datetime) -> None:
     """File the author's one appeal against hiding and assign it to a later role than the one that decided.
 
     Raises `Refused` if `by` is not the author or the appeal period is over.
@@ -155,52 +157,52 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     require(by.person_id == review.author_id, rules.NOT_AUTHOR)
     require(review.state == "hidden", WRONG_STATE)
     if now >= review.due_at:
-        since, days = review.state_since, cycles.pack_of(review.place_id).appeal_days
+        since, days = review.state_since, cycles.ruleset_of(review.place_id).appeal_days
         making_up.require_none_owed(since, due_after(since, days), now)
     require(now < review.due_at, rules.APPEAL_OVER)
-    db.session.add(WordsAppeal(review_id=review.id, by_id=by.id, text=_fit(text), at=now))
+    db.session.add(ModerationAppeal(review_id=review.id, by_id=by.id, text=_validate_reason(text), at=now))
     db.session.flush()
-    content = queries.said(review.kind, review.said_id)
-    deciders = _deciders(review, content, now)
+    content = queries.get_contribution_text(review.kind, review.said_id)
+    deciders = _load_deciders(review, content, now)
     journal.apply_transition(review, MACHINE, "appeal", by=by, at=now)
     review.office = deciders.office(queries.decisions(review.id)[False].office)
-    review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
+    review.due_at = due_after(now, cycles.ruleset_of(review.place_id).report_days)
     db.session.flush()
     notifications.to_office(review, deciders, notifications.APPEALED, now)
-    notifications.to([review.author_id], notifications.APPEAL_RECEIVED, review, now)
+    notifications.notify([review.author_id], notifications.APPEAL_RECEIVED, review, now)
 
 
-def decide_appeal(by: Actor, review: WordsReview, uphold: bool, reason: str, now: datetime) -> None:
+def decide_appeal(by: Actor, review: ModerationReview, uphold: bool, reason: str, now: datetime) -> None:
     """Restore the contribution if `uphold`, otherwise leave it hidden; notify the author and publish the outcome."""
     permit(by, "conduct.decide_appeal", review.place_id, review.path)
     require(review.state == "appealed", WRONG_STATE)
-    reason = _fit(reason)
-    office = _office_of(by, review, now)
-    _write(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
+    reason = _validate_reason(reason)
+    office = _require_deciding_role(by, review, now)
+    _store_decision(review, True, by, office, "restore" if uphold else "confirm", "", reason, now)
     journal.apply_transition(review, MACHINE, "restore" if uphold else "confirm", by=by, at=now)
     if uphold and review.kind == "question":  # it could not be answered while hidden
-        review.due_at = due_after(now, cycles.pack_of(review.place_id).answer_days)
-    notifications.to(
+        review.due_at = due_after(now, cycles.ruleset_of(review.place_id).answer_days)
+    notifications.notify(
         [review.author_id], notifications.RESTORED if uphold else notifications.CONFIRMED, review, now
     )
     disclosing.appeal_decided(review, uphold, reason, office, now)
 
 
-def read_hidden(by: Actor, review: WordsReview, reason: str, now: datetime) -> str:
+def read_hidden(by: Actor, review: ModerationReview, reason: str, now: datetime) -> str:
     """Return a hidden contribution's text, recording the viewing in the audit trail and the public count.
 
     Raises `Refused` (403) unless `may_read` allows it.
     """
     permit(by, "conduct.read_hidden", review.place_id, review.path)
     require(review.state in rules.HIDING, WRONG_STATE)
-    reason = _fit(reason)
+    reason = _validate_reason(reason)
     require(may_read(by, review, now), rules.NOT_YOURS)
     db.session.add(HiddenReading(review_id=review.id, by_id=by.id, reason=reason, at=now))
-    journal.write_audit_entry(by, "conduct.read_hidden", _ref(review), now)
-    return queries.in_all(review, queries.said(review.kind, review.said_id)).text
+    journal.write_audit_entry(by, "conduct.read_hidden", _to_subject(review), now)
+    return queries.with_earlier_texts(review, queries.get_contribution_text(review.kind, review.said_id)).text
 
 
-def close(by: Actor, review: WordsReview, now: datetime) -> None:
+def close(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Confirm the hiding once the appeal period has expired; run by the scheduler.
 
     If downtime or a holiday change cost the author days, extend the deadline and notify them instead.
@@ -208,51 +210,58 @@ def close(by: Actor, review: WordsReview, now: datetime) -> None:
     permit(by, "conduct.close", review.place_id, review.path)
     require(review.state == "hidden", WRONG_STATE)
     since = review.state_since
-    until = due_after(since, cycles.pack_of(review.place_id).appeal_days)
+    until = due_after(since, cycles.ruleset_of(review.place_id).appeal_days)
     if extended_until := making_up.later_appeal(since, until, now):
         review.due_at = extended_until
-        journal.write_audit_entry(by, "conduct.extend", _ref(review), now, until=extended_until.isoformat())
+        journal.write_audit_entry(
+            by, "conduct.extend", _to_subject(review), now, until=extended_until.isoformat()
+        )
         msgid = notifications.LONGER if extended_until > until else notifications.LONGER_BY_HOLIDAYS
-        notifications.to([review.author_id], msgid, review, now)
+        notifications.notify([review.author_id], msgid, review, now)
         return
     journal.apply_transition(review, MACHINE, "close", by=by, at=now)
 
 
-def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
+def note_overdue(by: Actor, review: ModerationReview, now: datetime) -> None:
     """Publish that a review missed its deadline and escalate it to the next role, if any; run by the scheduler."""
     permit(by, "conduct.note_overdue", review.place_id, review.path)
     require(review.state in ("open", "appealed") and review.due_at <= now, rules.NOT_OVERDUE)
     office, until = review.office, review.due_at
     journal.write_audit_entry(
-        by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat()
+        by, "conduct.overdue", _to_subject(review), now, office=office, until=until.isoformat()
     )
     if office != rules.CHAIN[-1]:
-        deciders = _deciders(review, queries.said(review.kind, review.said_id), now)
-        _to_next(review, deciders, notifications.OVERDUE, now)
+        deciders = _load_deciders(review, queries.get_contribution_text(review.kind, review.said_id), now)
+        _escalate_review(review, deciders, notifications.OVERDUE, now)
     disclosing.overdue(review, office, until, now)
 
 
-def may_decide(by: Actor, review: WordsReview, now: datetime) -> bool:
+def may_decide(by: Actor, review: ModerationReview, now: datetime) -> bool:
     """Return whether `by` holds the role assigned to the review and is not recused from it."""
     if not by.holds(frozenset({review.office}), review.path):
         return False
-    return by.id not in _deciders(review, queries.said(review.kind, review.said_id), now).apart
+    return (
+        by.id
+        not in _load_deciders(review, queries.get_contribution_text(review.kind, review.said_id), now).apart
+    )
 
 
-def _office_of(by: Actor, review: WordsReview, now: datetime) -> str:
+def _require_deciding_role(by: Actor, review: ModerationReview, now: datetime) -> str:
     """Return the role responsible for the review; raises `Refused` if `by` may not decide it."""
     require(may_decide(by, review, now), rules.NOT_YOURS)
     return review.office
 
 
-def _deciders(review: WordsReview, content: rules.ContributionText, now: datetime) -> queries.Deciders:
+def _load_deciders(
+    review: ModerationReview, content: rules.ContributionText, now: datetime
+) -> queries.Deciders:
     """Return who may decide the review, excluding its reporters and anyone who has already decided it."""
     earlier_deciders = [row.by_id for row in queries.decisions(review.id).values()]
-    content = queries.in_all(review, content)
+    content = queries.with_earlier_texts(review, content)
     return queries.deciders(review.path, content, (*queries.reporters(review.id), *earlier_deciders), now)
 
 
-def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
+def may_read(by: Actor, review: ModerationReview, now: datetime) -> bool:
     """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit."""
     if by.holds(frozenset({"auditor"}), review.path):
         return bool(conduct_hooks.check_audit_covers_place(by, review.path, now))
@@ -260,8 +269,8 @@ def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
     return by.id in decider_ids or (review.state == "appealed" and may_decide(by, review, now))
 
 
-def _write(
-    review: WordsReview,
+def _store_decision(
+    review: ModerationReview,
     on_appeal: bool,
     by: Actor,
     office: str,
@@ -272,7 +281,7 @@ def _write(
 ) -> None:
     """Store a moderation decision, either the first one or the one on appeal."""
     db.session.add(
-        WordsDecision(
+        ModerationDecision(
             review_id=review.id,
             on_appeal=on_appeal,
             office=office,
@@ -286,7 +295,7 @@ def _write(
     db.session.flush()
 
 
-def _fit(text: str) -> str:
+def _validate_reason(text: str) -> str:
     """Return the cleaned text of a reason; raises `Refused` if it is empty or too long."""
     text = clean_paragraphs(text)
     require(text, rules.NO_REASON)
@@ -294,6 +303,6 @@ def _fit(text: str) -> str:
     return text
 
 
-def _ref(review: WordsReview) -> Subject:
+def _to_subject(review: ModerationReview) -> Subject:
     """Return the reference that identifies the review in the audit trail."""
     return Subject(MACHINE.kind, review.id)

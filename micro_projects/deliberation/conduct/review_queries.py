@@ -14,10 +14,10 @@ from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct import rules
 from micro_projects.deliberation.conduct.models import (
     Contribution,
+    ModerationAppeal,
+    ModerationDecision,
+    ModerationReview,
     Report,
-    WordsAppeal,
-    WordsDecision,
-    WordsReview,
 )
 from micro_projects.deliberation.conduct.rules import NO_REVIEW, NO_WORDS, ContributionText
 from micro_projects.disclosure.log import queries as log_queries
@@ -28,13 +28,13 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.text import clean_line
 
 
-def words(token: str) -> tuple[Contribution, ContributionText]:
+def get_contribution(token: str) -> tuple[Contribution, ContributionText]:
     """Return the contribution with this URL token and its text. Raises `Refused` (404) if there is none."""
     row = require_found(db.session.scalar(select(Contribution).where(Contribution.token == token)), NO_WORDS)
-    return row, said(row.kind, row.said_id)
+    return row, get_contribution_text(row.kind, row.said_id)
 
 
-def said(kind: str, said_id: int) -> ContributionText:
+def get_contribution_text(kind: str, said_id: int) -> ContributionText:
     """Fetch a contribution's text, author and location from its owning package. Raises `Refused` (404) if missing."""
     texts: dict[int, ContributionText] = conduct_hooks.get_contributions(kind, [said_id])
     return require_found(texts.get(said_id), NO_WORDS)
@@ -49,7 +49,7 @@ def photo(kind: str, said_id: int) -> File | None:
     )
 
 
-def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
+def list_earlier_texts(review: ModerationReview, now_said: ContributionText) -> list[str]:
     """Return a contribution's earlier texts that were reported or are still displayed, oldest first.
 
     Texts contained in the current one, `now_said`, are left out.
@@ -58,12 +58,12 @@ def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
         return []
     texts = [
         *conduct_hooks.list_contribution_versions(review.kind, review.said_id, review.edition),
-        *_on_card(review),
+        *_list_card_quotations(review),
     ]
     return [text for text in dict.fromkeys(texts) if clean_line(text) not in clean_line(now_said.text)]
 
 
-def _on_card(review: WordsReview) -> list[str]:
+def _list_card_quotations(review: ModerationReview) -> list[str]:
     """Return the passages of the reviewed post that are quoted on the voters' argument card; empty if its kind is
     never quoted.
     """
@@ -71,27 +71,29 @@ def _on_card(review: WordsReview) -> list[str]:
     return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if is_quotable else []
 
 
-def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
+def with_earlier_texts(review: ModerationReview, now_said: ContributionText) -> ContributionText:
     """Return a reported post's current content `now_said`, with its earlier reported or still displayed versions
     prepended to the text.
     """
-    return now_said._replace(text="\n\n".join([*earlier(review, now_said), now_said.text]))
+    return now_said._replace(text="\n\n".join([*list_earlier_texts(review, now_said), now_said.text]))
 
 
-def review(token: str) -> WordsReview:
+def review(token: str) -> ModerationReview:
     """Return the moderation review with this URL token. Raises `Refused` (404) if there is none."""
-    return require_found(db.session.scalar(select(WordsReview).where(WordsReview.token == token)), NO_REVIEW)
+    return require_found(
+        db.session.scalar(select(ModerationReview).where(ModerationReview.token == token)), NO_REVIEW
+    )
 
 
-def by_id(review_id: int) -> WordsReview:
+def by_id(review_id: int) -> ModerationReview:
     """Return the moderation review with this primary key, which must exist."""
-    return db.session.get_one(WordsReview, review_id)
+    return db.session.get_one(ModerationReview, review_id)
 
 
-def of_words(kind: str, said_id: int) -> WordsReview | None:
+def find_latest_review(kind: str, said_id: int) -> ModerationReview | None:
     """Return a contribution's most recent review, or None if it was never reported."""
-    query = select(WordsReview).where(WordsReview.kind == kind, WordsReview.said_id == said_id)
-    return db.session.scalar(query.order_by(WordsReview.id.desc()).limit(1))
+    query = select(ModerationReview).where(ModerationReview.kind == kind, ModerationReview.said_id == said_id)
+    return db.session.scalar(query.order_by(ModerationReview.id.desc()).limit(1))
 
 
 def my_report(review_id: int, person_id: int | None) -> Report | None:
@@ -117,15 +119,15 @@ def reporters(review_id: int) -> set[int]:
     return set(db.session.scalars(select(Report.reporter_id).where(Report.review_id == review_id)))
 
 
-def decisions(review_id: int) -> dict[bool, WordsDecision]:
+def decisions(review_id: int) -> dict[bool, ModerationDecision]:
     """Return a review's decisions: key False holds the initial decision, key True the decision on appeal."""
-    rows = db.session.scalars(select(WordsDecision).where(WordsDecision.review_id == review_id))
+    rows = db.session.scalars(select(ModerationDecision).where(ModerationDecision.review_id == review_id))
     return {row.on_appeal: row for row in rows}
 
 
-def appeal(review_id: int) -> WordsAppeal | None:
+def appeal(review_id: int) -> ModerationAppeal | None:
     """Return the author's appeal against the hiding of their post in this moderation review, or None."""
-    return db.session.get(WordsAppeal, review_id)
+    return db.session.get(ModerationAppeal, review_id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,11 +141,11 @@ class Deciders:
         """Return the role that should decide a moderation review: the first after `after` in the escalation order
         with a non-recused holder, or else the last role.
         """
-        return rules.falls_to(self.holders, self.apart, after)
+        return rules.choose_deciding_role(self.holders, self.apart, after)
 
 
 def deciders(path: str, said: ContributionText, also: Sequence[int], now: datetime) -> Deciders:
-    """Return the holders of each moderation role over `path`, and who is recused from deciding on `said`.
+    """Return the holders of each moderation role over `path`, and who is recused from deciding on `get_contribution_text`.
 
     An entire role is recused if one of its holders wrote the text or is named in it. The people in `also`
     (reporters and earlier deciders) are recused individually.
@@ -155,7 +157,7 @@ def deciders(path: str, said: ContributionText, also: Sequence[int], now: dateti
     }
     recused = {said.author_id, *also}
     for office, holder_ids in by_office.items():
-        is_mentioned = rules.concerned(
+        is_mentioned = rules.mentions_any_name(
             said.text, {holder.name for holder in holders if holder.role == office}
         )
         if is_mentioned or said.author_id in holder_ids or rules.about_office(said.text, office):
@@ -163,21 +165,21 @@ def deciders(path: str, said: ContributionText, also: Sequence[int], now: dateti
     return Deciders(by_office, frozenset(recused))
 
 
-def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_queries.Quoted]:
+def still_disclosed(review: ModerationReview, ground: str, words: str) -> list[log_queries.QuotingPart]:
     """Return the places where the public log still quotes a hidden contribution.
 
     The list is empty unless the contribution is hidden on a ground that also allows redaction.
     """
     if review.state not in rules.HIDING or ground not in rules.WITHHELD_FOR:
         return []
-    copies = [words, *_on_card(review)]
+    copies = [words, *_list_card_quotations(review)]
     if conduct_hooks.list_contribution_versions.is_implemented(review.kind):
         copies += conduct_hooks.list_contribution_versions(review.kind, review.said_id, 1)
     places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, text) for text in dict.fromkeys(copies))
     return [quotation for quoted in places for quotation in quoted]
 
 
-def waiting_below(actor: Actor) -> list[WordsReview]:
+def waiting_below(actor: Actor) -> list[ModerationReview]:
     """Return the undecided moderation reviews assigned to the actor's roles, earliest deadline first.
 
     Excludes those where the actor is the author, a reporter or an earlier decider.
@@ -187,20 +189,25 @@ def waiting_below(actor: Actor) -> list[WordsReview]:
         return []
     below = or_(
         *(
-            (WordsReview.office == holding.role) & WordsReview.path.startswith(holding.path, autoescape=True)
+            (ModerationReview.office == holding.role)
+            & ModerationReview.path.startswith(holding.path, autoescape=True)
             for holding in holdings
         )
     )
     is_involved = or_(
-        WordsReview.author_id == actor.person_id,
-        exists().where(Report.review_id == WordsReview.id, Report.reporter_id == actor.person_id),
-        exists().where(WordsDecision.review_id == WordsReview.id, WordsDecision.by_id == actor.person_id),
+        ModerationReview.author_id == actor.person_id,
+        exists().where(Report.review_id == ModerationReview.id, Report.reporter_id == actor.person_id),
+        exists().where(
+            ModerationDecision.review_id == ModerationReview.id, ModerationDecision.by_id == actor.person_id
+        ),
     )
-    query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below, ~is_involved)
-    return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id).limit(MOST)))
+    query = select(ModerationReview).where(
+        ModerationReview.state.in_(("open", "appealed")), below, ~is_involved
+    )
+    return list(db.session.scalars(query.order_by(ModerationReview.due_at, ModerationReview.id).limit(MOST)))
 
 
-def over(states: Sequence[str], now: datetime) -> list[WordsReview]:
+def list_past_deadline(states: Sequence[str], now: datetime) -> list[ModerationReview]:
     """Return the moderation reviews in one of `states` whose deadline has passed, earliest first."""
-    query = select(WordsReview).where(WordsReview.state.in_(states), WordsReview.due_at <= now)
-    return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id)))
+    query = select(ModerationReview).where(ModerationReview.state.in_(states), ModerationReview.due_at <= now)
+    return list(db.session.scalars(query.order_by(ModerationReview.due_at, ModerationReview.id)))

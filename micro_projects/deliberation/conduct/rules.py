@@ -135,7 +135,7 @@ class Hidden(NamedTuple):
         return OFFICES[self.office]
 
 
-def possible_again(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
+def next_allowed_time(newest: Sequence[datetime], most: int, now: datetime) -> datetime | None:
     """Return when a limit of `most` per hour next allows a post, or None if it does now.
 
     `newest` holds the times of the person's previous posts, newest first.
@@ -144,7 +144,7 @@ def possible_again(newest: Sequence[datetime], most: int, now: datetime) -> date
     return recent[most - 1] + HOUR if len(recent) >= most else None
 
 
-def concerned(words: str, names: Collection[str]) -> bool:
+def mentions_any_name(words: str, names: Collection[str]) -> bool:
     """Return whether the text contains any of these public names, ignoring one-character names."""
     return any(len(name) > 1 and name in words for name in names)
 
@@ -156,7 +156,9 @@ def about_office(words: str, office: str) -> bool:
     return office == "moderator" and OFFICES["moderator"] in words
 
 
-def falls_to(holders: Mapping[str, Collection[int]], apart: Collection[int], after: str = "") -> str:
+def choose_deciding_role(
+    holders: Mapping[str, Collection[int]], apart: Collection[int], after: str = ""
+) -> str:
     """Return the role that should decide a moderation review: the first after `after` in the escalation order with
     a holder who is not among the recused person ids `apart`.
 

@@ -23,7 +23,7 @@ from micro_projects.deliberation.conduct.forms import (
     ReadForm,
     ReportForm,
 )
-from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
+from micro_projects.deliberation.conduct.models import ModerationDecision, ModerationReview
 from micro_projects.deliberation.conduct.queries import hidden_of
 from micro_projects.disclosure.periods import making_up
 from micro_projects.kernel.actor import Actor
@@ -32,7 +32,7 @@ from micro_projects.web import paging
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
-from micro_projects.web.form_handling import Within, handle_form
+from micro_projects.web.form_handling import TransactionFactory, handle_form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
@@ -44,7 +44,7 @@ from micro_projects.web.transactions import begin_write
 @allow("conduct.report")
 def report(token: str) -> Any:
     """Show a contribution with the form for reporting it."""
-    return _report_page(token, ReportForm())
+    return _render_report_page(token, ReportForm())
 
 
 @bp.post("/words/<token>/report")
@@ -55,22 +55,22 @@ def report_post(token: str) -> Any:
 
     def submit_report(at: datetime) -> None:
         """Submit the signed-in user's report of the contribution."""
-        contribution = queries.words(token)[0]
+        contribution = queries.get_contribution(token)[0]
         actions.report(get_actor(), contribution, form.ground.data or "", form.text.data or "", at)
 
     return handle_form(
         form,
         submit_report,
-        lambda refused: _report_page(token, form, format_refusal_lines(refused)),
+        lambda refused: _render_report_page(token, form, format_refusal_lines(refused)),
         url_for("conduct.report", token=token),
         within=begin_write,
     )
 
 
-def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
+def _render_report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     """Render the form for reporting a contribution, with the user's earlier report if there is one."""
-    contribution, content = queries.words(token)
-    review = queries.of_words(contribution.kind, contribution.said_id)
+    contribution, content = queries.get_contribution(token)
+    review = queries.find_latest_review(contribution.kind, contribution.said_id)
     own_report = queries.my_report(review.id, get_actor().id) if review is not None else None
     hidden = review is not None and review.state in rules.HIDING
     return render_template(
@@ -96,10 +96,12 @@ def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
 @allow("conduct.read")
 def review(token: str) -> Any:
     """Show a review's decisions and reasons; deciders also see the reports and the decision form."""
-    return _review_page(queries.review(token))
+    return _render_review_page(queries.review(token))
 
 
-def _review_page(review: WordsReview, extra: Any = (), words: str | None = None, **forms: Any) -> str:
+def _render_review_page(
+    review: ModerationReview, extra: Any = (), words: str | None = None, **forms: Any
+) -> str:
     """Render a moderation review, showing only what the viewer may see; raises `Refused` if they may not see it."""
     actor, at = get_actor_or_none(), now()
     decisions = queries.decisions(review.id)
@@ -112,10 +114,12 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         rules.NO_REVIEW,
     )
     deciding = (
-        is_staff and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
+        is_staff
+        and review.state in ("open", "appealed")
+        and actions.may_decide(_assert_signed_in(actor), review, at)
     )
-    handles = deciding or (is_staff and _decided(actor, decisions))
-    content = queries.said(review.kind, review.said_id)
+    handles = deciding or (is_staff and _has_decided(actor, decisions))
+    content = queries.get_contribution_text(review.kind, review.said_id)
     record_version(content.edition)
     may_read_hidden = review.state in rules.HIDING and may(
         actor, "conduct.read_hidden", review.place_id, review.path
@@ -129,15 +133,15 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     days_owed = (
         review.state == "hidden"
         and at >= review.due_at
-        and making_up.is_owed(review.state_since, cycles.pack_of(review.place_id).appeal_days, at)
+        and making_up.is_owed(review.state_since, cycles.ruleset_of(review.place_id).appeal_days, at)
     )
     return render_template(
         "deliberation/review.html",
         photo=photo,
-        within_page=files.within_page(photo) if photo and words is not None and not photo.is_withheld else "",
+        within_page=files.to_data_url(photo) if photo and words is not None and not photo.is_withheld else "",
         review=review,
         said=content,
-        earlier=queries.earlier(review, content) if is_author or is_staff else [],
+        earlier=queries.list_earlier_texts(review, content) if is_author or is_staff else [],
         quoted=queries.still_disclosed(review, decisions[False].ground, content.text) if may_redact else [],
         first=decisions.get(False),
         second=decisions.get(True),
@@ -150,7 +154,7 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         author=is_author,
         may_appeal=can_appeal and (at < review.due_at or days_owed),
         days_owed=days_owed,
-        may_read=may_read_hidden and actions.may_read(_sure(actor), review, at),
+        may_read=may_read_hidden and actions.may_read(_assert_signed_in(actor), review, at),
         hiding=hiding,
         words=words,
         late=review.due_at <= at,
@@ -167,19 +171,23 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     )
 
 
-def _decided(actor: Actor | None, decisions: dict[bool, WordsDecision]) -> bool:
+def _has_decided(actor: Actor | None, decisions: dict[bool, ModerationDecision]) -> bool:
     """Return whether `actor` made any of these moderation decisions."""
     return actor is not None and any(row.by_id == actor.person_id for row in decisions.values())
 
 
-def _sure(actor: Actor | None) -> Actor:
+def _assert_signed_in(actor: Actor | None) -> Actor:
     """Return `actor`, asserting that someone is signed in."""
     assert actor is not None, "only somebody who is signed in holds an office"
     return actor
 
 
-def _step(
-    token: str, name: str, form: Any, action: Callable[[WordsReview, datetime], object], within: Within
+def _handle_review_form(
+    token: str,
+    name: str,
+    form: Any,
+    action: Callable[[ModerationReview, datetime], object],
+    within: TransactionFactory,
 ) -> Any:
     """Handle a form on the moderation review page: run `action` in the `within` transaction and redirect, or redisplay
     form `name` with errors.
@@ -188,7 +196,9 @@ def _step(
     return handle_form(
         form,
         partial(action, row),
-        lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), **{name: form}),
+        lambda refused: _render_review_page(
+            queries.review(token), format_refusal_lines(refused), **{name: form}
+        ),
         url_for("conduct.review", token=token),
         within=within,
     )
@@ -200,13 +210,13 @@ def decide(token: str) -> Any:
     """Submit the decision to hide or keep a reported contribution."""
     form = DecideForm()
 
-    def record_decision(row: WordsReview, at: datetime) -> None:
+    def record_decision(row: ModerationReview, at: datetime) -> None:
         """Hide or keep the contribution, unless it was edited after the page was loaded."""
-        require_unchanged(queries.said(row.kind, row.said_id).edition)
+        require_unchanged(queries.get_contribution_text(row.kind, row.said_id).edition)
         hide = form.outcome.data == "hide"
         actions.decide(get_actor(), row, hide, form.ground.data or "", form.reason.data or "", at)
 
-    return _step(token, "decide", form, record_decision, publish)
+    return _handle_review_form(token, "decide", form, record_decision, publish)
 
 
 @bp.post("/words/reviews/<token>/appeal")
@@ -214,7 +224,7 @@ def decide(token: str) -> Any:
 def appeal(token: str) -> Any:
     """Submit the author's appeal against hiding."""
     form = AppealForm()
-    return _step(
+    return _handle_review_form(
         token,
         "appeal",
         form,
@@ -229,11 +239,11 @@ def decide_appeal(token: str) -> Any:
     """Submit the decision on an appeal: restore the contribution or leave it hidden."""
     form = DecideAppealForm()
 
-    def record_appeal_decision(row: WordsReview, at: datetime) -> None:
+    def record_appeal_decision(row: ModerationReview, at: datetime) -> None:
         """Record the submitted decision on an appeal against hiding a post."""
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
-    return _step(token, "decide_appeal", form, record_appeal_decision, publish)
+    return _handle_review_form(token, "decide_appeal", form, record_appeal_decision, publish)
 
 
 @bp.post("/words/reviews/<token>/words")
@@ -244,8 +254,8 @@ def read_hidden(token: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.read_hidden(get_actor(), row, form.reason.data or "", at),
-        lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), read=form),
-        lambda hidden_text: make_response(_review_page(queries.review(token), words=hidden_text)),
+        lambda refused: _render_review_page(queries.review(token), format_refusal_lines(refused), read=form),
+        lambda hidden_text: make_response(_render_review_page(queries.review(token), words=hidden_text)),
         within=begin_write,
     )
 
@@ -259,7 +269,7 @@ def public(place: str) -> Any:
     """Show a community's moderation statistics and the paginated list of hiding decisions."""
     community, at = places.community(place), now()
     by_month = public_queries.months(community.id)
-    rows = public_queries.listed(community.id, paging.after_id(), paging.SIZE + 1)
+    rows = public_queries.list_hidden_posts(community.id, paging.after_id(), paging.SIZE + 1)
     return render_template(
         "deliberation/public.html",
         place=community,
@@ -279,9 +289,9 @@ def public_json(place: str) -> Any:
     statistics = public_queries.as_json(
         public_queries.months(community.id), public_queries.waiting(community.id, at)
     )
-    return jsonify({"place": community.code, "as_of": _instant(at), **statistics})
+    return jsonify({"place": community.code, "as_of": _format_instant(at), **statistics})
 
 
-def _instant(at: datetime) -> str:
+def _format_instant(at: datetime) -> str:
     """Format a time as ISO 8601, to the second."""
     return at.isoformat(timespec="seconds")

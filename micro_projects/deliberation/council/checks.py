@@ -8,9 +8,9 @@ from typing import Any
 from sqlalchemy import ColumnElement, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council.live import checks as live_checks
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import checks as seat_checks
@@ -50,7 +50,10 @@ def results() -> Iterator[Finding]:
     The majority may be that of the session or that of the cycle to which the motion's subject belongs.
     """
     cast = [
-        case((Motion.form == "secret", _count_of(SecretBallot, choice)), else_=_count_of(CouncilVote, choice))
+        case(
+            (Motion.form == "secret", _select_vote_count(SecretBallot, choice)),
+            else_=_select_vote_count(CouncilVote, choice),
+        )
         for choice in rules.VOTES
     ]
     item_subject = aliased(SubjectRow)
@@ -77,7 +80,7 @@ def results() -> Iterator[Finding]:
         needed = rules.yes_needed(motion.entitled or 0, session.majority_share)
         if ruleset_json and motion.needed != needed:
             needed = rules.yes_needed(
-                motion.entitled or 0, rules.share(Pack.thawed(ruleset_json.encode()).majority)
+                motion.entitled or 0, rules.share(Ruleset.thawed(ruleset_json.encode()).majority)
             )
         carried = (motion.ayes or 0) >= needed
         if motion.needed != needed or (
@@ -91,7 +94,7 @@ def results() -> Iterator[Finding]:
             yield Finding(CHECK, f"{label}: voted without quorum")
 
 
-def _count_of(table: Any, choice: str) -> Any:
+def _select_vote_count(table: Any, choice: str) -> Any:
     """Return a subquery counting the votes or secret ballots (`table`) with this choice on the outer query's
     motion.
     """
@@ -106,13 +109,13 @@ def recused_votes() -> Iterator[Finding]:
         .join(CouncilVote, CouncilVote.motion_id == Motion.id)
         .join(Recusal, and_(Recusal.item_id == Motion.item_id, Recusal.person_id == CouncilVote.person_id))
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
-        .where(_before_the_result())
+        .where(_is_recused_before_result())
     )
     for code, number in db.session.execute(query):
         yield Finding(CHECK, f"motion {number} of session {code}: a recused member's vote is counted")
 
 
-def _before_the_result() -> ColumnElement[bool]:
+def _is_recused_before_result() -> ColumnElement[bool]:
     """Build the SQL condition that a recusal precedes the motion's result; results declared earlier stay valid."""
     return or_(Motion.declared_at.is_(None), Recusal.at < Motion.declared_at)
 
@@ -164,9 +167,9 @@ def head_counts() -> Iterator[Finding]:
         for code, number in db.session.execute(query.where(Motion.declared_at.is_not(None), ~counted)):
             yield Finding(CHECK, f"motion {number} of session {code}: no quorum at its {occasion}")
     closed = exists().where(
-        JournalEntry.subject_kind == CouncilSession.KIND,
-        JournalEntry.subject_id == CouncilSession.id,
-        JournalEntry.act == "session.close",
+        AuditEntry.subject_kind == CouncilSession.KIND,
+        AuditEntry.subject_id == CouncilSession.id,
+        AuditEntry.act == "session.close",
     )
     counted = exists().where(
         QuorumCheck.session_id == CouncilSession.id,
@@ -178,20 +181,20 @@ def head_counts() -> Iterator[Finding]:
         yield Finding(CHECK, f"session {code} was closed without quorum")
 
 
-def nothing_typed() -> Iterator[Finding]:
+def check_decided_by_motion() -> Iterator[Finding]:
     """Yield an integrity finding for each audit entry of an action that only the council may decide, such as
     advancing a proposal, without a motion on its subject at the same instant.
     """
-    motion_entry = aliased(JournalEntry)
+    motion_entry = aliased(AuditEntry)
     decided = exists().where(
-        AgendaItem.subject_id == JournalEntry.subject_id,
+        AgendaItem.subject_id == AuditEntry.subject_id,
         AgendaItem.id == Motion.item_id,
         motion_entry.subject_kind == rules.MOTION.kind,
         motion_entry.subject_id == Motion.id,
-        motion_entry.at == JournalEntry.at,
+        motion_entry.at == AuditEntry.at,
     )
-    query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
-    for act, kind, key in db.session.execute(query.where(JournalEntry.act.in_(BY_MOTION), ~decided)):
+    query = select(AuditEntry.act, AuditEntry.subject_kind, AuditEntry.subject_id)
+    for act, kind, key in db.session.execute(query.where(AuditEntry.act.in_(BY_MOTION), ~decided)):
         yield Finding(CHECK, f"{kind} {key}: {act} without a motion of the council")
 
 
@@ -226,7 +229,9 @@ def secret_by_right() -> Iterator[Finding]:
     name.
     """
     recused = exists().where(
-        Recusal.item_id == Motion.item_id, Recusal.person_id == SecretMark.person_id, _before_the_result()
+        Recusal.item_id == Motion.item_id,
+        Recusal.person_id == SecretMark.person_id,
+        _is_recused_before_result(),
     )
     query = (
         select(SubjectRow.code, Motion.number)
@@ -253,9 +258,9 @@ CHECKS = (
     openings,
     present,
     head_counts,
-    nothing_typed,
-    live_checks.seen,
-    live_checks.spoken,
+    check_decided_by_motion,
+    live_checks.check_live_state,
+    live_checks.check_speeches,
     live_checks.paused,
     seat_checks.one_on_a_seat,
     seat_checks.vacancies,

@@ -12,7 +12,7 @@ from micro_projects.deliberation.council.sessions import queries
 from micro_projects.deliberation.council.sessions.rules import COLLECTING
 from micro_projects.disclosure.desk import ENTRANTS, NOT_YET
 from micro_projects.kernel.actor import Actor, Holding
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import ZONE
 
@@ -36,7 +36,7 @@ CONFIRM_RECORD = N_("会议%(session)s：由一位到会成员核对纸面记录
 OFFICE = N_("会议%(session)s交街道决定的一项：请决定")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's council tasks: sessions, minutes, petitions and motions referred to the sub-district."""
     roles = actor.roles
     if not roles & {"moderator", "council_member", "officer", "district", "worker", "affairs"}:
@@ -47,7 +47,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         for item in (
             _list_paper_tasks(line, actor)
             if _awaits_record(line, now)
-            else _of_session(line, actor.roles_in(line.path), now)
+            else _list_session_tasks(line, actor.roles_in(line.path), now)
         )
     ]
     for line in desk_queries.requirements(actor):
@@ -55,7 +55,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         if line.state != "open" and local_roles & {"moderator", "officer"}:
             msgid = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
             url_args, facts = {"place": line.place}, {"topic": line.topic}
-            items.append(DeskItem(msgid, "council.convene", url_args, line.due_at, facts))
+            items.append(TaskItem(msgid, "council.convene", url_args, line.due_at, facts))
         elif (
             line.state == "open"
             and line.by == "members"
@@ -63,19 +63,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             and not line.signed
         ):
             url_args, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
-            items.append(DeskItem(SUPPORT, "council.sessions", url_args, until, {"topic": line.topic}))
+            items.append(TaskItem(SUPPORT, "council.sessions", url_args, until, {"topic": line.topic}))
     for holding in actor.holdings if "moderator" in roles else ():
         if holding.role == "moderator":
-            items += _to_convene(holding, now)
+            items += _list_convening_tasks(holding, now)
     if roles & {"officer", "district"}:
         items += [
-            DeskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
-            for line in desk_queries.passed_on(actor, now)
+            TaskItem(OFFICE, "council.session", {"code": line.code}, line.due_at, {"session": line.code})
+            for line in desk_queries.list_referred_motions(actor, now)
         ]
     return items
 
 
-def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
+def _list_convening_tasks(holding: Holding, now: datetime) -> list[TaskItem]:
     """Return a moderator's tasks to convene a session for due motions, or to move one set after a motion's
     deadline.
 
@@ -84,7 +84,7 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
     on_agenda, items, waiting = queries.live_items(holding.place_id, now), [], []
     dues = undecided(holding.place_id, now)
     has_deadline = any(due.until for _, due in dues)
-    notice_period = timedelta(days=cycles.pack_of(holding.place_id).convene_days if has_deadline else 0)
+    notice_period = timedelta(days=cycles.ruleset_of(holding.place_id).convene_days if has_deadline else 0)
     for purpose, due in dues:
         if (purpose, due.subject.id) not in on_agenda:
             waiting.append(due)
@@ -93,12 +93,12 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
         if due.until and now + notice_period < due.until <= starts_at:
             facts = {"session": code, "code": due.code}
             items.append(
-                DeskItem(TOO_LATE, "council.session", {"code": code}, due.until - notice_period, facts)
+                TaskItem(TOO_LATE, "council.session", {"code": code}, due.until - notice_period, facts)
             )
     if waiting:
         place = holding.path.strip("/").rpartition("/")[2]
         until = min((due.until - notice_period for due in waiting if due.until), default=None)
-        items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
+        items.append(TaskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     return items
 
 
@@ -108,20 +108,20 @@ def _awaits_record(line: desk_queries.SessionLine, now: datetime) -> bool:
     return line.state in RECORDABLE and (past or line.paper is not None)
 
 
-def _list_paper_tasks(line: desk_queries.SessionLine, actor: Actor) -> list[DeskItem]:
+def _list_paper_tasks(line: desk_queries.SessionLine, actor: Actor) -> list[TaskItem]:
     """Return the actor's task of entering, correcting or confirming a session's paper record."""
     record, moderates = line.paper, "moderator" in actor.roles_in(line.path)
     until = (record.entered_at if record else line.starts_at) + TIME_TO_RECORD
     args, facts = {"code": line.code}, {"session": line.code}
     if record is None or record.reviewed_by is not None:
         msgid = CORRECT_RECORD if record else ENTER_RECORD
-        return [DeskItem(msgid, "council.enter_record", args, until, facts)] if moderates else []
+        return [TaskItem(msgid, "council.enter_record", args, until, facts)] if moderates else []
     reviews = record.may_be_reviewed_by(actor.id)
-    task = DeskItem(CONFIRM_RECORD, "council.review_record", args, until, facts, waits=not reviews)
+    task = TaskItem(CONFIRM_RECORD, "council.review_record", args, until, facts, waits=not reviews)
     return [task] if reviews or moderates else []
 
 
-def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[DeskItem]:
+def _list_session_tasks(line: desk_queries.SessionLine, roles: set[str], now: datetime) -> list[TaskItem]:
     """Return the task-list items that one council session creates for a user with these roles, such as chairing it
     or signing its minutes.
     """
@@ -130,24 +130,24 @@ def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) 
     items = []
     if "moderator" in roles:
         if line.too_few:
-            items.append(DeskItem(TOO_FEW, "council.chair", url_args, line.starts_at, facts, begins=True))
+            items.append(TaskItem(TOO_FEW, "council.chair", url_args, line.starts_at, facts, begins=True))
         if line.state in ("convened", "checking_in"):
-            items.append(DeskItem(CHECK_IN, "council.chair", url_args, line.starts_at, facts, begins=True))
+            items.append(TaskItem(CHECK_IN, "council.chair", url_args, line.starts_at, facts, begins=True))
         elif line.state == "open":
-            items.append(DeskItem(GO_ON, "council.chair", url_args, None, facts))
+            items.append(TaskItem(GO_ON, "council.chair", url_args, None, facts))
         elif line.open_corrections:
-            items.append(DeskItem(CORRECTIONS, "council.minutes", url_args, line.due_at, facts))
+            items.append(TaskItem(CORRECTIONS, "council.minutes", url_args, line.due_at, facts))
     if line.state == "minutes_drafted":
         if "moderator" in roles and not line.lot and not line.drawn:
-            items.append(DeskItem(SIGNERS, "council.minutes", url_args, line.due_at, facts))
+            items.append(TaskItem(SIGNERS, "council.minutes", url_args, line.due_at, facts))
         if line.lot and not line.drawn and not line.entered and roles & ENTRANTS:
             early = (NOT_YET,) if line.number_due_at and now < line.number_due_at else ()
-            items.append(DeskItem(NUMBER, "council.minutes", url_args, line.due_at, facts, early))
+            items.append(TaskItem(NUMBER, "council.minutes", url_args, line.due_at, facts, early))
         if line.must_sign and roles & {"moderator", "council_member"}:
-            items.append(DeskItem(SIGN, "council.minutes", url_args, line.due_at, facts))
+            items.append(TaskItem(SIGN, "council.minutes", url_args, line.due_at, facts))
     elif "council_member" in roles and line.called:
         if line.state == "convened":
-            items.append(DeskItem(READ, "council.session", url_args, line.starts_at, facts, begins=True))
+            items.append(TaskItem(READ, "council.session", url_args, line.starts_at, facts, begins=True))
         else:
-            items.append(DeskItem(ATTEND, "council.seat", url_args, line.starts_at, facts, begins=True))
+            items.append(TaskItem(ATTEND, "council.seat", url_args, line.starts_at, facts, begins=True))
     return items

@@ -19,14 +19,14 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.apologies.models import Apology
 from micro_projects.deliberation.council.committee.models import CommitteeMember
 from micro_projects.deliberation.council.minutes.models import Minutes, Signature, Signer, Suggestion
-from micro_projects.deliberation.council.motions.office_queries import barred_choices, reviewed
+from micro_projects.deliberation.council.motions.office_queries import barred_choices, select_reviewed_officer
 from micro_projects.deliberation.council.paper.models import PaperRecord
 from micro_projects.deliberation.council.recusals.interest_models import Interest
-from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
+from micro_projects.deliberation.council.requirements.models import Petition, PetitionSignature
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.queries import LIVE, is_unmet
 from micro_projects.deliberation.council.sessions.rules import head_count, share
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.tuples import unpacks_until
@@ -71,12 +71,12 @@ def sessions(actor: Actor, on: date | None = None) -> Sequence[SessionLine]:
     """Return the unfinished sessions in the actor's areas, by start time, counting members as of the date `on`."""
     return [
         SessionLine(*row)
-        for row in db.session.execute(*_sessions(actor, on or now().astimezone(ZONE).date()))
+        for row in db.session.execute(*_select_sessions(actor, on or now().astimezone(ZONE).date()))
     ]
 
 
 @built_once
-def _sessions(actor: Actor, on: date) -> Executable:
+def _select_sessions(actor: Actor, on: date) -> Executable:
     """Build the query for the actor's unfinished sessions, with the data needed to derive their tasks."""
     drawn = (
         select(func.count())
@@ -109,25 +109,27 @@ def _sessions(actor: Actor, on: date) -> Executable:
             CouncilSession.starts_at,
             Minutes.due_at,
             Minutes.lot_id,
-            Lot.number_due_at,
+            RandomDraw.number_due_at,
             drawn,
             corrections,
             _must_sign(actor),
             CouncilSession.kind == "third",
             CouncilSession.quorum,
-            _members(on),
-            _apologies(on),
+            _select_member_count(on),
+            _select_apology_count(on),
             SubjectRow.path,
-            Lot.first_entered_by == actor.person_id,
+            RandomDraw.first_entered_by == actor.person_id,
             CouncilSession.committee_id.is_(None) | on_committee.correlate(CouncilSession),
             PaperRecord,
         )
         .select_from(CouncilSession)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .outerjoin(Minutes, Minutes.session_id == CouncilSession.id)
-        .outerjoin(Lot, Lot.id == Minutes.lot_id)
+        .outerjoin(RandomDraw, RandomDraw.id == Minutes.lot_id)
         .outerjoin(PaperRecord, PaperRecord.id == newest_record)
-        .where(CouncilSession.state.in_((*LIVE, "minutes_drafted")), _mine(SubjectRow.path, actor))
+        .where(
+            CouncilSession.state.in_((*LIVE, "minutes_drafted")), _is_in_actor_areas(SubjectRow.path, actor)
+        )
         .order_by(CouncilSession.starts_at)
     )
 
@@ -151,7 +153,7 @@ def _must_sign(actor: Actor) -> ColumnElement[bool]:
     return signs.correlate(Minutes)
 
 
-def _members(on: date) -> ScalarSelect[int]:
+def _select_member_count(on: date) -> ScalarSelect[int]:
     """Build a subquery counting the council's members on a date."""
     return (
         select(func.count(func.distinct(RoleHolding.person_id)))
@@ -163,7 +165,7 @@ def _members(on: date) -> ScalarSelect[int]:
     )
 
 
-def _apologies(on: date) -> ScalarSelect[int]:
+def _select_apology_count(on: date) -> ScalarSelect[int]:
     """Build a subquery counting a full council session's apologies from members in office on a date."""
     sits = exists().where(
         RoleHolding.person_id == Apology.person_id, RoleHolding.role == "council_member", in_force(on)
@@ -178,13 +180,13 @@ def _apologies(on: date) -> ScalarSelect[int]:
     )
 
 
-def _mine(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]:
+def _is_in_actor_areas(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]:
     """Build the SQL condition that `path` is in or below an area where the actor holds a role."""
     return in_or_below(path, (holding.path for holding in actor.holdings))
 
 
 @unpacks_until("signed")
-class RequirementLine(NamedTuple):
+class PetitionLine(NamedTuple):
     """Summary of a petition to convene a session that is collecting signatures or awaiting the session."""
 
     place: str
@@ -197,56 +199,56 @@ class RequirementLine(NamedTuple):
     started_at: datetime | None = None
 
 
-def requirements(actor: Actor) -> Sequence[RequirementLine]:
+def requirements(actor: Actor) -> Sequence[PetitionLine]:
     """Return the petitions to convene a session that are open or unmet in the actor's areas."""
-    return [RequirementLine(*row) for row in db.session.execute(*_requirements(actor))]
+    return [PetitionLine(*row) for row in db.session.execute(*_select_petitions(actor))]
 
 
 @built_once
-def _requirements(actor: Actor) -> Executable:
+def _select_petitions(actor: Actor) -> Executable:
     """Build the query for open or unmet session petitions in the actor's areas, and whether the actor signed each."""
     signed = exists().where(
-        RequirementSignature.requirement_id == Requirement.id,
-        RequirementSignature.person_id == actor.person_id,
+        PetitionSignature.requirement_id == Petition.id,
+        PetitionSignature.person_id == actor.person_id,
     )
     return (
         select(
             Place.code,
-            Requirement.topic_told.label("topic"),
-            Requirement.state,
-            Requirement.due_at,
-            Requirement.by,
+            Petition.topic_told.label("topic"),
+            Petition.state,
+            Petition.due_at,
+            Petition.by,
             signed,
-            Requirement.path,
-            Requirement.started_at,
+            Petition.path,
+            Petition.started_at,
         )
-        .join(Place, Place.id == Requirement.place_id)
+        .join(Place, Place.id == Petition.place_id)
         .where(
-            (Requirement.state == "open") | is_unmet(),
-            _mine(Requirement.path, actor),
+            (Petition.state == "open") | is_unmet(),
+            _is_in_actor_areas(Petition.path, actor),
         )
-        .order_by(Requirement.id)
+        .order_by(Petition.id)
     )
 
 
-class PassedOn(NamedTuple):
+class ReferredMotion(NamedTuple):
     """Session code and deadline of a motion referred to the sub-district."""
 
     code: str
     due_at: datetime | None
 
 
-def passed_on(actor: Actor, at: datetime | None = None) -> Sequence[PassedOn]:
+def list_referred_motions(actor: Actor, at: datetime | None = None) -> Sequence[ReferredMotion]:
     """Return the motions referred to the sub-district in the actor's areas, except those the actor is recused from."""
-    rows = db.session.execute(*_passed_on(actor)).all()
+    rows = db.session.execute(*_select_referred_motions(actor)).all()
     barred = barred_choices(
         actor, [motion_id for *_, motion_id, may_conflict in rows if may_conflict], at or now()
     )
-    return [PassedOn(code, due_at) for code, due_at, motion_id, _ in rows if motion_id not in barred]
+    return [ReferredMotion(code, due_at) for code, due_at, motion_id, _ in rows if motion_id not in barred]
 
 
 @built_once
-def _passed_on(actor: Actor) -> Executable:
+def _select_referred_motions(actor: Actor) -> Executable:
     """Build the query for referred motions, flagging those that need a closer conflict-of-interest check for the
     actor.
     """
@@ -255,7 +257,7 @@ def _passed_on(actor: Actor) -> Executable:
         or_(Interest.person_id == actor.person_id, Interest.kin_id == actor.person_id),
     )
     may_conflict = or_(
-        reviewed() == actor.person_id,
+        select_reviewed_officer() == actor.person_id,
         AgendaItem.subject_kind == "project",
         AgendaItem.subject_id.in_(select_written(actor.person_id)),
         declared.correlate(SubjectRow),

@@ -18,7 +18,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import rules as committee_rules
-from micro_projects.deliberation.council.desk import desk
+from micro_projects.deliberation.council.desk import list_tasks
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes.actions import LOT_PURPOSE
 from micro_projects.deliberation.council.minutes.models import Minutes
@@ -29,23 +29,23 @@ from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.sessions import actions, queries
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.context import now as door_now
 from micro_projects.web.formatting import ZONE
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the display title and URL of each session, keyed by id."""
     rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids)))
-    return {row[0]: Described(_("议事会会议%(code)s", code=row[1]), f"/sessions/{row[1]}") for row in rows}
+    return {row[0]: SubjectLink(_("议事会会议%(code)s", code=row[1]), f"/sessions/{row[1]}") for row in rows}
 
 
-def committee_described(ids: Sequence[int]) -> dict[int, Described]:
+def committee_described(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the display title and URL of each standing committee, keyed by id."""
     rows = db.session.execute(
         select(SubjectRow.id, SubjectRow.code, Place.code)
@@ -53,7 +53,7 @@ def committee_described(ids: Sequence[int]) -> dict[int, Described]:
         .where(SubjectRow.id.in_(ids))
     )
     return {
-        row[0]: Described(_("常务委员会%(code)s", code=row[1]), f"/c/{row[2]}/council/committee")
+        row[0]: SubjectLink(_("常务委员会%(code)s", code=row[1]), f"/c/{row[2]}/council/committee")
         for row in rows
     }
 
@@ -115,18 +115,20 @@ def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
     vote_effects.void_about_each(by, [proposal.id for proposal in proposals], now)
 
 
-def lot_wanted() -> ColumnElement[bool]:
+def is_draw_needed() -> ColumnElement[bool]:
     """Build the SQL condition that a draw of signers is still needed: it is the current draw of minutes not yet
     final.
     """
     return exists().where(
-        Minutes.session_id == Lot.subject_id, Minutes.lot_id == Lot.id, Minutes.stood_at.is_(None)
+        Minutes.session_id == RandomDraw.subject_id,
+        Minutes.lot_id == RandomDraw.id,
+        Minutes.stood_at.is_(None),
     )
 
 
 BINDINGS = (
     file_hooks.check_file_owner.bind("session", may_open_scan),
-    disclosure_hooks.select_lot_needed.bind(LOT_PURPOSE, lot_wanted),
+    disclosure_hooks.select_lot_needed.bind(LOT_PURPOSE, is_draw_needed),
     letter_hooks.describe_subjects.bind("session", describe),
     journal_hooks.find_interested_people.bind("session", interested),
     disclosure_hooks.list_council_members.bind(panel_members),
@@ -135,10 +137,10 @@ BINDINGS = (
     proposal_hooks.select_office_deadline.bind(select_with_office),
     proposal_hooks.check_minuted_in_other_cycle.bind(minuted_elsewhere),
     disclosure_hooks.apply_upheld_objection.bind("session", objection_upheld),
-    web_hooks.list_desk_items.bind("council", desk),
-    web_hooks.list_desk_items.bind("council_seats", seat_desk.desk),
-    cycle_hooks.list_due_motions.bind(committee_rules.SET, committee_actions.set_due),
-    cycle_hooks.apply_motion_decision.bind(committee_rules.SET, committee_actions.set_decided),
+    web_hooks.list_desk_items.bind("council", list_tasks),
+    web_hooks.list_desk_items.bind("council_seats", seat_desk.list_tasks),
+    cycle_hooks.list_due_motions.bind(committee_rules.SET, committee_actions.list_due_establishment),
+    cycle_hooks.apply_motion_decision.bind(committee_rules.SET, committee_actions.apply_establishment_vote),
     cycle_hooks.list_due_motions.bind(committee_rules.REPORT, committee_actions.report_due),
     cycle_hooks.apply_motion_decision.bind(committee_rules.REPORT, committee_actions.report_decided),
     letter_hooks.describe_subjects.bind("standing_committee", committee_described),

@@ -11,7 +11,7 @@ from micro_projects.deliberation.council.minutes.models import Minutes
 from micro_projects.deliberation.council.paper.queries import find_record
 from micro_projects.deliberation.council.paper.rules import TIME_TO_RECORD
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
-from micro_projects.deliberation.council.requirements.models import Requirement
+from micro_projects.deliberation.council.requirements.models import Petition
 from micro_projects.deliberation.council.seats import jobs as seat_jobs
 from micro_projects.deliberation.council.secret_votes import keys as secret_keys
 from micro_projects.deliberation.council.secret_votes import queries as secret_queries
@@ -23,7 +23,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 
 
-def forgotten(now: datetime) -> Iterator[Due]:
+def list_abandoned_sessions(now: datetime) -> Iterator[Due]:
     """Yield a job for each session that was left open, or whose paper record is overdue."""
     for session in queries.live_since(now - rules.FORGOTTEN):
         if (deadline := _find_deadline(session)) <= now:
@@ -45,7 +45,7 @@ def adjourn(due: Due, now: datetime) -> None:
     actions.adjourn_forgotten(CLOCK_ACTOR, session, now)
 
 
-def unrecalled(now: datetime) -> Iterator[Due]:
+def list_inquorate_sessions(now: datetime) -> Iterator[Due]:
     """Yield a job for each open session that lost its quorum and did not regain it within the recall period."""
     for session in live_queries.without_quorum():
         assert session.quorum_lost_at is not None
@@ -71,7 +71,7 @@ def minutes_deadline(due: Due, now: datetime) -> None:
     session = db.session.get_one(CouncilSession, int(due.key.split(":")[0]))
     minutes = minutes_actions.minutes_of(session)
     require_due(minutes.stood_at is None and minutes.due_at == due.due_at)
-    minutes_actions.deadline(CLOCK_ACTOR, session, now)
+    minutes_actions.handle_missed_deadline(CLOCK_ACTOR, session, now)
 
 
 def overdue(now: datetime) -> Iterator[Due]:
@@ -83,7 +83,7 @@ def overdue(now: datetime) -> Iterator[Due]:
 
 def disclose_overdue(due: Due, now: datetime) -> None:
     """Publish that the session required by the petition named by `due` was not convened in time."""
-    requirement = db.session.get_one(Requirement, int(due.key))
+    requirement = db.session.get_one(Petition, int(due.key))
     require_due(requirement.state == "reached")
     requirement_actions.overdue(CLOCK_ACTOR, requirement, now)
 
@@ -98,7 +98,7 @@ def lapse(due: Due, now: datetime) -> None:
     """Mark the petition for a council session named by `due` as lapsed, because it collected too few signatures in
     time.
     """
-    requirement_actions.lapse(CLOCK_ACTOR, db.session.get_one(Requirement, int(due.key)), now)
+    requirement_actions.lapse(CLOCK_ACTOR, db.session.get_one(Petition, int(due.key)), now)
 
 
 def keys_left(now: datetime) -> Iterator[Due]:
@@ -122,9 +122,14 @@ def destroy_key(due: Due, now: datetime) -> None:
 JOBS = (
     Job("secret_vote.key", keys_left, destroy_key),
     *seat_jobs.JOBS,
-    Job("session.forgotten", forgotten, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
-    Job("session.unrecalled", unrecalled, adjourn_unrecalled, among=CouncilSession.state == "open"),
+    Job("session.forgotten", list_abandoned_sessions, adjourn, among=CouncilSession.state.in_(queries.LIVE)),
+    Job(
+        "session.unrecalled",
+        list_inquorate_sessions,
+        adjourn_unrecalled,
+        among=CouncilSession.state == "open",
+    ),
     Job("minutes.deadline", unsigned, minutes_deadline, among=Minutes.stood_at.is_(None)),
-    Job("requirement.overdue", overdue, disclose_overdue, among=Requirement.state == "reached"),
-    Job("requirement.lapse", unsupported, lapse, among=Requirement.state == "open"),
+    Job("requirement.overdue", overdue, disclose_overdue, among=Petition.state == "reached"),
+    Job("requirement.lapse", unsupported, lapse, among=Petition.state == "open"),
 )

@@ -16,7 +16,7 @@ from micro_projects.deliberation.discussion.hookspecs import Motion
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
 from micro_projects.deliberation.discussion.opinions.actions import facts as opinion_facts
-from micro_projects.deliberation.discussion.opinions.queries import InForce
+from micro_projects.deliberation.discussion.opinions.queries import CurrentOpinions
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import post_notice
@@ -49,7 +49,7 @@ REFUSALS = {
 }
 
 
-def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+def apply_decision(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the outcome `choice` of the council's motion to advance a proposal, and notify its author (P8)."""
     proposal = proposals.by_id(subject_id)
     require(choice in rules.CHOICES, WRONG_STATE)
@@ -79,7 +79,7 @@ def require_may_advance(proposal: Proposal) -> None:
     facts: dict[str, Any] = {}
     if reason == "price":
         cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
-        facts = {"price": opinion_queries.of(proposal).price, "cap": cap}
+        facts = {"price": opinion_queries.get_current_opinions(proposal).price, "cap": cap}
     require(False, REFUSALS[reason], **facts)
 
 
@@ -100,10 +100,10 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
         assert proposal.cycle_id is not None
         of_cycle[proposal.cycle_id, proposal.simplified].append(proposal)
     for rows in of_cycle.values():
-        _post(rows, carried, session, by, now)
+        _post_deliberation_notice(rows, carried, session, by, now)
 
 
-def _post(
+def _post_deliberation_notice(
     rows: Sequence[Proposal], motions: dict[int, Motion], session: IsSubject, by: Actor, now: datetime
 ) -> None:
     """Post the deliberation notice D2 for the proposals that a session decided, with the votes on each."""
@@ -122,14 +122,14 @@ def _post(
         now,
         facts={
             "session": session.code,
-            "proposals": [facts[proposal.id] | _vote(motions[proposal.id]) for proposal in rows],
+            "proposals": [facts[proposal.id] | _build_vote_facts(motions[proposal.id]) for proposal in rows],
         },
-        supersedes=_before(rows),
+        supersedes=_find_superseded_notice(rows),
         simplified=rows[0].simplified,
     )
 
 
-def _before(rows: Sequence[Proposal]) -> Any:
+def _find_superseded_notice(rows: Sequence[Proposal]) -> Any:
     """Return the earlier public notice of deliberation (D2) that a new one for the proposals `rows` supersedes;
     None if there is none or `rows` has more than one proposal.
     """
@@ -137,7 +137,7 @@ def _before(rows: Sequence[Proposal]) -> Any:
     return older[0] if older else None
 
 
-def _vote(motion: Motion) -> dict[str, Any]:
+def _build_vote_facts(motion: Motion) -> dict[str, Any]:
     """Return the council's vote counts as notice facts; empty if the proposal advanced without a vote."""
     if motion.choice == "to_residents":
         return {}
@@ -150,11 +150,14 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     """
     versions = proposals.versions(ids)
     current_opinions = opinion_queries.in_force(ids)
-    opinions = _opinions(current_opinions)
+    opinions = _build_opinion_facts(current_opinions)
     rows = proposals.by_ids(list(ids))
     conditions = condition_queries.load_conditions(rows)
     withheld = {place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in rows}}
-    counts, comments = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
+    counts, comments = (
+        comment_queries.arguments(ids),
+        comment_queries.list_latest_visible(ids, COMMENTS_SHOWN),
+    )
     cards = (
         discussion_hooks.get_argument_cards(ids)
         if discussion_hooks.get_argument_cards.is_implemented()
@@ -173,7 +176,7 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
                 versions[proposal.id], withheld[proposal.place_id].get(proposal.author_id, ())
             ),
             "text_hash": versions[proposal.id].text_hash.hex(),
-            "price": _price(current_opinions.get(proposal.id)),
+            "price": _get_price_fen(current_opinions.get(proposal.id)),
             "opinions": opinions.get(proposal.id, []),
             "conditions": [condition.facts() for condition in conditions[proposal.id]],
             "arguments": counts[proposal.id],
@@ -183,13 +186,13 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
                 if clean_line(text) not in on_card.get(proposal.id, ())  # do not repeat the argument card
                 if not any(passage in clean_line(text) for passage in hidden.get(proposal.id, ()))
             ],
-            **_card(cards.get(proposal.id)),
+            **_build_card_facts(cards.get(proposal.id)),
         }
         for proposal in rows
     }
 
 
-def _card(card: Any) -> dict[str, Any]:
+def _build_card_facts(card: Any) -> dict[str, Any]:
     """Return a proposal's argument card as notice facts; empty if it has no arguments."""
     if card is None or not (card.for_ or card.against):
         return {}
@@ -218,7 +221,7 @@ def _card(card: Any) -> dict[str, Any]:
     }
 
 
-def _opinions(by_proposal: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
+def _build_opinion_facts(by_proposal: dict[int, CurrentOpinions]) -> dict[int, list[dict[str, object]]]:
     """Return each proposal's current professional opinions, with their line items and documents, as data for a
     public notice, keyed by proposal id. Runs two queries.
     """
@@ -234,6 +237,6 @@ def _opinions(by_proposal: dict[int, InForce]) -> dict[int, list[dict[str, objec
     }
 
 
-def _price(opinion: Any) -> int | None:
+def _get_price_fen(opinion: Any) -> int | None:
     """Return the opinion's price in fen, or None if there is no opinion or price."""
     return opinion.price.fen if opinion is not None and opinion.price is not None else None

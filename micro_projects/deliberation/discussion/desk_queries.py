@@ -19,7 +19,7 @@ from micro_projects.deliberation.discussion.questions.rules import days_late
 from micro_projects.deliberation.discussion.visits import queries as visit_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.models import Proposal
 
@@ -33,19 +33,19 @@ REPORT = N_("写踏勘情况：%(title)s")
 REPORT_LATE = N_("写踏勘情况，逾期%(days)d天：%(title)s")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's discussion tasks: answers, visit reports, opinions, the agenda opinion and merge offers."""
     if actor.person_id is None:
         return []
-    items = _questions(actor, now) + _visits(actor, now)
+    items = _list_question_tasks(actor, now) + _list_visit_tasks(actor, now)
     if actor.roles & {"officer", "moderator", "counsel"}:
-        items += _opinions(actor, now)
+        items += _list_opinion_tasks(actor, now)
     if "committee" in actor.roles:
-        items += _agendas(actor, now)
-    return items + (_merges(actor) if actor.rolls else [])
+        items += _list_agenda_tasks(actor, now)
+    return items + (_list_merge_tasks(actor) if actor.rolls else [])
 
 
-def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
+def _list_question_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's tasks for questions they must answer."""
     items = []
     for question, title in question_queries.owed_by(actor, MOST):
@@ -53,12 +53,12 @@ def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
         facts = {"title": title} | ({"days": late} if late else {})
         msgid = ANSWER_LATE if late else ANSWER
         items.append(
-            DeskItem(msgid, "deliberation.answer", {"token": question.token}, question.answer_by, facts)
+            TaskItem(msgid, "deliberation.answer", {"token": question.token}, question.answer_by, facts)
         )
     return items
 
 
-def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
+def _list_visit_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's tasks for site visits that still need a report."""
     items = []
     for visit, title in visit_queries.owed_by(actor, now, MOST):
@@ -66,14 +66,14 @@ def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
         facts = {"title": title} | ({"days": late} if late else {})
         msgid = REPORT_LATE if late else REPORT
         items.append(
-            DeskItem(
+            TaskItem(
                 msgid, "deliberation.reporting_visit", {"token": visit.token}, visit.report_due_at, facts
             )
         )
     return items
 
 
-def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
+def _list_opinion_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's tasks to give a professional opinion, or to commission a quotation when one is overdue."""
     working_days = calendar()
     items = []
@@ -87,12 +87,12 @@ def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
         elif "opinion" in lacking and until <= now and actor.holds(frozenset({"moderator"}), proposal.path):
             items.append((QUOTE, "deliberation.quotation", proposal, until))
     return [
-        DeskItem(msgid, endpoint, {"code": subject.code}, until, {"title": subject.title})
+        TaskItem(msgid, endpoint, {"code": subject.code}, until, {"title": subject.title})
         for msgid, endpoint, subject, until in items
     ]
 
 
-def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
+def _list_agenda_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's tasks to give the committee's opinion on a cycle's agenda before its deadline."""
     in_own_areas = in_or_below(SubjectRow.path, actor.paths("committee"))
     items = []
@@ -104,12 +104,12 @@ def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
             cycle = cycles.by_id(cycle_id)
             url_args = cycle.url_args
             items.append(
-                DeskItem(AGENDA, "deliberation.agenda_opinion", url_args, until, {"cycle": cycle.code})
+                TaskItem(AGENDA, "deliberation.agenda_opinion", url_args, until, {"cycle": cycle.code})
             )
     return items
 
 
-def _merges(actor: Actor) -> list[DeskItem]:
+def _list_merge_tasks(actor: Actor) -> list[TaskItem]:
     """Return the actor's tasks for merge offers awaiting their answer."""
     query = (
         select(Merge.token, Merge.due_at, Proposal.title)
@@ -124,6 +124,6 @@ def _merges(actor: Actor) -> list[DeskItem]:
         .limit(MOST)
     )
     return [
-        DeskItem(MERGE, "deliberation.merge", {"token": token}, until, {"title": title})
+        TaskItem(MERGE, "deliberation.merge", {"token": token}, until, {"title": title})
         for token, until, title in db.session.execute(query)
     ]

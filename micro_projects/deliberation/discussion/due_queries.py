@@ -6,7 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import Select, exists, func, or_, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion.models import AgendaOpinion, Merge, MergePart
@@ -50,11 +50,11 @@ def select_without_agenda_opinion() -> Select[int, datetime]:
     noted = select(AgendaOpinion.cycle_id)
     disclosed = exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     return (
-        select(Cycle.id, func.min(JournalEntry.at))
-        .select_from(JournalEntry)
-        .join(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
+        select(Cycle.id, func.min(AuditEntry.at))
+        .select_from(AuditEntry)
+        .join(SubjectRow, SubjectRow.id == AuditEntry.subject_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .where(JournalEntry.act == "proposal.begin", Cycle.state == "open", Cycle.id.not_in(noted))
+        .where(AuditEntry.act == "proposal.begin", Cycle.state == "open", Cycle.id.not_in(noted))
         .where(disclosed)
         .group_by(Cycle.id)
     )

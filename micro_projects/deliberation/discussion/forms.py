@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import StringField, SubmitField, TextAreaField
 
 from micro_projects.deliberation.discussion import rules
-from micro_projects.proposals.proposal.forms import WordsForm
+from micro_projects.proposals.proposal.forms import ProposalTextForm
 from micro_projects.web.forms import Form, at_most, capitals, required
 
 
@@ -20,13 +20,13 @@ class AgendaForm(Form):
     )
 
 
-class AmendForm(WordsForm):
+class AmendForm(ProposalTextForm):
     """Form for a new version of a proposal's text."""
 
     go_on = SubmitField(_l("公布新版本"))
 
 
-class MergeForm(WordsForm):
+class MergeForm(ProposalTextForm):
     """Form for a merge offer: the joint text and the codes of the other proposals."""
 
     others = StringField(

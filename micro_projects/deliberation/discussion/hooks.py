@@ -19,7 +19,7 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import hookspecs as proposal_hooks
-from micro_projects.proposals.conditions.rules import Standing
+from micro_projects.proposals.conditions.rules import ConditionRecord
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import hookspecs as web_hooks
@@ -52,7 +52,9 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
     ids = [proposal.id for proposal in earliest]
     opinions, versions = opinion_queries.in_force(ids), proposals.versions(ids)
     ready = [
-        opinion_queries.Due(proposal, proposals.cycle_of(proposal), assessed, versions[proposal.id].text_hash)
+        opinion_queries.ReadyProposal(
+            proposal, proposals.cycle_of(proposal), assessed, versions[proposal.id].text_hash
+        )
         for proposal in earliest
         if proposal.id in opinions and (assessed := opinions[proposal.id].assessed)
     ]
@@ -60,7 +62,7 @@ def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaD
 
 
 def _draft_motions(
-    assessed: Sequence[opinion_queries.Due], earliest: Mapping[Proposal, datetime | None]
+    assessed: Sequence[opinion_queries.ReadyProposal], earliest: Mapping[Proposal, datetime | None]
 ) -> list[AgendaDue]:
     """Build the motion to advance each assessed proposal whose price is within its cap."""
     items = []
@@ -85,13 +87,13 @@ def _draft_motions(
 
 def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the council's decision on advancing a proposal (P8)."""
-    council_actions.decided(subject_id, choice, by, now)
+    council_actions.apply_decision(subject_id, choice, by, now)
 
 
-def legality(ids: Sequence[int]) -> dict[int, Standing]:
+def legality(ids: Sequence[int]) -> dict[int, ConditionRecord]:
     """Return the latest legality opinion of each proposal that has one, as a ballot condition keyed by id (P10)."""
     return {
-        proposal_id: Standing("legality", row.version, row.favourable, row.given_by_told, row.at)
+        proposal_id: ConditionRecord("legality", row.version, row.favourable, row.given_by_told, row.at)
         for proposal_id, row in opinion_queries.newest_legality(ids).items()
     }
 
@@ -108,16 +110,18 @@ BINDINGS = (
     proposal_hooks.draft_upcoming_motions.bind("proposal.advance", draft_upcoming),
     proposal_hooks.assess_screened_proposal.bind(review_actions.assess_screened),
     proposal_hooks.get_deliberation_facts.bind(council_actions.disclosed_facts),
-    conduct_hooks.get_contributions.bind("comment", comment_queries.said),
+    conduct_hooks.get_contributions.bind("comment", comment_queries.get_contribution_texts),
     conduct_hooks.list_contribution_versions.bind("comment", comment_queries.editions),
-    conduct_hooks.get_contributions.bind("question", question_queries.said),
-    file_hooks.select_sole_file_reader.bind("comment", partial(photo_queries.only_for, "comment")),
-    file_hooks.select_sole_file_reader.bind("question", partial(photo_queries.only_for, "question")),
+    conduct_hooks.get_contributions.bind("question", question_queries.get_contribution_texts),
+    file_hooks.select_sole_file_reader.bind("comment", partial(photo_queries.select_sole_reader, "comment")),
+    file_hooks.select_sole_file_reader.bind(
+        "question", partial(photo_queries.select_sole_reader, "question")
+    ),
     file_hooks.check_file_owner.bind("comment", photo_queries.is_authors),
-    conduct_hooks.get_contribution_photo.bind("comment", partial(photo_queries.of, "comment")),
-    conduct_hooks.get_contribution_photo.bind("question", partial(photo_queries.of, "question")),
-    web_hooks.list_desk_items.bind("deliberation", desk_queries.desk),
+    conduct_hooks.get_contribution_photo.bind("comment", partial(photo_queries.find_photo, "comment")),
+    conduct_hooks.get_contribution_photo.bind("question", partial(photo_queries.find_photo, "question")),
+    web_hooks.list_desk_items.bind("deliberation", desk_queries.list_tasks),
     discussion_hooks.minutes_finalized.bind(council_actions.post_d2),
-    proposal_hooks.render_proposal_sections.bind(part.part),
+    proposal_hooks.render_proposal_sections.bind(part.render_section),
     proposal_hooks.collect_proposal_costs.bind(price),
 )

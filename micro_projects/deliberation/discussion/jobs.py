@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.journal.waiting import NOW, any_of
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.queries import calendar
@@ -42,9 +42,9 @@ def note_opinion(due: Due, now: datetime) -> None:
     """Publish that the professional opinion on a proposal named by `due` is overdue, if it is still missing."""
     proposal = proposals.by_id(int(due.key.partition(":")[0]))
     kind = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
-    opinions = opinion_queries.of(proposal)
+    opinions = opinion_queries.get_current_opinions(proposal)
     require_due("legality" not in opinions.of if kind == "legality" else opinions.assessed is None)
-    require_due(proposal.state == "deliberating" and opinion_queries.until(proposal) <= now)
+    require_due(proposal.state == "deliberating" and opinion_queries.get_deadline(proposal) <= now)
     opinion_actions.note_overdue(CLOCK_ACTOR, proposal, kind, due.due_at, now)
 
 
@@ -81,7 +81,7 @@ JOBS = (
         note_silence,
         among=any_of(
             due_queries.select_without_agenda_opinion().where(
-                JournalEntry.at <= NOW - timedelta(days=rules.AGENDA_DAYS)
+                AuditEntry.at <= NOW - timedelta(days=rules.AGENDA_DAYS)
             )
         ),
     ),

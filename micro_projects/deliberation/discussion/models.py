@@ -65,7 +65,7 @@ add_check_trigger("merge_part_once", "merge_part", when="UPDATE", sqlite_if="OLD
 
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText  # noqa: E402, F401
 from micro_projects.deliberation.discussion.opinions.models import Opinion  # noqa: E402, F401
-from micro_projects.deliberation.discussion.photos.models import SaidPhoto  # noqa: E402, F401
+from micro_projects.deliberation.discussion.photos.models import ContributionPhoto  # noqa: E402, F401
 from micro_projects.deliberation.discussion.questions.models import Answer, Question  # noqa: E402, F401
 from micro_projects.deliberation.discussion.visits.models import (  # noqa: E402, F401
     SiteVisit,

@@ -51,7 +51,7 @@ def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: date
     )
 
 
-def asked(
+def send_about_question(
     people: Iterable[int | None], msgid: str, proposal: Proposal, question: Question, now: datetime
 ) -> None:
     """Send the notification `msgid` about a question, linking to the answer form if an answer is owed."""

@@ -26,7 +26,7 @@ from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.rows import Row
-from micro_projects.proposals.conditions.rules import Line, Standing
+from micro_projects.proposals.conditions.rules import ConditionRecord, ConditionStatus
 from micro_projects.proposals.proposal.models import Proposal
 
 
@@ -55,7 +55,7 @@ class Visits(NamedTuple):
     """Deadline of the earliest outstanding visit report."""
 
 
-class Said(NamedTuple):
+class OpinionSummary(NamedTuple):
     """Summary of the latest opinion of one kind, on any version."""
 
     version: int
@@ -66,12 +66,12 @@ class Said(NamedTuple):
 
 
 @unpacks_until("visits")
-class Glance(NamedTuple):
+class DiscussionOverview(NamedTuple):
     """Summary of a proposal's discussion, opinions, ballot conditions and site visits."""
 
     said: Summary
-    opinions: dict[str, Said]
-    lines: list[Line]
+    opinions: dict[str, OpinionSummary]
+    lines: list[ConditionStatus]
     """The proposal's ballot conditions and their status."""
     first_d2: datetime | None
     visits: Visits = Visits()
@@ -79,31 +79,33 @@ class Glance(NamedTuple):
     """Id of the current version of the working-day calendar."""
 
 
-def glance(proposal: Proposal, now: datetime) -> Glance:
+def load_overview(proposal: Proposal, now: datetime) -> DiscussionOverview:
     """Load the summary of a proposal's discussion, opinions, ballot conditions and site visits in one query."""
     assert proposal.cycle_id is not None
     summary, opinions, conditions, first_notice_at = Summary(0, 0, 0, None), {}, {}, None
     visits, calendar = Visits(), 0
-    for row in (Row(*values) for values in db.session.execute(*_glance(now, proposal.id, proposal.cycle_id))):
+    for row in (
+        Row(*values) for values in db.session.execute(*_select_overview(now, proposal.id, proposal.cycle_id))
+    ):
         row_type, _, kind = row.kind.partition("/")
         if row_type == "said":
             summary = Summary(*(row.version, row.score, row.worst, row.note or None), row.amount, row.at)
         elif row_type == "opinion":
             assert row.at is not None
             price = Money(row.amount) if row.amount != condition_rows.NONE else None
-            opinions[kind] = Said(row.version, bool(row.good), row.who, row.at, price)
+            opinions[kind] = OpinionSummary(row.version, bool(row.good), row.who, row.at, price)
             if kind == "legality":
-                conditions[kind] = Standing(kind, row.version, bool(row.good), row.who, row.at)
+                conditions[kind] = ConditionRecord(kind, row.version, bool(row.good), row.who, row.at)
         elif row_type == "D2":
             first_notice_at, calendar = row.at, row.version
         elif row_type == "visit":
             visits = visits._replace(**({"reported": row.version} if kind == "reported" else {kind: row.at}))
         else:
-            conditions[row_type] = condition_rows.standing(row)
-    return Glance(
+            conditions[row_type] = condition_rows.to_condition_record(row)
+    return DiscussionOverview(
         summary,
         opinions,
-        condition_rules.lines(conditions, proposal.version),
+        condition_rules.list_statuses(conditions, proposal.version),
         first_notice_at,
         visits,
         calendar,
@@ -111,22 +113,22 @@ def glance(proposal: Proposal, now: datetime) -> Glance:
 
 
 @built_once
-def _glance(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
+def _select_overview(now: datetime, proposal_id: int, cycle_id: int) -> Executable:
     """Build one union query for the summary on a proposal's page: discussion counts, professional opinions, ballot
     conditions, the date of the deliberation notice and site visits.
     """
     ids = [proposal_id]
     return union_all(
-        _summary(proposal_id),
-        _opinions(proposal_id),
+        _select_summary(proposal_id),
+        _select_latest_opinions(proposal_id),
         condition_rows.risks(ids),
         condition_rows.promises(ids),
-        _first_d2(proposal_id, cycle_id),
-        *_visits(proposal_id, now),
+        _select_first_d2(proposal_id, cycle_id),
+        *_select_visit_summaries(proposal_id, now),
     )
 
 
-def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
+def _select_summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a proposal's numbers of comments, questions, unanswered questions and hidden posts, its
     next answer deadline and any open merge offer, as one row of the proposal page's union query.
     """
@@ -165,7 +167,7 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     ).where(Proposal.id == proposal_id)
 
 
-def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
+def _select_latest_opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a proposal's latest professional opinion of each kind, as rows of the proposal page's
     union query.
     """
@@ -195,7 +197,7 @@ def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     return select(*row).where(Opinion.id.in_(newest.group_by(Opinion.proposal_id)))
 
 
-def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
+def _select_first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the time of the standard procedure's first deliberation notice (D2) and the latest
     working-day calendar version, as one row of the proposal page's union query.
     """
@@ -205,7 +207,7 @@ def _first_d2(proposal_id: int, cycle_id: int) -> Select[*tuple[Any, ...]]:
     return select(*row).where(Notice.cycle_id == cycle_id, Notice.kind == "D2", ~Notice.simplified)
 
 
-def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
+def _select_visit_summaries(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
     """Build four queries on a proposal's site visits for the proposal page's union query: the number reported, the
     next start, the oldest unreported start and the earliest report deadline.
     """

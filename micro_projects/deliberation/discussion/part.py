@@ -23,7 +23,7 @@ _URGENT = ("urgent", "ratified", "not_ratified")
 _WITH_CONDITIONS = (*condition_rules.OPEN, "on_ballot")
 
 
-def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
+def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Render the discussion section of a proposal's page; empty for a draft or an urgent project."""
     if not proposal.is_public or proposal.state in _URGENT:
         return Markup("")
@@ -33,7 +33,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
         actor.person_id == proposal.author_id or is_worker(actor, proposal.path)
     )
     is_deliberating = rules.may_speak(proposal.state)
-    overview, cycle = page_queries.glance(proposal, now), proposals.cycle_of(proposal)
+    overview, cycle = page_queries.load_overview(proposal, now), proposals.cycle_of(proposal)
     has_activity = overview.opinions or any(overview.said) or any(overview.visits)
     if proposal.state == "withdrawn" and not has_activity:
         return Markup("")
@@ -72,7 +72,10 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
 
 def _render_comments(proposal: Proposal, now: datetime) -> Markup:
     """Render the link to a proposal's comments; empty if there are none and none can be added."""
-    comments, commenting = page_queries.glance(proposal, now).said.comments, rules.may_comment(proposal.state)
+    comments, commenting = (
+        page_queries.load_overview(proposal, now).said.comments,
+        rules.may_comment(proposal.state),
+    )
     if not (comments or commenting):
         return Markup("")
     return Markup(  # nosec B704 - a template of ours, escaped there

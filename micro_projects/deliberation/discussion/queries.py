@@ -7,7 +7,7 @@ from datetime import datetime
 
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.db.expressions import inline_literal
 from micro_projects.deliberation.discussion import rules
@@ -72,8 +72,8 @@ def agenda_opinion(cycle_id: int) -> AgendaOpinion | None:
 def agenda_since(cycle_id: int) -> datetime | None:
     """Return when the cycle's first proposal entered discussion, or None if none has."""
     query = (
-        select(func.min(JournalEntry.at))
-        .join(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
-        .where(SubjectRow.cycle_id == cycle_id, JournalEntry.act == "proposal.begin")
+        select(func.min(AuditEntry.at))
+        .join(SubjectRow, SubjectRow.id == AuditEntry.subject_id)
+        .where(SubjectRow.cycle_id == cycle_id, AuditEntry.act == "proposal.begin")
     )
     return db.session.scalar(query)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.discussion import rules
-from micro_projects.disclosure.log.disclosing import About
+from micro_projects.disclosure.log.disclosing import DisclosureSubject
 from micro_projects.kernel import pii
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -25,7 +25,7 @@ def clean_contribution(words: str, most: int) -> str:
     return words
 
 
-def speaker_of(by: Actor, about: About, entry: RollEntry | None) -> int:
+def get_author_id(by: Actor, about: DisclosureSubject, entry: RollEntry | None) -> int:
     """Return the person id to credit with a post: `by`, or the resident of roll `entry` whom a community worker
     assists.
 
@@ -40,6 +40,6 @@ def speaker_of(by: Actor, about: About, entry: RollEntry | None) -> int:
     return entry.person_id
 
 
-def other(by: Actor, person: int) -> int | None:
+def get_on_behalf_of(by: Actor, person: int) -> int | None:
     """Return `person` if `by` acts on their behalf, else None; used as `on_behalf_of` in the audit trail."""
     return None if by.person_id == person else person

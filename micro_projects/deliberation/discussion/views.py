@@ -23,7 +23,7 @@ from micro_projects.web.preview import publish
 @allow("deliberation.read")
 def agenda_opinion(place: str, year: Slug) -> Any:
     """Show the committee's opinion on a cycle's agenda, or its form while the period is open."""
-    return _agenda_page(place, year, AgendaForm())
+    return _render_agenda_page(place, year, AgendaForm())
 
 
 @bp.post("/c/<place>/<cycle:year>/agenda-opinion")
@@ -34,13 +34,13 @@ def agenda_opinion_post(place: str, year: Slug) -> Any:
     return handle_form(
         form,
         lambda at: actions.opine_on_agenda(get_actor(), cycle, form.text.data, at),
-        lambda refused: _agenda_page(place, year, form, format_refusal_lines(refused)),
+        lambda refused: _render_agenda_page(place, year, form, format_refusal_lines(refused)),
         url_for("deliberation.agenda_opinion", place=place, year=year),
         within=publish,
     )
 
 
-def _agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
+def _render_agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> str:
     """Render the committee's opinion on a cycle's agenda, with the form while it can still be given."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     since = queries.agenda_since(cycle.id)

@@ -15,7 +15,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.forums import notifications, queries, refusals, rules, telling
 from micro_projects.deliberation.forums.models import Forum, ForumPart, ForumParticipant
 from micro_projects.disclosure.facts.own_parts import mark_user_text
@@ -69,8 +69,8 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     Raises `Refused` if the notice is too short or the plan is incomplete.
     """
     permit(by, "forum.call", place.id, place.path)
-    ruleset = cycles.pack_of(place.id)
-    _require_whole(plan, now, ruleset)
+    ruleset = cycles.ruleset_of(place.id)
+    _require_valid_plan(plan, now, ruleset)
     proposal = queries.proposal_of(place.id, plan.about) if plan.about else None
     require(proposal is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
     require(proposal is None or proposal.state not in GONE, IS_GONE)
@@ -110,9 +110,9 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
         new_participant(forum, now, name=name, why=reason, by=by, flush=False)
         for name, reason in plan.invited
     ]
-    journal.move_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
+    journal.transition_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
     journal.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
-    _tell_called(forum, plan, now)
+    _announce_forum(forum, plan, now)
     return forum
 
 
@@ -122,7 +122,7 @@ def open_cycle_of(about: Proposal | None) -> Cycle | None:
     return own_cycle if own_cycle and own_cycle.state == "open" else None
 
 
-def _require_whole(plan: Plan, now: datetime, ruleset: Pack) -> None:
+def _require_valid_plan(plan: Plan, now: datetime, ruleset: Ruleset) -> None:
     """Raise `Refused` unless the forum plan is complete, consistent and gives enough advance notice."""
     valid_choices = (
         plan.form in rules.FORMS,
@@ -182,17 +182,17 @@ def new_participant(
     return row
 
 
-def _tell_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: bool = False) -> None:
+def _notify_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: bool = False) -> None:
     """Notify the people interested in the proposal that the forum is about, if there is one."""
     if forum.about_id is not None and journal_hooks.find_interested_people.is_implemented("proposal"):
         authors = sorted(journal_hooks.find_interested_people("proposal", forum.about_id))
         inbox.send_notification(authors, message, url(forum), now, at_once=at_once)
 
 
-def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
+def _announce_forum(forum: Forum, plan: Plan, now: datetime) -> None:
     """Announce a new forum in the public log and notify those interested in its proposal."""
     starts = {"moment": forum.starts_at.isoformat()}
-    _tell_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
+    _notify_authors(forum, Sentence(notifications.ABOUT_YOURS, {"at": starts, "venue": forum.venue}), now)
     facts: dict[str, Any] = {
         "about": plan.about or None,
         "balanced_by": forum.dimensions.split(),
@@ -207,7 +207,7 @@ def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
         "starts_at": forum.starts_at.isoformat(),
         "topic": forum.topic,
         "venue": forum.venue,
-        **telling.called(plan.parts, plan.invited),
+        **telling.build_announcement_facts(plan.parts, plan.invited),
     }
     sentence = Sentence(CALLED, {"forum": forum.code, "at": starts, "venue": forum.venue})
     disclose_of(forum, "forum.called", sentence, now, facts)
@@ -218,10 +218,10 @@ def cancel(by: Actor, forum: Forum, reason: str, now: datetime) -> None:
     permit(by, "forum.cancel", forum.place_id, forum.path)
     require(reason, refusals.EMPTY_WHY)
     require(now < forum.starts_at, refusals.STARTED)
-    _end(by, forum, "cancel", reason, now)
+    _cancel_forum(by, forum, "cancel", reason, now)
 
 
-def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
+def _cancel_forum(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
     journal.apply_transition(forum, rules.FORUM, act, by=by, at=now)
@@ -229,7 +229,7 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     tell_participants(
         forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=is_upcoming
     )
-    _tell_authors(
+    _notify_authors(
         forum,
         build_message(notifications.YOURS_CANCELLED, reason=reason, instead=True),
         now,
@@ -253,15 +253,15 @@ def hold(by: Actor, forum: Forum, now: datetime) -> None:
     """Conclude an open forum, publish the points raised and start the deadline for feedback."""
     permit(by, "forum.hold", forum.place_id, forum.path)
     require(forum.state == "open", refusals.NOT_OPEN)
-    _over(by, forum, now)
+    _conclude_forum(by, forum, now)
 
 
-def _over(by: Actor, forum: Forum, now: datetime) -> None:
+def _conclude_forum(by: Actor, forum: Forum, now: datetime) -> None:
     """Mark a forum as held, set the feedback deadline, notify the responsible role and publish the points raised."""
     until = places.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
     journal.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
-    attendee_count = queries.came(queries.participants(forum.id))
+    attendee_count = queries.count_attendees(queries.participants(forum.id))
     points = queries.points(forum.id)
     responsible = people.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
@@ -279,19 +279,19 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
             "came": attendee_count,
             "due_at": until.isoformat(),
             "forum": forum.code,
-            "points_made": telling.made(points),
+            "points_made": telling.build_point_facts(points),
             "responsible": forum.responsible,
         },
     )
 
 
-def forgotten(by: Actor, forum: Forum, now: datetime) -> None:
+def end_abandoned(by: Actor, forum: Forum, now: datetime) -> None:
     """Conclude a forum left open, or mark one never opened as not held; run by the scheduler a day after its start."""
     permit(by, "forum.forgotten", forum.place_id, forum.path)
     if forum.state == "open":
-        _over(by, forum, now)
+        _conclude_forum(by, forum, now)
     else:
-        _end(by, forum, "lapse", NOT_HELD, now)
+        _cancel_forum(by, forum, "lapse", NOT_HELD, now)
 
 
 def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:

@@ -15,7 +15,7 @@ from micro_projects.kernel.check_result import Finding
 CHECK = "forums"
 
 
-def answered_whole() -> Iterator[Finding]:
+def check_feedback_complete() -> Iterator[Finding]:
     """Yield a finding for each forum marked as answered that has a point without feedback."""
     has_unanswered = exists().where(ForumPoint.forum_id == Forum.id, ForumPoint.outcome.is_(None))
     query = select(SubjectRow.code).join(Forum, Forum.id == SubjectRow.id)
@@ -23,7 +23,7 @@ def answered_whole() -> Iterator[Finding]:
         yield Finding(CHECK, f"forum {code} is answered, but not each of its points")
 
 
-def places_kept() -> Iterator[Finding]:
+def check_capacity() -> Iterator[Finding]:
     """Yield a finding for each forum with more participants than places."""
     counts = (
         select(ForumParticipant.forum_id, func.count().label("n"))
@@ -41,11 +41,11 @@ def places_kept() -> Iterator[Finding]:
         yield Finding(CHECK, f"forum {code}: more take part than it has places")
 
 
-def drawn_by_lot() -> Iterator[Finding]:
+def check_draw_results() -> Iterator[Finding]:
     """Repeat each forum's random draw and yield a finding if the people first invited differ from its result."""
     query = select(Forum, SubjectRow.code).join(SubjectRow, SubjectRow.id == Forum.id)
     for forum, code in db.session.execute(query.where(Forum.drawn_at.is_not(None))):
-        order = [drawn_code for drawn_code, _ in queries.lot_order(forum.lot_id or 0)]
+        order = [drawn_code for drawn_code, _ in queries.list_draw_order(forum.lot_id or 0)]
         cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
@@ -58,4 +58,4 @@ def drawn_by_lot() -> Iterator[Finding]:
             yield Finding(CHECK, f"forum {code}: others were asked than the lot drew")
 
 
-CHECKS = (answered_whole, places_kept, drawn_by_lot)
+CHECKS = (check_feedback_complete, check_capacity, check_draw_results)

@@ -18,7 +18,7 @@ from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.deliberation.forums.models import Forum, ForumCell, ForumParticipant
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.drawing import Members
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -34,7 +34,7 @@ NOBODY_LEFT = N_("协商会%(forum)s有一位抽中的人不参加，没有合�
 
 
 @dataclass(frozen=True, slots=True)
-class Frozen:
+class RollSnapshot:
     """Snapshot of the roll as pseudonymous codes assigned to strata (cells), with the facts to publish."""
 
     since: int
@@ -45,7 +45,7 @@ class Frozen:
     facts: Mapping[str, Any]
 
 
-def frozen(forum: Forum) -> Frozen:
+def snapshot_roll(forum: Forum) -> RollSnapshot:
     """Snapshot the roll for a forum's draw, giving each resident a code and a stratum.
 
     Slow for a large roll, so call it before taking the write lock.
@@ -57,21 +57,23 @@ def frozen(forum: Forum) -> Frozen:
     )
     by_person = {resident.person_id: resident for resident in people}
     codes = Population.of(by_person)
-    cells = draw_rules.merged({code: _cell(by_person[person], dimensions) for code, person in codes.items()})
+    cells = draw_rules.merge_small_strata(
+        {code: _get_stratum(by_person[person], dimensions) for code, person in codes.items()}
+    )
     facts: dict[str, Any] = {}
     if cells:
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         facts = {
-            "cells": _shown(cells, dimensions),
+            "cells": _build_strata_facts(cells, dimensions),
             "population": codes.hash.hex(),
             "quotas": [quota_facts(quota) for quota in limits],
         }
-    return Frozen(since, codes, cells, facts)
+    return RollSnapshot(since, codes, cells, facts)
 
 
 def prepare(
-    by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime, ahead: Frozen | None = None
-) -> Lot:
+    by: Actor, forum: Forum, source: str, due_at: datetime, now: datetime, ahead: RollSnapshot | None = None
+) -> RandomDraw:
     """Set up and return the random draw of a forum's participants: publish its strata and quotas, and where
     (`source`) and when (`due_at`) its public seed number will appear.
 
@@ -80,7 +82,7 @@ def prepare(
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
     require(now < due_at < forum.starts_at, refusals.NUMBER_PAST)
-    snapshot = ahead if ahead is not None and seen.same(ahead.since) else frozen(forum)
+    snapshot = ahead if ahead is not None and seen.is_unchanged(ahead.since) else snapshot_roll(forum)
     require(
         len(snapshot.codes) >= max(forum.places, draw_rules.SMALLEST_CELL),
         refusals.TOO_FEW,
@@ -116,13 +118,13 @@ def prepare(
     return draw
 
 
-def _cell(resident: queries.Listed, dimensions: Sequence[str]) -> Cell:
+def _get_stratum(resident: queries.DrawCandidate, dimensions: Sequence[str]) -> Cell:
     """Return a candidate's stratum: their category in each of the dimensions (grid, age, sex)."""
     categories = {"grid": resident.grid, "age": resident.age_band, "sex": resident.sex}
     return tuple(categories[dimension] or draw_rules.UNKNOWN for dimension in dimensions)
 
 
-def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
+def _build_strata_facts(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
     """Return the strata of a forum's random draw, each with its categories and its residents' sorted pseudonymous
     codes, for the public log.
     """
@@ -144,7 +146,7 @@ def quota_facts(quota: Quota) -> dict[str, Any]:
     }
 
 
-def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
+def invite_drawn_residents(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
     """Handle a completed random draw: pick the forum's participants within the quotas, invite them and publish the
     result.
     """
@@ -154,7 +156,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     order = (
         member_ids.codes
         if isinstance(member_ids, Members)
-        else [drawn_code for drawn_code, _ in queries.lot_order(lot.id)]
+        else [drawn_code for drawn_code, _ in queries.list_draw_order(lot.id)]
     )
     cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
     limits = draw_rules.quotas(cells, dimensions, forum.places)
@@ -172,7 +174,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     inbox.send_notification(
         [people[code] for code in picked.chosen], message, actions.url(forum), now, at_once=late
     )
-    _pass_on(forum, [*people.values()], until, now)
+    _ask_workers_to_contact(forum, [*people.values()], until, now)
     actions.disclose_of(
         forum,
         "forum.drawn",
@@ -207,7 +209,7 @@ def lineup(forum: Forum) -> Lineup | None:
         return None
     cells = queries.cells(forum.id)
     limits = draw_rules.quotas(cells, forum.dimensions.split(), forum.places)
-    return Lineup(queries.lot_codes(forum.lot_id), cells, limits)
+    return Lineup(queries.list_drawn_codes(forum.lot_id), cells, limits)
 
 
 def replace(
@@ -221,7 +223,7 @@ def replace(
     fixed = ahead or lineup(forum)
     assert forum.lot_id is not None
     assert fixed is not None
-    rows = queries.asked(forum.id)
+    rows = queries.list_invitees(forum.id)
     remaining_codes = [row.code for row in rows if row.state != "out"]
     invited_codes = [row.code for row in rows]
     dimensions = forum.dimensions.split()
@@ -235,7 +237,7 @@ def replace(
         inbox.send_notification(
             [person], build_message(notifications.DRAWN, until=until), actions.url(forum), now
         )
-        _pass_on(forum, [person], until, now)
+        _ask_workers_to_contact(forum, [person], until, now)
     actions.disclose_of(
         forum,
         "forum.replaced",
@@ -245,12 +247,12 @@ def replace(
     )
 
 
-def _pass_on(forum: Forum, person_ids: Sequence[int], until: datetime, now: datetime) -> None:
+def _ask_workers_to_contact(forum: Forum, person_ids: Sequence[int], until: datetime, now: datetime) -> None:
     """Ask community workers to contact invitees whom notifications cannot reach, if there is still time to reply."""
     if now < until and (unreached := passing_on.unreached(person_ids, forum.place_id)):
         numbers = [
             str(number)
-            for number, invitee in enumerate(queries.asked(forum.id), 1)
+            for number, invitee in enumerate(queries.list_invitees(forum.id), 1)
             if invitee.person_id in unreached
         ]
         message = build_message(

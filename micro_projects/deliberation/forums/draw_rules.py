@@ -29,14 +29,14 @@ class Quota(NamedTuple):
     most: int
 
 
-class Picked(NamedTuple):
+class Selection(NamedTuple):
     """The selected codes in draw order, and the quotas whose minimum was not reached."""
 
     chosen: tuple[str, ...]
     unmet: tuple[Quota, ...]
 
 
-def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
+def merge_small_strata(cells: Mapping[str, Cell]) -> dict[str, Cell]:
     """Merge the small strata of a random draw so that none has under five people (unless the total does), and
     return each candidate code's resulting stratum.
 
@@ -87,7 +87,7 @@ def pick(
     dimensions: Sequence[str],
     limits: Sequence[Quota],
     seats: int,
-) -> Picked:
+) -> Selection:
     """Select up to `seats` candidates of a stratified random draw; return the chosen codes and any unmet quotas.
 
     Candidates are taken in draw `order` within the quotas' maximums, then others are swapped in to meet the
@@ -100,19 +100,19 @@ def pick(
             break
         if cells[code] in full:
             continue
-        if _fits(code, chosen, cells, dimensions, limits):
+        if _fits_quotas(code, chosen, cells, dimensions, limits):
             chosen.append(code)
         else:
             full.add(cells[code])
     for quota in limits:
         index = dimensions.index(quota.by)
         for code in order:
-            if _count(chosen, cells, index, quota.category) >= quota.least:
+            if _count_in_category(chosen, cells, index, quota.category) >= quota.least:
                 break
             if code not in chosen and cells[code][index] == quota.category:
-                chosen = _with(code, chosen, cells, dimensions, limits, seats)
+                chosen = _add_or_swap_in(code, chosen, cells, dimensions, limits, seats)
                 chosen.sort(key=order.index)
-    return Picked(tuple(chosen), _unmet(chosen, cells, dimensions, limits))
+    return Selection(tuple(chosen), _list_unmet_quotas(chosen, cells, dimensions, limits))
 
 
 def replacement(
@@ -131,11 +131,13 @@ def replacement(
     excluded = set(asked) | set(kept)
     # one sample per cell is enough
     sample_by_cell = {cell: code for code, cell in cells.items() if code not in excluded}
-    fitting = {cell for cell, code in sample_by_cell.items() if _fits(code, kept, cells, dimensions, limits)}
+    fitting = {
+        cell for cell, code in sample_by_cell.items() if _fits_quotas(code, kept, cells, dimensions, limits)
+    }
     short = [
         (dimensions.index(quota.by), quota.category)
         for quota in limits
-        if _count(kept, cells, dimensions.index(quota.by), quota.category) < quota.least
+        if _count_in_category(kept, cells, dimensions.index(quota.by), quota.category) < quota.least
     ]
     needed = {cell for cell in fitting if any(cell[index] == category for index, category in short)}
     first = None
@@ -147,7 +149,7 @@ def replacement(
     return first
 
 
-def _with(
+def _add_or_swap_in(
     code: str,
     chosen: list[str],
     cells: Mapping[str, Cell],
@@ -160,13 +162,13 @@ def _with(
 
     A swap must reduce the total quota shortfall without increasing any single one.
     """
-    if len(chosen) < seats and _fits(code, chosen, cells, dimensions, limits):
+    if len(chosen) < seats and _fits_quotas(code, chosen, cells, dimensions, limits):
         return [*chosen, code]
-    before = _missing(chosen, cells, dimensions, limits)
+    before = _compute_shortfalls(chosen, cells, dimensions, limits)
     for spared in reversed(chosen):
         others = [candidate for candidate in chosen if candidate != spared]
-        if _fits(code, others, cells, dimensions, limits):
-            after = _missing([*others, code], cells, dimensions, limits)
+        if _fits_quotas(code, others, cells, dimensions, limits):
+            after = _compute_shortfalls([*others, code], cells, dimensions, limits)
             if sum(after) < sum(before) and all(
                 new_gap <= old_gap for new_gap, old_gap in zip(after, before, strict=True)
             ):
@@ -174,7 +176,7 @@ def _with(
     return chosen
 
 
-def _fits(
+def _fits_quotas(
     code: str,
     chosen: Sequence[str],
     cells: Mapping[str, Cell],
@@ -185,36 +187,36 @@ def _fits(
     quota's maximum.
     """
     return all(
-        _count(chosen, cells, index, quota.category) < quota.most
+        _count_in_category(chosen, cells, index, quota.category) < quota.most
         for quota in limits
         for index in (dimensions.index(quota.by),)
         if cells[code][index] == quota.category
     )
 
 
-def _count(chosen: Sequence[str], cells: Mapping[str, Cell], index: int, category: str) -> int:
+def _count_in_category(chosen: Sequence[str], cells: Mapping[str, Cell], index: int, category: str) -> int:
     """Count the chosen candidates who are in `category` on the dimension with index `index`."""
     return sum(cells[candidate][index] == category for candidate in chosen)
 
 
-def _unmet(
+def _list_unmet_quotas(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> tuple[Quota, ...]:
     """Return the quotas whose minimum the chosen candidates do not reach."""
     return tuple(
         quota
         for quota in limits
-        if _count(chosen, cells, dimensions.index(quota.by), quota.category) < quota.least
+        if _count_in_category(chosen, cells, dimensions.index(quota.by), quota.category) < quota.least
     )
 
 
-def _missing(
+def _compute_shortfalls(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> list[int]:
     """Return, for each quota of a stratified random draw, how many seats the `chosen` candidates fall short of its
     minimum.
     """
     return [
-        max(0, quota.least - _count(chosen, cells, dimensions.index(quota.by), quota.category))
+        max(0, quota.least - _count_in_category(chosen, cells, dimensions.index(quota.by), quota.category))
         for quota in limits
     ]

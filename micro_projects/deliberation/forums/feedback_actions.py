@@ -23,7 +23,7 @@ OVERDUE = N_("协商会%(forum)s的反馈应在%(until)s前公开，已经逾期
 LONGEST_WHY = 400
 
 
-def note(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetime) -> ForumPoint:
+def record_point(by: Actor, forum: Forum, text: str, voice: str, name: str, now: datetime) -> ForumPoint:
     """Record and return a point raised at an open forum. `voice` is the kind of speaker; `name` is optional."""
     permit(by, "forum.note", forum.place_id, forum.path)
     require(forum.state == "open", refusals.NOT_OPEN)
@@ -56,7 +56,9 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     permit(by, "forum.feedback", forum.place_id, forum.path)
     role_label = rules.RESPONSIBLE[forum.responsible]
     require(
-        by.holds(frozenset({forum.responsible}), forum.path), refusals.NOT_RESPONSIBLE, who=_named(role_label)
+        by.holds(frozenset({forum.responsible}), forum.path),
+        refusals.NOT_RESPONSIBLE,
+        who=_translate_label(role_label),
     )
     rules.FORUM.target(forum.state, "answer")
     points = queries.points(forum.id)
@@ -87,13 +89,13 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
         now,
         {
             "forum": forum.code,
-            "points_answered": telling.answered(points),
+            "points_answered": telling.build_feedback_facts(points),
             "responsible": forum.responsible,
         },
     )
 
 
-def _named(label: str) -> str:
+def _translate_label(label: str) -> str:
     """Translate a label into the current language."""
     from flask_babel import gettext
 

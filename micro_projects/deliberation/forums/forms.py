@@ -33,7 +33,7 @@ from micro_projects.web.forms import (
 MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 
 
-def _choices(table: dict[str, str]) -> list[SelectChoice]:
+def _build_choices(table: dict[str, str]) -> list[SelectChoice]:
     """Turn a code-to-label mapping into lazily translated select choices."""
     return [SelectChoice(key, _l(label)) for key, label in table.items()]
 
@@ -69,11 +69,11 @@ class Call(Form):
     experts = TextAreaField(
         _l("专业人员、说明情况的人"), [at_most(400)], description=_l("一行一位。"), render_kw={"rows": 2}
     )
-    chosen = RadioField(_l("参加人怎样产生"), [require_choice()], choices=_choices(rules.CHOSEN))
+    chosen = RadioField(_l("参加人怎样产生"), [require_choice()], choices=_build_choices(rules.CHOSEN))
     places = IntegerField(_l("名额"), [Optional()], default=20)
     dimensions = SelectMultipleField(
         _l("抽签时按什么配平"),
-        choices=_choices(rules.DIMENSIONS),
+        choices=_build_choices(rules.DIMENSIONS),
         description=_l("只在抽签时用：每一类按在名册上占的比例给名额。"),
         option_widget=widgets.CheckboxInput(),
         widget=widgets.ListWidget(prefix_label=False),
@@ -84,7 +84,7 @@ class Call(Form):
         description=_l("只在邀请时填。一行一位，写成“物业公司：管电梯的”，名单和理由会公开。"),
         render_kw={"rows": 4},
     )
-    responsible = SelectField(_l("谁负责反馈"), choices=_choices(rules.RESPONSIBLE))
+    responsible = SelectField(_l("谁负责反馈"), choices=_build_choices(rules.RESPONSIBLE))
 
     def when(self) -> datetime:
         """Return the entered start time as an aware datetime in the local time zone."""
@@ -94,15 +94,17 @@ class Call(Form):
     def parts(self) -> list[tuple[str, str]]:
         """Return (role, name) for the host, the note-taker and each expert entered."""
         organisers = [("moderator", self.host.data), ("notes", self.notes.data)]
-        return [*organisers, *(("expert", line) for line in _lines(self.experts.data))]
+        return [*organisers, *(("expert", line) for line in _split_lines(self.experts.data))]
 
     def invitations(self) -> list[tuple[str, str]]:
         """Parse the invitee lines, each ``name: reason``, into (name, reason) pairs."""
-        split = (line.replace(":", "：", 1).partition("：") for line in _lines(self.invited.data))  # zh only
+        split = (
+            line.replace(":", "：", 1).partition("：") for line in _split_lines(self.invited.data)
+        )  # zh only
         return [(name.strip(), reason.strip()) for name, _, reason in split]
 
 
-def _lines(text: str | None) -> list[str]:
+def _split_lines(text: str | None) -> list[str]:
     """Return the non-blank lines of the text, stripped."""
     return [line.strip() for line in (text or "").splitlines() if line.strip()]
 
@@ -121,7 +123,7 @@ class SignUp(Form):
     )
 
 
-class NameNumber(Form):
+class AnnounceDrawForm(Form):
     """Form for announcing the source and time of the public number that seeds the draw of participants."""
 
     source = StringField(
@@ -143,7 +145,7 @@ class Note(Form):
     text = TextAreaField(
         _l("意见"), [required(), at_most(400), reject_personal_numbers], render_kw={"rows": 3}
     )
-    voice = RadioField(_l("谁提的"), [require_choice()], choices=_choices(rules.VOICES))
+    voice = RadioField(_l("谁提的"), [require_choice()], choices=_build_choices(rules.VOICES))
     name = StringField(
         _l("姓名"), [at_most(40), reject_personal_numbers], description=_l("本人愿意署名才写，会公开。")
     )

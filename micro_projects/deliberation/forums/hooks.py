@@ -14,27 +14,27 @@ from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.deliberation.forums import draw_actions, queries, rules
-from micro_projects.deliberation.forums.desk import desk
+from micro_projects.deliberation.forums.desk import list_tasks
 from micro_projects.deliberation.forums.models import Forum
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.access import may
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the display title and URL of each forum, keyed by id."""
     query = select(Forum.id, Forum.form, Forum.topic, SubjectRow.code).join(
         SubjectRow, SubjectRow.id == Forum.id
     )
     rows = db.session.execute(query.where(Forum.id.in_(ids)))
     return {
-        row[0]: Described(
+        row[0]: SubjectLink(
             _("%(form)s：%(topic)s", form=_(rules.FORMS[row[1]]), topic=row[2]), f"/forums/{row[3]}"
         )
         for row in rows
@@ -46,7 +46,7 @@ def interested(subject_id: int) -> set[int]:
     return set()
 
 
-def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
+def render_proposal_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Render the forums section of a proposal's page; empty if it has none and the user cannot announce one."""
     forums = queries.about(proposal.id)
     may_call = proposal.state == "deliberating" and may(actor, "forum.call", proposal.place_id, proposal.path)
@@ -65,17 +65,19 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     )
 
 
-def lot_wanted() -> ColumnElement[bool]:
+def is_draw_needed() -> ColumnElement[bool]:
     """Build the SQL condition that a random draw is still needed, because its forum is in state ``drawing``."""
-    return exists().where(Forum.id == Lot.subject_id, Forum.lot_id == Lot.id, Forum.state == "drawing")
+    return exists().where(
+        Forum.id == RandomDraw.subject_id, Forum.lot_id == RandomDraw.id, Forum.state == "drawing"
+    )
 
 
 BINDINGS = (
-    disclosure_hooks.select_lot_needed.bind(draw_actions.PURPOSE, lot_wanted),
+    disclosure_hooks.select_lot_needed.bind(draw_actions.PURPOSE, is_draw_needed),
     letter_hooks.describe_subjects.bind("forum", describe),
     journal_hooks.find_interested_people.bind("forum", interested),
     proposal_hooks.find_completed_hearing.bind(queries.hearing_held),
-    web_hooks.list_desk_items.bind("forums", desk),
-    disclosure_hooks.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.drawn),
-    proposal_hooks.render_proposal_sections.bind(part),
+    web_hooks.list_desk_items.bind("forums", list_tasks),
+    disclosure_hooks.lot_drawn.bind(draw_actions.PURPOSE, draw_actions.invite_drawn_residents),
+    proposal_hooks.render_proposal_sections.bind(render_proposal_section),
 )

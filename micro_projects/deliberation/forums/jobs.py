@@ -19,9 +19,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 
 
-def owing(now: datetime) -> Iterator[Due]:
+def list_overdue_feedback(now: datetime) -> Iterator[Due]:
     """Yield a job for each forum whose feedback is overdue and not yet published as such."""
-    for forum in queries.owing(now):
+    for forum in queries.list_overdue_feedback(now):
         assert forum.feedback_due_at is not None
         yield Due(str(forum.id), forum.feedback_due_at)
 
@@ -33,9 +33,9 @@ def disclose_overdue(due: Due, now: datetime) -> None:
     feedback_actions.overdue(CLOCK_ACTOR, forum, now)
 
 
-def forgotten(now: datetime) -> Iterator[Due]:
+def list_abandoned(now: datetime) -> Iterator[Due]:
     """Yield a job for each forum not concluded a day after its start time."""
-    for forum in queries.forgotten(now - rules.FORGOTTEN):
+    for forum in queries.list_abandoned(now - rules.FORGOTTEN):
         yield Due(str(forum.id), forum.starts_at + rules.FORGOTTEN)
 
 
@@ -43,17 +43,17 @@ def end(due: Due, now: datetime) -> None:
     """End the forum named by `due`, which is still unfinished a day after its start: conclude it if it was opened,
     otherwise cancel it.
     """
-    actions.forgotten(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
+    actions.end_abandoned(CLOCK_ACTOR, db.session.get_one(Forum, int(due.key)), now)
 
 
-def silent(now: datetime) -> Iterator[Due]:
+def list_unresponsive_invitees(now: datetime) -> Iterator[Due]:
     """Yield a job for each randomly drawn invitee who did not reply in time."""
-    for row in queries.silent(now):
+    for row in queries.list_unresponsive_invitees(now):
         assert row.reply_until is not None
         yield Due(str(row.id), row.reply_until)
 
 
-def _lineup(due: Due) -> draw_actions.Lineup | None:
+def _preload_lineup(due: Due) -> draw_actions.Lineup | None:
     """Preload the draw order, strata and quotas of the forum whose unresponsive invitee is named by `due`; None if
     it has not been drawn.
     """
@@ -61,15 +61,21 @@ def _lineup(due: Due) -> draw_actions.Lineup | None:
     return draw_actions.lineup(db.session.get_one(Forum, row.forum_id))
 
 
-def pass_on(due: Due, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
+def replace_invitee(due: Due, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
     """Drop the forum invitee named by `due`, who did not reply in time, and invite the next in draw order."""
     row = db.session.get_one(ForumParticipant, int(due.key))
     require_due(db.session.get_one(Forum, row.forum_id).state == "drawing")
-    part_actions.silent(CLOCK_ACTOR, row, now, ahead)
+    part_actions.drop_unresponsive(CLOCK_ACTOR, row, now, ahead)
 
 
 JOBS = (
-    Job("forum.silent", silent, pass_on, ahead=_lineup, among=ForumParticipant.state == "asked"),
-    Job("forum.forgotten", forgotten, end, among=Forum.state.in_(queries.COMING)),
-    Job("forum.overdue", owing, disclose_overdue, among=Forum.state == "held"),
+    Job(
+        "forum.silent",
+        list_unresponsive_invitees,
+        replace_invitee,
+        ahead=_preload_lineup,
+        among=ForumParticipant.state == "asked",
+    ),
+    Job("forum.forgotten", list_abandoned, end, among=Forum.state.in_(queries.COMING)),
+    Job("forum.overdue", list_overdue_feedback, disclose_overdue, among=Forum.state == "held"),
 )

@@ -25,7 +25,7 @@ def sign_up(by: Actor, forum: Forum, why: str, now: datetime, *, entry_code: str
     permit(by, "forum.sign_up", forum.place_id, forum.path)
     require(forum.chosen in ("open", "affected"), refusals.NOT_BY_SIGN_UP)
     require(forum.state in ("called", "open"), refusals.CLOSED)
-    person = _who(by, forum, entry_code)
+    person = _get_participant_person_id(by, forum, entry_code)
     require(queries.of_person(forum.id, person) is None, refusals.ALREADY)
     require(queries.taking_part(forum.id) < forum.places, refusals.FULL)
     require(forum.chosen == "open" or why, refusals.EMPTY_WHY)
@@ -81,7 +81,11 @@ def reply(
     permit(by, "forum.reply", forum.place_id, forum.path)
     require(forum.state in queries.COMING, refusals.CLOSED)
     leaves = choice == "decline" and not entry_code
-    person = _who_leaves(by, forum, participant_id) if leaves else _who(by, forum, entry_code)
+    person = (
+        _get_leaving_person_id(by, forum, participant_id)
+        if leaves
+        else _get_participant_person_id(by, forum, entry_code)
+    )
     row = require_found(queries.of_person(forum.id, person), refusals.NOT_TAKING_PART)
     behalf = person if person != by.id else None
     if choice == "take":
@@ -99,7 +103,9 @@ def reply(
         draw_actions.replace(by, forum, row, act, now, ahead)
 
 
-def silent(by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.Lineup | None = None) -> None:
+def drop_unresponsive(
+    by: Actor, row: ForumParticipant, now: datetime, ahead: draw_actions.Lineup | None = None
+) -> None:
     """Drop a drawn invitee who did not reply in time and invite the next; run by the scheduler."""
     forum = db.session.get_one(Forum, row.forum_id)
     permit(by, "forum.silent", forum.place_id, forum.path)
@@ -121,7 +127,7 @@ def check_in(by: Actor, forum: Forum, row: ForumParticipant, now: datetime) -> N
     journal.write_audit_entry(by, "forum.check_in", forum.ref, now, participant=row.id)
 
 
-def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
+def _get_leaving_person_id(by: Actor, forum: Forum, participant_id: int) -> int:
     """Return the id of the person withdrawing: `by`, or the given participant when a community worker acts for
     them.
     """
@@ -132,12 +138,12 @@ def _who_leaves(by: Actor, forum: Forum, participant_id: int) -> int:
     return require_found(row.person_id if row.state != "out" else None, refusals.NOT_TAKING_PART)
 
 
-def _who(by: Actor, forum: Forum, entry_code: str) -> int:
+def _get_participant_person_id(by: Actor, forum: Forum, entry_code: str) -> int:
     """Return the participant's person id: `by`, who must be on the roll, or the resident a worker names by
     `entry_code`.
     """
     if entry_code:
         require(by.holds(frozenset({"worker"}), forum.path), refusals.NOT_MINE)
-        return people.listed(entry_code.strip(), forum.place_id).entry.person_id
+        return people.get_roll_listing(entry_code.strip(), forum.place_id).entry.person_id
     require(by.roll_entry(forum.place_id) is not None, NOT_ON_ROLL)
     return by.id

@@ -22,7 +22,7 @@ from micro_projects.deliberation.forums.models import (
     ForumPoint,
 )
 from micro_projects.deliberation.forums.refusals import NO_FORUM
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.disclosure.redactions.telling import redact_column
 from micro_projects.extensions import db
@@ -39,7 +39,7 @@ class Page(NamedTuple):
 
     forum: Forum
     place: Place
-    lot: Lot | None
+    lot: RandomDraw | None
     about_code: str | None
     about_title: str | None
     cancelled_reason: str = ""
@@ -51,9 +51,11 @@ def page(code: str) -> Page:
     subject = get_alias(SubjectRow, "subject")
     reason = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
-        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, reason).select_from(Forum))
+        _join_subject(
+            select(Forum, Place, RandomDraw, subject.code, Proposal.title, reason).select_from(Forum)
+        )
         .join(Place, Place.id == SubjectRow.place_id)
-        .outerjoin(Lot, Lot.id == Forum.lot_id)
+        .outerjoin(RandomDraw, RandomDraw.id == Forum.lot_id)
         .outerjoin(subject, subject.id == Forum.about_id)
         .outerjoin(Proposal, Proposal.id == Forum.about_id)
         .where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
@@ -63,12 +65,12 @@ def page(code: str) -> Page:
 
 def forum(code: str) -> Forum:
     """Return the forum with this code. Raises `Refused` (404) if there is none."""
-    query = _joined(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
+    query = _join_subject(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
     row: Forum = require_found(db.session.scalar(query), NO_FORUM)
     return row
 
 
-def _joined(query: Any) -> Any:
+def _join_subject(query: Any) -> Any:
     """Join a forum query to its subject row and load that row eagerly."""
     return query.join(SubjectRow, SubjectRow.id == Forum.id).options(contains_eager(Forum.subject))
 
@@ -78,7 +80,7 @@ def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
 
     `before` is a cursor id, or 0 for the first page.
     """
-    query = _joined(select(Forum)).where(SubjectRow.place_id == place_id)
+    query = _join_subject(select(Forum)).where(SubjectRow.place_id == place_id)
     if before:
         query = query.where(Forum.id < before)
     rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.id.desc()).limit(limit)).all()
@@ -87,26 +89,26 @@ def of_place(place_id: int, before: int, limit: int) -> Sequence[Forum]:
 
 def coming(path: str) -> Sequence[Forum]:
     """Return the upcoming and running forums in or below an area path, soonest first."""
-    return db.session.scalars(*_coming(path)).all()
+    return db.session.scalars(*_select_upcoming(path)).all()
 
 
 @built_once
-def _coming(path: str) -> Select[Forum]:
+def _select_upcoming(path: str) -> Select[Forum]:
     """Build the query for upcoming forums in or below an area, soonest first."""
-    query: Select[Forum] = _joined(select(Forum))
+    query: Select[Forum] = _join_subject(select(Forum))
     below = starts_with(SubjectRow.path, path)
     return query.where(below, Forum.state.in_(COMING)).order_by(Forum.starts_at)
 
 
 def about(subject_id: int) -> Sequence[Forum]:
     """Return the forums about a proposal, oldest first."""
-    return db.session.scalars(*_about(subject_id)).all()
+    return db.session.scalars(*_select_about_subject(subject_id)).all()
 
 
 @built_once
-def _about(subject_id: int) -> Select[Forum]:
+def _select_about_subject(subject_id: int) -> Select[Forum]:
     """Build the query for the forums about a subject, oldest first."""
-    query: Select[Forum] = _joined(select(Forum))
+    query: Select[Forum] = _join_subject(select(Forum))
     return query.where(Forum.about_id == subject_id).order_by(Forum.id)
 
 
@@ -165,7 +167,7 @@ class Participant(NamedTuple):
         return self.row.name or self.public
 
 
-class Numbered(NamedTuple):
+class NumberedParticipant(NamedTuple):
     """A forum participant, with the household and list number that distinguish people of the same name."""
 
     row: ForumParticipant
@@ -186,7 +188,7 @@ def participants(forum_id: int) -> list[Participant]:
     return [Participant(item.row, item.public, item.entry) for item in numbered(forum_id)]
 
 
-def numbered(forum_id: int) -> list[Numbered]:
+def numbered(forum_id: int) -> list[NumberedParticipant]:
     """Return all of a forum's participants, including those who dropped out, each with household and list number."""
     place = select(SubjectRow.place_id).where(SubjectRow.id == forum_id).scalar_subquery()
     is_on_roll = (RollEntry.place_id == place) & RollEntry.removed_at.is_(None)
@@ -203,10 +205,10 @@ def numbered(forum_id: int) -> list[Numbered]:
         .where(ForumParticipant.forum_id == forum_id)
         .order_by(ForumParticipant.id)
     )
-    return [Numbered(*row) for row in db.session.execute(query)]
+    return [NumberedParticipant(*row) for row in db.session.execute(query)]
 
 
-class Asked(NamedTuple):
+class Invitee(NamedTuple):
     """The fields of a participant that the random draw needs."""
 
     person_id: int | None
@@ -214,22 +216,22 @@ class Asked(NamedTuple):
     state: str
 
 
-def asked(forum_id: int) -> list[Asked]:
+def list_invitees(forum_id: int) -> list[Invitee]:
     """Return the person id, draw code and state of each of a forum's participants, in list order.
 
     It skips names and redaction lookups, so it is cheap enough for write transactions.
     """
-    return [Asked(*row) for row in db.session.execute(*_asked(forum_id))]
+    return [Invitee(*row) for row in db.session.execute(*_select_invitees(forum_id))]
 
 
 @built_once
-def _asked(forum_id: int) -> Select[int | None, str, str]:
+def _select_invitees(forum_id: int) -> Select[int | None, str, str]:
     """Build the query for the person id, code and state of each of a forum's participants."""
     query = select(ForumParticipant.person_id, ForumParticipant.code, ForumParticipant.state)
     return query.where(ForumParticipant.forum_id == forum_id).order_by(ForumParticipant.id)
 
 
-def came(rows: Iterable[Participant | Numbered]) -> int:
+def count_attendees(rows: Iterable[Participant | NumberedParticipant]) -> int:
     """Count the distinct forum participants who checked in; a person with several rows counts once."""
     return len({item.row.person_id or -item.row.id for item in rows if item.row.came_at is not None})
 
@@ -266,7 +268,7 @@ def points(forum_id: int) -> Sequence[ForumPoint]:
     return db.session.scalars(query.order_by(ForumPoint.number)).all()
 
 
-class Listed(NamedTuple):
+class DrawCandidate(NamedTuple):
     """A resident on the roll, with the attributes by which a draw is stratified."""
 
     person_id: int
@@ -275,14 +277,14 @@ class Listed(NamedTuple):
     sex: str | None
 
 
-def population(place_id: int) -> list[Listed]:
+def population(place_id: int) -> list[DrawCandidate]:
     """Return everyone currently on a community's roll, with their grid, age band and sex."""
     query = (
         select(RollEntry.person_id, Place.code, RollEntry.age_band, RollEntry.sex)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     )
-    return [Listed(*row) for row in db.session.execute(query.order_by(RollEntry.id))]
+    return [DrawCandidate(*row) for row in db.session.execute(query.order_by(RollEntry.id))]
 
 
 def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
@@ -295,46 +297,46 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
     return cell_by_code
 
 
-def lot_codes(lot_id: int) -> Sequence[str]:
+def list_drawn_codes(lot_id: int) -> Sequence[str]:
     """Return a completed random draw's codes in the order drawn."""
-    query = select(LotPlace.code).where(LotPlace.lot_id == lot_id).order_by(LotPlace.rank)
+    query = select(DrawEntrant.code).where(DrawEntrant.lot_id == lot_id).order_by(DrawEntrant.rank)
     return db.session.connection().scalars(query).all()
 
 
 def drawn_as(lot_id: int, code: str) -> int:
     """Return the id of the person who has this code in a random draw."""
-    return db.session.get_one(LotPlace, (lot_id, code)).member_id
+    return db.session.get_one(DrawEntrant, (lot_id, code)).member_id
 
 
-def lot_order(lot_id: int) -> list[tuple[str, int]]:
+def list_draw_order(lot_id: int) -> list[tuple[str, int]]:
     """Return a completed random draw's (code, person id) pairs in the order drawn."""
-    query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id)
-    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(LotPlace.rank))]
+    query = select(DrawEntrant.code, DrawEntrant.member_id).where(DrawEntrant.lot_id == lot_id)
+    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(DrawEntrant.rank))]
 
 
 def my_code(lot_id: int, person_id: int) -> str | None:
     """Return a person's code in a random draw, whether or not it has run yet, or None."""
-    query = select(LotPlace.code).where(LotPlace.lot_id == lot_id, LotPlace.member_id == person_id)
+    query = select(DrawEntrant.code).where(DrawEntrant.lot_id == lot_id, DrawEntrant.member_id == person_id)
     return db.session.scalar(query) or waiting_code(lot_id, person_id)
 
 
-def owing(now: datetime) -> Sequence[Forum]:
+def list_overdue_feedback(now: datetime) -> Sequence[Forum]:
     """Return the forums whose feedback is overdue and not yet published as such."""
-    query = _joined(select(Forum)).where(
+    query = _join_subject(select(Forum)).where(
         Forum.state == "held", Forum.feedback_due_at <= now, Forum.overdue_at.is_(None)
     )
     rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.feedback_due_at)).all()
     return rows
 
 
-def forgotten(before: datetime) -> Sequence[Forum]:
+def list_abandoned(before: datetime) -> Sequence[Forum]:
     """Return the forums due to start at or before `before` that have been neither concluded nor cancelled."""
-    query = _joined(select(Forum)).where(Forum.state.in_(COMING), Forum.starts_at <= before)
+    query = _join_subject(select(Forum)).where(Forum.state.in_(COMING), Forum.starts_at <= before)
     rows: Sequence[Forum] = db.session.scalars(query.order_by(Forum.id)).all()
     return rows
 
 
-def silent(now: datetime) -> Sequence[ForumParticipant]:
+def list_unresponsive_invitees(now: datetime) -> Sequence[ForumParticipant]:
     """Return the drawn invitees whose reply deadline has passed, for forums that have not yet started."""
     query = (
         select(ForumParticipant)

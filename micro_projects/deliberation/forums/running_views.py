@@ -17,7 +17,7 @@ from micro_projects.deliberation.forums import (
     rules,
 )
 from micro_projects.deliberation.forums.blueprint import bp
-from micro_projects.deliberation.forums.forms import NameNumber, Note, Reason
+from micro_projects.deliberation.forums.forms import AnnounceDrawForm, Note, Reason
 from micro_projects.deliberation.forums.models import Forum, ForumParticipant
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.kernel.text import clean_paragraphs
@@ -37,15 +37,15 @@ from micro_projects.web.transactions import begin_create, begin_write
 @allow("forum.open")
 def run(code: str) -> Any:
     """Show the staff page for running a forum."""
-    return _run(code)
+    return _render_staff_page(code)
 
 
-def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
+def _render_staff_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     """Render the page for running a forum; raises `Refused` without permission."""
     details = queries.page(code)
     require(may(get_actor(), "forum.open", details.place.id, details.place.path), NOT_ALLOWED)
     rows = queries.numbered(details.forum.id)
-    context = {"number": NameNumber(None), "note": Note(None), "cancelling": Reason(None), **forms}
+    context = {"number": AnnounceDrawForm(None), "note": Note(None), "cancelling": Reason(None), **forms}
     return render_template(
         "deliberation/forums/run.html",
         forum=details.forum,
@@ -63,7 +63,7 @@ def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     )
 
 
-def _back(code: str) -> Any:
+def _redirect_to_staff_page(code: str) -> Any:
     """Redirect to the page for running the forum."""
     return redirect(url_for("forums.run", code=code), 303)
 
@@ -72,13 +72,13 @@ def _back(code: str) -> Any:
 @allow("forum.prepare_draw")
 def prepare_draw(code: str) -> Any:
     """Set up a forum's random draw, publishing its strata, quotas and the source of the public number."""
-    form, snapshot = NameNumber(), draw_actions.frozen(queries.forum(code))
+    form, snapshot = AnnounceDrawForm(), draw_actions.snapshot_roll(queries.forum(code))
     return handle_form(
         form,
         lambda at: draw_actions.prepare(
             get_actor(), queries.forum(code), form.source.data, form.when(), at, snapshot
         ),
-        lambda refused: _run(code, format_refusal_lines(refused), number=form),
+        lambda refused: _render_staff_page(code, format_refusal_lines(refused), number=form),
         lambda draw: url_for("notices.lot", code=draw.code),
     )
 
@@ -89,7 +89,7 @@ def open_forum(code: str) -> Any:
     """Open a forum."""
     with begin_write() as at:
         actions.open_forum(get_actor(), queries.forum(code), at)
-    return _back(code)
+    return _redirect_to_staff_page(code)
 
 
 @bp.post("/forums/<code>/participants/<int:number>/confirm")
@@ -97,9 +97,9 @@ def open_forum(code: str) -> Any:
 def confirm(code: str, number: int) -> Any:
     """Accept or reject the sign-up of a resident who says they are directly affected."""
     with begin_write() as at:
-        forum, row = _row(code, number)
+        forum, row = _get_forum_and_participant(code, number)
         part_actions.confirm(get_actor(), forum, row, request.form.get("choice", ""), at)
-    return _back(code)
+    return _redirect_to_staff_page(code)
 
 
 @bp.post("/forums/<code>/participants/<int:number>/here")
@@ -107,12 +107,12 @@ def confirm(code: str, number: int) -> Any:
 def check_in(code: str, number: int) -> Any:
     """Record a participant's arrival at a forum."""
     with begin_write() as at:
-        forum, row = _row(code, number)
+        forum, row = _get_forum_and_participant(code, number)
         part_actions.check_in(get_actor(), forum, row, at)
-    return _back(code)
+    return _redirect_to_staff_page(code)
 
 
-def _row(code: str, number: int) -> tuple[Forum, ForumParticipant]:
+def _get_forum_and_participant(code: str, number: int) -> tuple[Forum, ForumParticipant]:
     """Return a forum and one of its participants; raises `Refused` if there is no such participant."""
     forum = queries.forum(code)
     return forum, require_found(queries.participant(forum.id, number), refusals.NOT_TAKING_PART)
@@ -125,11 +125,11 @@ def note(code: str) -> Any:
     form = Note()
     return handle_form(
         form,
-        lambda at: feedback_actions.note(
+        lambda at: feedback_actions.record_point(
             get_actor(), queries.forum(code), form.text.data, form.voice.data, form.name.data or "", at
         ),
-        lambda refused: _run(code, format_refusal_lines(refused), note=form),
-        lambda _: _back(code),
+        lambda refused: _render_staff_page(code, format_refusal_lines(refused), note=form),
+        lambda _: _redirect_to_staff_page(code),
         within=begin_create,
     )
 
@@ -151,7 +151,7 @@ def cancel(code: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.cancel(get_actor(), queries.forum(code), form.reason.data, at),
-        lambda refused: _run(code, format_refusal_lines(refused), cancelling=form),
+        lambda refused: _render_staff_page(code, format_refusal_lines(refused), cancelling=form),
         url_for("forums.forum", code=code),
         within=publish,
     )
@@ -161,10 +161,10 @@ def cancel(code: str) -> Any:
 @allow("forum.feedback")
 def feedback(code: str) -> Any:
     """Show the form for giving feedback on each of a forum's points."""
-    return _feedback(code)
+    return _render_feedback_page(code)
 
 
-def _feedback(code: str, extra: list[str] | None = None) -> str:
+def _render_feedback_page(code: str, extra: list[str] | None = None) -> str:
     """Render the form for feedback on a forum's points; raises `Refused` unless the user has the responsible role."""
     details = queries.page(code)
     forum = details.forum
@@ -198,7 +198,7 @@ def feedback_post(code: str) -> Any:
     return handle_form(
         None,
         lambda at: feedback_actions.feedback(get_actor(), queries.forum(code), answers, at),
-        lambda refused: _feedback(code, format_refusal_lines(refused)),
+        lambda refused: _render_feedback_page(code, format_refusal_lines(refused)),
         url_for("forums.forum", code=code),
         within=publish,
     )
@@ -210,10 +210,10 @@ def sign_in_sheet(code: str) -> Any:
     """Return a forum's sign-in sheet as a PDF."""
     details = queries.page(code)
     require(may(get_actor(), "forum.check_in", details.place.id, details.place.path), NOT_ALLOWED)
-    return documents.send_pdf(lambda: _sheet(code), f"{code}-sign-in")
+    return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-sign-in")
 
 
-def _sheet(code: str) -> Document:
+def _build_sign_in_sheet(code: str) -> Document:
     """Build the printable sign-in sheet for a forum."""
     details = queries.page(code)
     forum = details.forum

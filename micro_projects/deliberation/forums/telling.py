@@ -9,7 +9,9 @@ from micro_projects.deliberation.forums.models import ForumPoint
 from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 
 
-def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]]) -> dict[str, Any]:
+def build_announcement_facts(
+    hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]]
+) -> dict[str, Any]:
     """Return the log facts for a forum's organisers, as (role, name), and invitees, as (name, reason)."""
     return {
         "hosts": [{"name": mark_person_name(name), "part": part} for part, name in hosts],
@@ -19,7 +21,7 @@ def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]])
     }
 
 
-def made(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
+def build_point_facts(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
     """Return the log facts for the points raised at a forum."""
     return [
         {
@@ -32,7 +34,7 @@ def made(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
     ]
 
 
-def answered(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
+def build_feedback_facts(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
     """Return the log facts for a forum's points with their feedback. A point redacted earlier stays masked."""
     return [
         {

@@ -43,19 +43,19 @@ def forums(place: str) -> Any:
 @allow("forum.call")
 def call(place: str) -> Any:
     """Show the form for announcing a forum."""
-    return _call(_own(place), Call(about=request.args.get("about", "")[:40]))
+    return _render_call_page(_get_permitted_community(place), Call(about=request.args.get("about", "")[:40]))
 
 
-def _own(place: str) -> Place:
+def _get_permitted_community(place: str) -> Place:
     """Return the community with this code; raises `Refused` unless the user may call forums there."""
     community = places.community(place)
     require(may(get_actor(), "forum.call", community.id, community.path), NOT_ALLOWED)
     return community
 
 
-def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
+def _render_call_page(community: Place, form: Call, extra: list[str] | None = None) -> str:
     """Render the form for calling a forum."""
-    ruleset = cycles.pack_of(community.id)
+    ruleset = cycles.ruleset_of(community.id)
     own_cycle = (
         actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
     )
@@ -74,17 +74,17 @@ def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
 @allow("forum.call")
 def call_post(place: str) -> Any:
     """Announce a forum from the submitted form and redirect to it."""
-    community, form = _own(place), Call()
+    community, form = _get_permitted_community(place), Call()
     return handle_form(
         form,
-        lambda at: actions.call(get_actor(), community, _plan(form), at),
-        lambda refused: _call(community, form, format_refusal_lines(refused)),
+        lambda at: actions.call(get_actor(), community, _build_plan(form), at),
+        lambda refused: _render_call_page(community, form, format_refusal_lines(refused)),
         lambda forum: url_for("forums.forum", code=forum.code),
         within=publish,
     )
 
 
-def _plan(form: Call) -> actions.Plan:
+def _build_plan(form: Call) -> actions.Plan:
     """Build a forum plan from the submitted form."""
     return actions.Plan(
         form=form.form.data,
@@ -139,7 +139,7 @@ def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
         rows=rows,
         cancelled_reason=details.cancelled_reason,
         inside=len(confirmed),
-        came=queries.came(rows),
+        came=queries.count_attendees(rows),
         mine=own_participation,
         listed=is_on_roll,
         begun=forum_row.starts_at <= now(),

@@ -74,12 +74,12 @@ def open_conversation(
     db.session.add(row)
     db.session.flush()
     for number, text in enumerate(seeds, 1):
-        _add(row, number, text, by.id, True, now)
+        _store_statement(row, number, text, by.id, True, now)
     journal.write_audit_entry(by, "conversation.open", row.ref, now, statements=len(seeds))
     return row
 
 
-def say(
+def add_statement(
     by: Actor, conversation: Conversation, words: str, now: datetime, *, entry: RollEntry | None = None
 ) -> Statement:
     """Add a resident's statement to an open survey and return it. Statements cannot be edited.
@@ -89,7 +89,7 @@ def say(
     """
     permit(by, "conversation.say", conversation.place_id, conversation.path)
     _require_open(conversation, now)
-    author_id = _speaker(by, conversation, entry)
+    author_id = _get_author_id(by, conversation, entry)
     words = clean_line(words)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
@@ -98,11 +98,11 @@ def say(
     existing_texts = queries.all_words(conversation.id)
     require(len(existing_texts) < rules.MOST_STATEMENTS, rules.FULL)
     require(words not in existing_texts, rules.SAID_ALREADY)
-    ruleset = cycles.pack_of(conversation.place_id)
+    ruleset = cycles.ruleset_of(conversation.place_id)
     conduct_actions.enforce_posting_limit(
         by, conversation.place_id, conversation.path, now, ruleset, speaker=author_id
     )
-    row = _add(conversation, len(existing_texts) + 1, words, author_id, False, now)
+    row = _store_statement(conversation, len(existing_texts) + 1, words, author_id, False, now)
     on_behalf_of = None if by.person_id == author_id else author_id
     journal.write_audit_entry(
         by, "conversation.say", conversation.ref, now, on_behalf_of=on_behalf_of, statement=row.number
@@ -110,7 +110,7 @@ def say(
     return row
 
 
-def _add(
+def _store_statement(
     conversation: Conversation, number: int, text: str, author: int, seed: bool, now: datetime
 ) -> Statement:
     """Store and return a new statement in a viewpoint survey; `seed` marks an initial one.
@@ -145,7 +145,7 @@ def answer(by: Actor, conversation: Conversation, number: int, answer: str, now:
     entry_id = by.roll_entry(conversation.place_id)
     require(entry_id is not None, rules.NOT_LISTED)
     assert entry_id is not None
-    _answer(by, conversation, entry_id, by.id, {number: answer}, now)
+    _record_answers(by, conversation, entry_id, by.id, {number: answer}, now)
 
 
 def answer_for(
@@ -155,10 +155,10 @@ def answer_for(
     permit(by, "conversation.answer_for", conversation.place_id, conversation.path)
     require(entry.place_id == conversation.place_id and entry.removed_at is None, rules.NOT_LISTED)
     require(answers, rules.NO_ANSWERS)
-    _answer(by, conversation, entry.id, entry.person_id, answers, now)
+    _record_answers(by, conversation, entry.id, entry.person_id, answers, now)
 
 
-def _answer(
+def _record_answers(
     by: Actor,
     conversation: Conversation,
     entry_id: int,
@@ -184,13 +184,13 @@ def _answer(
         db.session.add(participant)
         on_behalf_of = None if by.person_id == person else person
         journal.write_audit_entry(by, "conversation.answer", conversation.ref, now, on_behalf_of=on_behalf_of)
-    participant.answers += _set(conversation, entry_id, values)
+    participant.answers += _store_stances(conversation, entry_id, values)
     if is_new:
         conversation.participants += 1
     db.session.flush()
 
 
-def _set(conversation: Conversation, entry_id: int, values: Mapping[int, int]) -> int:
+def _store_stances(conversation: Conversation, entry_id: int, values: Mapping[int, int]) -> int:
     """Store a resident's survey answers (1 agree, -1 disagree, 0 pass), keyed by statement id, and update the
     counters; return how many were new rather than changed.
     """
@@ -222,7 +222,7 @@ def _require_open(conversation: Conversation, now: datetime) -> None:
     require(open_now, rules.NOT_OPEN)
 
 
-def _speaker(by: Actor, conversation: Conversation, entry: RollEntry | None) -> int:
+def _get_author_id(by: Actor, conversation: Conversation, entry: RollEntry | None) -> int:
     """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
 
     Raises `Refused` if that resident is not on the community's roll.

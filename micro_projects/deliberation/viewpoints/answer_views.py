@@ -12,8 +12,8 @@ from micro_projects.deliberation.viewpoints import actions, queries, rules
 from micro_projects.deliberation.viewpoints.blueprint import bp
 from micro_projects.deliberation.viewpoints.forms import CounterForm, StatementForm
 from micro_projects.deliberation.viewpoints.models import Statement
-from micro_projects.deliberation.viewpoints.rules import Heard
-from micro_projects.deliberation.viewpoints.views import listed, standing
+from micro_projects.deliberation.viewpoints.rules import StatementTally
+from micro_projects.deliberation.viewpoints.views import get_survey_status, require_roll_entry
 from micro_projects.kernel.refusal import require
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.moving import is_worker
@@ -32,15 +32,18 @@ MOST_SKIPPED = 60
 @allow("conversation.answer")
 def answering(code: str) -> Any:
     """Show the next statement for the user to answer, or the one requested by number."""
-    page = queries.sheet(code)
+    page = queries.load_survey_page(code)
     conversation = page.conversation
-    entry = listed(get_actor(), conversation)
-    participation, skipped = queries.mine(conversation.id, entry), _skipped()
+    entry = require_roll_entry(get_actor(), conversation)
+    participation, skipped = (
+        queries.load_participant_progress(conversation.id, entry),
+        _read_skipped_numbers(),
+    )
     statements = queries.statements(conversation.id)
     requested_number = parse_integer(request.args.get("statement", ""))
     waiting = [statement for statement in statements if statement.id not in participation.answered]
     tallies = [
-        Heard(statement.number, statement.agree, statement.disagree, statement.passed)
+        StatementTally(statement.number, statement.agree, statement.disagree, statement.passed)
         for statement in waiting
     ]
     following = rules.next_statement(tallies, skipped)
@@ -50,7 +53,7 @@ def answering(code: str) -> Any:
         "deliberation/viewpoints/answer.html",
         sheet=page,
         c=conversation,
-        state=standing(conversation, now()),
+        state=get_survey_status(conversation, now()),
         statement=by_number.get(requested_number) or by_number.get(following.number if following else None),
         skipped=skipped,
         done=len(statements) - len(waiting),
@@ -60,7 +63,7 @@ def answering(code: str) -> Any:
     )
 
 
-def _skipped() -> list[int]:
+def _read_skipped_numbers() -> list[int]:
     """Return the numbers of the survey statements that the user most recently skipped, from the request's `skip`
     parameter.
     """
@@ -77,7 +80,7 @@ def answer(code: str) -> Any:
         conversation = queries.conversation(code)
         number = parse_integer(request.form.get("statement", "")) or 0
         actions.answer(get_actor(), conversation, number, request.form.get("answer", ""), at)
-    skipped = ",".join(str(skipped_number) for skipped_number in _skipped())
+    skipped = ",".join(str(skipped_number) for skipped_number in _read_skipped_numbers())
     return redirect(url_for("viewpoints.answering", code=code, skip=skipped or None), 303)
 
 
@@ -85,7 +88,7 @@ def answer(code: str) -> Any:
 @allow("conversation.say")
 def saying(code: str) -> Any:
     """Show the form for adding a statement to a survey."""
-    return _saying_page(code, StatementForm())
+    return _render_statement_page(code, StatementForm())
 
 
 @bp.post("/conversations/<code>/statements/new")
@@ -98,12 +101,12 @@ def say(code: str) -> Any:
         """Add the submitted statement to the viewpoint survey."""
         conversation = queries.conversation(code)
         entry = resident(form.resident.data, conversation.place_id)
-        actions.say(get_actor(), conversation, form.text.data, at, entry=entry)
+        actions.add_statement(get_actor(), conversation, form.text.data, at, entry=entry)
 
     return handle_form(
         form,
         add_statement,
-        lambda refused: _saying_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_statement_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.conversation", code=code, _anchor="statements"),
         within=begin_write,
     )
@@ -114,11 +117,11 @@ def resident(typed: str | None, place_id: int) -> RollEntry | None:
     return proposals.entry_typed(typed, place_id) if typed else None
 
 
-def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
+def _render_statement_page(code: str, form: StatementForm, extra: Any = ()) -> str:
     """Render the form for adding a statement; raises `Refused` unless the user is on the roll or a community
     worker.
     """
-    page, actor = queries.sheet(code), get_actor()
+    page, actor = queries.load_survey_page(code), get_actor()
     conversation = page.conversation
     worker = is_worker(actor, conversation.path)
     require(worker or actor.roll_entry(conversation.place_id) is not None, rules.NOT_LISTED)
@@ -126,7 +129,7 @@ def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
         "deliberation/viewpoints/say.html",
         sheet=page,
         c=conversation,
-        state=standing(conversation, now()),
+        state=get_survey_status(conversation, now()),
         form=form,
         worker=worker,
         listed=actor.roll_entry(conversation.place_id) is not None,
@@ -142,7 +145,7 @@ def counter(code: str) -> Any:
 
     Earlier answers are not revealed.
     """
-    return _counter_page(code, CounterForm())
+    return _render_counter_page(code, CounterForm())
 
 
 @bp.post("/conversations/<code>/counter")
@@ -155,26 +158,26 @@ def counter_post(code: str) -> Any:
         """Record the selected answers on behalf of the resident named in the form."""
         conversation = queries.conversation(code)
         entry = proposals.entry_typed(form.resident.data, conversation.place_id)
-        actions.answer_for(get_actor(), conversation, entry, _ticked(), at)
+        actions.answer_for(get_actor(), conversation, entry, _read_answers(), at)
 
     return handle_form(
         form,
         record_answers,
-        lambda refused: _counter_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_counter_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.counter", code=code, kept=1),
         within=begin_write,
     )
 
 
-def _ticked() -> dict[int, str]:
+def _read_answers() -> dict[int, str]:
     """Return the survey answers submitted in the form, keyed by statement number, omitting those left blank."""
     fields = {name.removeprefix("statement-"): value for name, value in request.form.items() if value}
     return {number: value for name, value in fields.items() if (number := parse_integer(name))}
 
 
-def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
+def _render_counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
     """Render the assisted service form for entering a resident's answers; raises `Refused` without permission."""
-    page = queries.sheet(code)
+    page = queries.load_survey_page(code)
     conversation = page.conversation
     require(
         may(get_actor(), "conversation.answer_for", conversation.place_id, conversation.path), NOT_ALLOWED
@@ -183,9 +186,9 @@ def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
         "deliberation/viewpoints/counter.html",
         sheet=page,
         c=conversation,
-        state=standing(conversation, now()),
+        state=get_survey_status(conversation, now()),
         statements=queries.statements(conversation.id),
-        ticked=_ticked() if request.method == "POST" else {},
+        ticked=_read_answers() if request.method == "POST" else {},
         kept=request.method != "POST" and "kept" in request.args,
         form=form,
         extra=list(extra),

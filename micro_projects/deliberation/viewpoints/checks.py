@@ -14,11 +14,11 @@ from micro_projects.deliberation.viewpoints.arguments.models import Argument, Ar
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.models import (
+    AnonymisedStance,
     Conversation,
     OpinionResult,
     Participant,
     Stance,
-    StanceKept,
     Statement,
 )
 from micro_projects.deliberation.viewpoints.queries import BEING_CUT
@@ -30,7 +30,7 @@ CHECK = "opinions"
 
 def counters() -> Iterator[Finding]:
     """Yield a finding for each statement whose counters differ from its stored answers, in open and closed surveys."""
-    for table, state in ((Stance, "open"), (StanceKept, "closed")):
+    for table, state in ((Stance, "open"), (AnonymisedStance, "closed")):
         answers = select(table.statement_id, table.value, func.count())
         answer_counts = {
             row[:2]: row[2] for row in db.session.execute(answers.group_by(table.statement_id, table.value))
@@ -80,12 +80,12 @@ def results_again() -> Iterator[Finding]:
         .where(Conversation.state == "closed", ~BEING_CUT)
     )
     for row, code, version in db.session.execute(query).all():
-        answers, stored = group_queries.of_closed(row.conversation_id), results.read(row.content)
+        answers, stored = group_queries.load_closed_answers(row.conversation_id), results.read(row.content)
         if row.version != version:
             yield Finding(CHECK, f"the result of {code} is not of its last answers")
         elif tuple(answers.numbers) == stored.numbers:
-            recomputed, _ = results.figure(answers.matrix, answers.numbers)
-            if results.kept(recomputed) != row.content:
+            recomputed, _ = results.compute_result(answers.matrix, answers.numbers)
+            if results.serialise(recomputed) != row.content:
                 yield Finding(CHECK, f"the groups of {code} do not come out again")
 
 

@@ -16,11 +16,11 @@ from micro_projects.deliberation.viewpoints import queries, rules
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.groups.results import Result
 from micro_projects.deliberation.viewpoints.models import (
+    AnonymisedStance,
     Conversation,
     OpinionResult,
     Participant,
     Stance,
-    StanceKept,
 )
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -40,9 +40,9 @@ AT_ONCE = 2000
 
 A smaller batch would hide each person among too few others.
 """
-_KEYS = 5000
+_UPDATE_BATCH_SIZE = 5000
 """Maximum roll entry ids per UPDATE statement."""
-_NO_ROWS = {"synchronize_session": False}
+_NO_SESSION_SYNC = {"synchronize_session": False}
 
 
 def keep_groups(
@@ -59,32 +59,32 @@ def keep_groups(
     """
     permit(by, "conversation.group", conversation.place_id, conversation.path)
     require(conversation.state == "open", rules.NOT_OPEN)
-    _keep(conversation.id, version, found, now)
-    _note_clusters(conversation.id, clusters)
+    _store_result(conversation.id, version, found, now)
+    _store_clusters(conversation.id, clusters)
     journal.write_audit_entry(
         by, "conversation.group", conversation.ref, now, version=version, groups=len(found.sizes)
     )
 
 
-def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
+def _store_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> None:
     """Store each survey participant's opinion group (`clusters`, keyed by roll entry id), in batched updates that
     skip unchanged rows.
     """
     for cluster in set(clusters.values()):
         entries = [entry for entry, entry_cluster in clusters.items() if entry_cluster == cluster]
-        for start in range(0, len(entries), _KEYS):
+        for start in range(0, len(entries), _UPDATE_BATCH_SIZE):
             statement = update(Participant).where(
                 Participant.conversation_id == conversation_id,
-                Participant.entry_id.in_(entries[start : start + _KEYS]),
+                Participant.entry_id.in_(entries[start : start + _UPDATE_BATCH_SIZE]),
                 Participant.cluster.is_distinct_from(cluster),
             )
-            db.session.execute(statement.values(cluster=cluster), execution_options=_NO_ROWS)
+            db.session.execute(statement.values(cluster=cluster), execution_options=_NO_SESSION_SYNC)
 
 
-def _keep(conversation_id: int, version: int, result: Result, now: datetime) -> None:
+def _store_result(conversation_id: int, version: int, result: Result, now: datetime) -> None:
     """Store a conversation's opinion grouping, replacing the previous one."""
     row = db.session.get(OpinionResult, conversation_id)
-    content = results.kept(result)
+    content = results.serialise(result)
     if row is None:
         db.session.add(
             OpinionResult(conversation_id=conversation_id, version=version, at=now, content=content)
@@ -102,12 +102,12 @@ def close(by: Actor, conversation: Conversation, found: Result, now: datetime) -
     """
     permit(by, "conversation.close", conversation.place_id, conversation.path)
     require(now >= conversation.closes_at, rules.NOT_OPEN)
-    _keep(conversation.id, conversation.answers, found, now)
+    _store_result(conversation.id, conversation.answers, found, now)
     journal.apply_transition(
         conversation, rules.MACHINE, "close", by=by, at=now, participants=conversation.participants
     )
-    if sum(_linked(conversation.id).values()) <= AT_ONCE:
-        cut_some(conversation.id)
+    if sum(_count_linked_answers(conversation.id).values()) <= AT_ONCE:
+        anonymise_batch(conversation.id)
         disclose_closed(conversation, commitment(conversation.id), now)
 
 
@@ -124,22 +124,22 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
     notification = (
         public_message if sentence == TOO_FEW else build_message(ENDED, question=conversation.question)
     )
-    inbox.send_notification([conversation.opened_by], notification, _url(conversation), now)
+    inbox.send_notification([conversation.opened_by], notification, _build_survey_url(conversation), now)
     disclose_about(
         conversation,
         "conversation.closed",
         public_message,
         at=now,
-        facts={"answers_hash": answers_hash, **_facts(conversation, result)},
+        facts={"answers_hash": answers_hash, **_build_log_facts(conversation, result)},
     )
 
 
-def _url(conversation: Conversation) -> str:
+def _build_survey_url(conversation: Conversation) -> str:
     """Return the URL path of the conversation's page."""
     return f"/conversations/{conversation.code}"
 
 
-def _linked(conversation_id: int) -> dict[int, int]:
+def _count_linked_answers(conversation_id: int) -> dict[int, int]:
     """Return the number of answers still linked to each roll entry in a survey, keyed by entry id."""
     query = select(Participant.entry_id, Participant.answers).where(
         Participant.conversation_id == conversation_id
@@ -147,12 +147,12 @@ def _linked(conversation_id: int) -> dict[int, int]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def cut_some(conversation_id: int) -> bool:
+def anonymise_batch(conversation_id: int) -> bool:
     """Anonymise the answers of a random batch of a closed survey's participants; return False if none were left.
 
     The answers are copied under random keys, in key order, and the rows that identify the people are deleted.
     """
-    answer_counts = _linked(conversation_id)
+    answer_counts = _count_linked_answers(conversation_id)
     if not answer_counts:
         return False
     entries = [*answer_counts]
@@ -171,9 +171,9 @@ def cut_some(conversation_id: int) -> bool:
         .order_by(Participant.key, Stance.statement_id)
     )
     columns = ["key", "statement_id", "conversation_id", "value"]
-    db.session.execute(insert(StanceKept).from_select(columns, anonymised))
-    db.session.execute(delete(Stance).where(batch_stances), execution_options=_NO_ROWS)
-    db.session.execute(delete(Participant).where(batch_participants), execution_options=_NO_ROWS)
+    db.session.execute(insert(AnonymisedStance).from_select(columns, anonymised))
+    db.session.execute(delete(Stance).where(batch_stances), execution_options=_NO_SESSION_SYNC)
+    db.session.execute(delete(Participant).where(batch_participants), execution_options=_NO_SESSION_SYNC)
     db.session.expire_all()
     return True
 
@@ -182,15 +182,17 @@ def commitment(conversation_id: int) -> str:
     """Return the hex SHA-256 of a survey's anonymised answers and their random keys, which commits without
     revealing them.
     """
-    query = select(StanceKept.key, StanceKept.statement_id, StanceKept.value)
-    query = query.where(StanceKept.conversation_id == conversation_id)
+    query = select(AnonymisedStance.key, AnonymisedStance.statement_id, AnonymisedStance.value)
+    query = query.where(AnonymisedStance.conversation_id == conversation_id)
     digest = hashlib.sha256()
-    for key, statement, value in db.session.execute(query.order_by(StanceKept.key, StanceKept.statement_id)):
+    for key, statement, value in db.session.execute(
+        query.order_by(AnonymisedStance.key, AnonymisedStance.statement_id)
+    ):
         digest.update(f"{key.hex()} {statement} {value}\n".encode())
     return digest.hexdigest()
 
 
-def _facts(conversation: Conversation, result: Result) -> dict[str, object]:
+def _build_log_facts(conversation: Conversation, result: Result) -> dict[str, object]:
     """Return the public log facts for a conversation's statements and opinion groups."""
     return {
         "conversation": conversation.code,

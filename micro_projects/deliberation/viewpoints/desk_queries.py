@@ -6,18 +6,18 @@ from datetime import datetime
 
 from micro_projects.deliberation.viewpoints import queries
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 ANSWER = N_("请表态：%(question)s")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a task for each open survey in the actor's communities that they have not yet answered."""
     if not actor.rolls:
         return []
     return [
-        DeskItem(
+        TaskItem(
             ANSWER,
             "viewpoints.answering",
             {"code": conversation.code},

@@ -17,19 +17,19 @@ from micro_projects.deliberation.viewpoints.arguments.models import Argument
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import Conversation, Statement
 from micro_projects.extensions import db
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.web import hookspecs as web_hooks
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the display title and URL of each survey, keyed by id."""
     query = select(Conversation.id, Conversation.question, SubjectRow.code)
     query = query.join(SubjectRow, SubjectRow.id == Conversation.id).where(Conversation.id.in_(ids))
-    return {row[0]: Described(row[1], f"/conversations/{row[2]}") for row in db.session.execute(query)}
+    return {row[0]: SubjectLink(row[1], f"/conversations/{row[2]}") for row in db.session.execute(query)}
 
 
-def statements_said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def load_statement_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return each statement's author, text and location for moderation, keyed by id.
 
     Survey pages never show the author.
@@ -45,7 +45,7 @@ def statements_said(ids: Sequence[int]) -> dict[int, ContributionText]:
     }
 
 
-def arguments_said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def load_argument_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return each argument's author, text and location for moderation, keyed by id."""
     query = (
         select(Argument, SubjectRow.code, SubjectRow.place_id, SubjectRow.path)
@@ -70,10 +70,10 @@ BINDINGS = (
     discussion_hooks.list_hidden_card_passages.bind(argument_queries.hidden_words),
     discussion_hooks.find_comments_on_card.bind(argument_queries.on_card),
     letter_hooks.describe_subjects.bind("conversation", describe),
-    conduct_hooks.get_contributions.bind("statement", statements_said),
-    conduct_hooks.get_contributions.bind("argument", arguments_said),
+    conduct_hooks.get_contributions.bind("statement", load_statement_texts),
+    conduct_hooks.get_contributions.bind("argument", load_argument_texts),
     discussion_hooks.get_argument_cards.bind(part.cards),
     discussion_hooks.get_opinion_groups.bind(group_queries.people_in),
-    web_hooks.list_desk_items.bind("viewpoints", desk_queries.desk),
-    proposal_hooks.render_proposal_sections.bind(part.part),
+    web_hooks.list_desk_items.bind("viewpoints", desk_queries.list_tasks),
+    proposal_hooks.render_proposal_sections.bind(part.render_section),
 )

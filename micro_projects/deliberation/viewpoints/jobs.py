@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.queries import moved_lately
+from micro_projects.community.journal.queries import watch_recent_transitions
 from micro_projects.deliberation.viewpoints import closing_actions, queries, rules
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.groups import results
@@ -18,7 +18,7 @@ Found = tuple[int, Result, dict[int, int | None]]
 """(version of the answers, grouping result, group by roll entry id)."""
 
 
-def changed(now: datetime) -> Iterator[Due]:
+def find_surveys_to_regroup(now: datetime) -> Iterator[Due]:
     """Yield a job for each open survey with enough new participants to regroup, at most every ten minutes."""
     for conversation, version, last in queries.to_group(now):
         since = last + rules.AGAIN if last else now
@@ -26,14 +26,14 @@ def changed(now: datetime) -> Iterator[Due]:
             yield Due(f"{conversation}:{version}", since)
 
 
-def find(due: Due) -> Found:
+def compute_groups(due: Due) -> Found:
     """Compute the opinion groups of the survey named by `due`, leaving out its latest participants for privacy;
     return (version of the answers, result, group by roll entry id). Runs before the write lock is taken.
     """
     conversation = int(due.key.partition(":")[0])
     version = group_queries.version(conversation)  # read first: later answers only make the job due again
-    answers = group_queries.but_the_last(conversation, rules.MORE)
-    result, labels = results.figure(answers.matrix, answers.numbers)
+    answers = group_queries.load_answers_except_latest(conversation, rules.MORE)
+    result, labels = results.compute_result(answers.matrix, answers.numbers)
     clusters = {
         int(entry): int(group) if group >= 0 else None
         for entry, group in zip(answers.who, labels, strict=True)
@@ -42,7 +42,7 @@ def find(due: Due) -> Found:
     return version, result, clusters
 
 
-def keep(due: Due, now: datetime, found: Found) -> None:
+def store_groups(due: Due, now: datetime, found: Found) -> None:
     """Store the precomputed opinion groups `found` (version of the answers, result, group by roll entry) for the
     survey named by `due`.
     """
@@ -50,16 +50,16 @@ def keep(due: Due, now: datetime, found: Found) -> None:
     closing_actions.keep_groups(CLOCK_ACTOR, conversation, *found, now)
 
 
-def over(now: datetime) -> Iterator[Due]:
+def find_ended_surveys(now: datetime) -> Iterator[Due]:
     """Yield a job for each open survey whose period has ended."""
     for conversation, since in queries.to_close(now):
         yield Due(str(conversation), since)
 
 
-def find_last(due: Due) -> Result:
+def compute_final_groups(due: Due) -> Result:
     """Compute the final opinion groups of the survey named by `due`, from all its answers."""
-    answers = group_queries.of_open(int(due.key))
-    return results.figure(answers.matrix, answers.numbers)[0]
+    answers = group_queries.load_open_answers(int(due.key))
+    return results.compute_result(answers.matrix, answers.numbers)[0]
 
 
 def close(due: Due, now: datetime, found: Result) -> None:
@@ -67,12 +67,12 @@ def close(due: Due, now: datetime, found: Result) -> None:
     closing_actions.close(CLOCK_ACTOR, queries.by_id(int(due.key)), found, now)
 
 
-def _find_last(due: Due) -> tuple[int, Result]:
+def _compute_versioned_groups(due: Due) -> tuple[int, Result]:
     """Return the version of the conversation's answers and its final opinion grouping."""
-    return group_queries.version(int(due.key)), find_last(due)
+    return group_queries.version(int(due.key)), compute_final_groups(due)
 
 
-def _close_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -> None:
+def _close_if_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -> None:
     """Close the survey only if its answers and visible statements are unchanged since `precomputed`; otherwise retry
     later.
     """
@@ -82,11 +82,11 @@ def _close_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -
     close(due, now, result)
 
 
-def being_cut(now: datetime) -> Iterator[Due]:
+def find_surveys_to_anonymise(now: datetime) -> Iterator[Due]:
     """Yield a job for each closed survey that was too large to anonymise in one transaction and is not yet
     published.
     """
-    for conversation, since in queries.being_cut():
+    for conversation, since in queries.list_being_anonymised():
         yield Due(str(conversation), since)
 
 
@@ -96,15 +96,27 @@ def disclose(due: Due, now: datetime, answers_hash: str) -> None:
 
 
 JOBS = (
-    Job("conversation.group", changed, keep, ahead=find, among=Conversation.state == "open"),
-    Job("conversation.close", over, _close_unchanged, ahead=_find_last, among=Conversation.state == "open"),
+    Job(
+        "conversation.group",
+        find_surveys_to_regroup,
+        store_groups,
+        ahead=compute_groups,
+        among=Conversation.state == "open",
+    ),
+    Job(
+        "conversation.close",
+        find_ended_surveys,
+        _close_if_unchanged,
+        ahead=_compute_versioned_groups,
+        among=Conversation.state == "open",
+    ),
     Job(
         "conversation.cut",
-        being_cut,
+        find_surveys_to_anonymise,
         disclose,
-        piece=lambda due, now: closing_actions.cut_some(int(due.key)),
+        piece=lambda due, now: closing_actions.anonymise_batch(int(due.key)),
         ahead=lambda due: closing_actions.commitment(int(due.key)),
         among=Conversation.state == "closed",
-        turns_on=moved_lately(Conversation),
+        turns_on=watch_recent_transitions(Conversation),
     ),
 )

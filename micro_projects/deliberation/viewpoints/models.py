@@ -101,7 +101,7 @@ class Participant(Base):
     """Random key for the participant's anonymised answers; set only during anonymisation."""
 
 
-class StanceKept(Base):
+class AnonymisedStance(Base):
     """An anonymised answer in a closed survey, stored under a random key with no link to a person."""
 
     __tablename__ = "stance_kept"
@@ -128,7 +128,7 @@ class OpinionResult(Base):
 
 
 limit_column_statistics(Stance.conversation_id, Stance.statement_id, Participant.conversation_id)
-limit_column_statistics(StanceKept.conversation_id, StanceKept.statement_id)
+limit_column_statistics(AnonymisedStance.conversation_id, AnonymisedStance.statement_id)
 
 enforce_transitions("conversation", MACHINE)
 never_deleted("conversation")

@@ -16,13 +16,13 @@ from micro_projects.deliberation.viewpoints.groups.representing import FEWEST
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.models import Proposal
 
-_QUIET = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
+_STATES_WITHOUT_CARD = ("submitted", "seconded", "not_seconded", "screened_in", "screened_out", "approved")
 """Proposal states without a card: before discussion, and once it has become a project."""
 
 
-def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
+def render_section(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Render the argument card section of a proposal's page; empty if it has neither arguments nor a survey."""
-    if proposal.number is None or proposal.state in _QUIET:
+    if proposal.number is None or proposal.state in _STATES_WITHOUT_CARD:
         return Markup("")
     rows, conversation = argument_queries.on_page(proposal.id)
     may_speak = deliberation.may_speak(proposal.state)
@@ -41,7 +41,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     )
 
 
-class Line(NamedTuple):
+class CardLine(NamedTuple):
     """One argument as printed in a notice."""
 
     text: str
@@ -54,8 +54,8 @@ class Line(NamedTuple):
 class Card(NamedTuple):
     """A proposal's argument card: the leading arguments on each side, and how many more each side has."""
 
-    for_: list[Line]
-    against: list[Line]
+    for_: list[CardLine]
+    against: list[CardLine]
     more_for: int
     more_against: int
 
@@ -73,18 +73,18 @@ def cards(ids: Sequence[int]) -> dict[int, Card]:
         }
         for_, against = sides["for"], sides["against"]
         cards_by_proposal[proposal_id] = Card(
-            [_line(row) for row in for_.shown],
-            [_line(row) for row in against.shown],
+            [_build_card_line(row) for row in for_.shown],
+            [_build_card_line(row) for row in against.shown],
             len(for_.folded),
             len(against.folded),
         )
     return cards_by_proposal
 
 
-def _line(row: argument_queries.Shown) -> Line:
+def _build_card_line(row: argument_queries.RankedArgument) -> CardLine:
     """Build an argument's display line, omitting the counts when too few people have rated it."""
     too_few = row.rank.agree + row.rank.disagree < FEWEST
-    return Line(
+    return CardLine(
         row.argument.text,
         row.name,
         None if too_few else row.rank.agree,

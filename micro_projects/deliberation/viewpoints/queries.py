@@ -28,14 +28,18 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def _by_code(code: str) -> ColumnElement[bool]:
+def _build_code_filter(code: str) -> ColumnElement[bool]:
     """Return the SQL condition that selects the viewpoint survey with this code."""
     return and_(SubjectRow.kind == "conversation", SubjectRow.code == code)
 
 
 def conversation(code: str) -> Conversation:
     """Return the survey with this code. Raises `Refused` (404) if there is none."""
-    query = select(Conversation).join(SubjectRow, SubjectRow.id == Conversation.id).where(_by_code(code))
+    query = (
+        select(Conversation)
+        .join(SubjectRow, SubjectRow.id == Conversation.id)
+        .where(_build_code_filter(code))
+    )
     return require_found(db.session.scalar(query), rules.NO_CONVERSATION)
 
 
@@ -44,7 +48,7 @@ def by_id(conversation_id: int) -> Conversation:
     return db.session.get_one(Conversation, conversation_id)
 
 
-class Sheet(NamedTuple):
+class SurveyPage(NamedTuple):
     """A survey with its community, related proposal and latest result."""
 
     conversation: Conversation
@@ -60,7 +64,7 @@ class Sheet(NamedTuple):
         return read(self.result.content) if self.result else None
 
 
-def sheet(code: str) -> Sheet:
+def load_survey_page(code: str) -> SurveyPage:
     """Return the survey with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     proposal_subject = get_alias(SubjectRow, "of")
     query = (
@@ -70,10 +74,10 @@ def sheet(code: str) -> Sheet:
         .outerjoin(Proposal, Proposal.id == Conversation.proposal_id)
         .outerjoin(proposal_subject, proposal_subject.id == Conversation.proposal_id)
         .outerjoin(OpinionResult, OpinionResult.conversation_id == Conversation.id)
-        .where(_by_code(code))
+        .where(_build_code_filter(code))
     )
     row = require_found(db.session.execute(query).first(), rules.NO_CONVERSATION)
-    return Sheet(*row)
+    return SurveyPage(*row)
 
 
 def of_place(place_id: int, before: int, limit: int) -> list[Conversation]:
@@ -114,14 +118,14 @@ def stances_on(statement_ids: Sequence[int], entry_id: int) -> dict[int, Stance]
     return {row.statement_id: row for row in db.session.scalars(query)}
 
 
-class Mine(NamedTuple):
+class ParticipantProgress(NamedTuple):
     """A participant's opinion group (None if ungrouped) and answered statement ids, to be shown only to them."""
 
     cluster: int | None
     answered: frozenset[int]
 
 
-def mine(conversation_id: int, entry_id: int) -> Mine:
+def load_participant_progress(conversation_id: int, entry_id: int) -> ParticipantProgress:
     """Return a roll entry's opinion group and answered statements in a survey."""
     query = (
         select(Stance.statement_id, Participant.cluster)
@@ -133,7 +137,7 @@ def mine(conversation_id: int, entry_id: int) -> Mine:
         .where(Stance.conversation_id == conversation_id, Stance.entry_id == entry_id)
     )
     rows = db.session.execute(query).all()
-    return Mine(rows[0][1] if rows else None, frozenset(row[0] for row in rows))
+    return ParticipantProgress(rows[0][1] if rows else None, frozenset(row[0] for row in rows))
 
 
 def all_words(conversation_id: int) -> list[str]:
@@ -185,7 +189,7 @@ BEING_CUT = (Conversation.state == "closed") & literal("conversation.closed").no
 """SQL condition that a survey is closed but still being anonymised, so not yet published."""
 
 
-def being_cut() -> list[tuple[int, datetime]]:
+def list_being_anonymised() -> list[tuple[int, datetime]]:
     """Return (id, time closed) for each closed survey whose anonymisation and publication are unfinished."""
     query = select(Conversation.id, Conversation.state_since).where(BEING_CUT).order_by(Conversation.id)
     return [(row[0], row[1]) for row in db.session.execute(query)]
@@ -200,11 +204,11 @@ def to_close(now: datetime) -> list[tuple[int, datetime]]:
 
 def waiting_for(entries: Sequence[int], now: datetime) -> list[tuple[Conversation, bool]]:
     """Return the surveys now open to these roll entries, each with whether the entry has taken part."""
-    return [(row[0], bool(row[1])) for row in db.session.execute(*_waiting_for(entries, now))]
+    return [(row[0], bool(row[1])) for row in db.session.execute(*_select_open_surveys(entries, now))]
 
 
 @built_once
-def _waiting_for(entries: Sequence[int], now: datetime) -> Executable:
+def _select_open_surveys(entries: Sequence[int], now: datetime) -> Executable:
     """Build the query for viewpoint surveys now open to the given roll entries, and whether the entry has taken
     part in each.
     """

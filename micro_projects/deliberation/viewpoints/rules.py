@@ -109,7 +109,7 @@ NOT_WHOLE = Refusal(
     N_("请从一句的开头摘到一句的结尾；评论人说赞成的，放在赞成一边。"),
     422,
 )
-_ENDS = "。！？!?"
+_SENTENCE_ENDINGS = "。！？!?"
 
 
 def whole_sentences(text: str, passage: str) -> bool:
@@ -120,8 +120,10 @@ def whole_sentences(text: str, passage: str) -> bool:
     at = text.find(passage)
     while at >= 0:
         before, after = text[:at].rstrip(), text[at + len(passage) :]
-        begins = not before or before[-1] in _ENDS
-        if begins and (not after.strip() or passage[-1:] in _ENDS or after.lstrip()[0] in "。！!"):
+        begins = not before or before[-1] in _SENTENCE_ENDINGS
+        if begins and (
+            not after.strip() or passage[-1:] in _SENTENCE_ENDINGS or after.lstrip()[0] in "。！!"
+        ):
             return True
         at = text.find(passage, at + 1)
     return False
@@ -146,7 +148,7 @@ def right_seeds(seeds: Collection[str]) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Heard:
+class StatementTally:
     """A statement that the user has not answered yet, with the counts of others' answers."""
 
     number: int
@@ -155,7 +157,7 @@ class Heard:
     passed: int
 
 
-def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> Heard | None:
+def next_statement(waiting: Iterable[StatementTally], skipped: Collection[int] = ()) -> StatementTally | None:
     """Return the statement to ask next, or None if `waiting` is empty.
 
     New statements come first, fewest answers first. Then comes the most informative (answer variance times the
@@ -163,20 +165,20 @@ def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> H
     """
     skip_order = {number: position for position, number in enumerate(skipped, 1)}
 
-    def get_sort_key(tally: Heard) -> tuple[int, int, float, int]:
+    def get_sort_key(tally: StatementTally) -> tuple[int, int, float, int]:
         """Return a statement's sort key: skipped ones last, then fewest answers, then most divisive."""
         answers = tally.agree + tally.disagree + tally.passed
         return (
             skip_order.get(tally.number, 0),
             min(answers, SEEN),
-            -_tells(tally) if answers >= SEEN else 0.0,
+            -_score_divisiveness(tally) if answers >= SEEN else 0.0,
             tally.number,
         )
 
     return min(waiting, key=get_sort_key, default=None)
 
 
-def _tells(tally: Heard) -> float:
+def _score_divisiveness(tally: StatementTally) -> float:
     """Score how divisive a statement is: 1 for an even split with no passes, 0 if unanimous or unanswered."""
     sided = tally.agree + tally.disagree
     if not sided:

@@ -47,7 +47,7 @@ def listing(place: str) -> Any:
 @allow("conversation.open")
 def opening(place: str) -> Any:
     """Show the form for opening a viewpoint survey."""
-    return _opening_page(place, ConversationForm())
+    return _render_new_survey_form(place, ConversationForm())
 
 
 @bp.post("/c/<place>/conversations/new")
@@ -70,7 +70,7 @@ def opening_post(place: str) -> Any:
     return handle_form(
         form,
         open_survey,
-        lambda refused: _opening_page(place, form, format_refusal_lines(refused)),
+        lambda refused: _render_new_survey_form(place, form, format_refusal_lines(refused)),
         lambda code: url_for("viewpoints.conversation", code=code),
         within=begin_create,
     )
@@ -82,7 +82,7 @@ def period(opens_on: Any, closes_on: Any, at: datetime) -> tuple[datetime, datet
     return max(begins, at), datetime.combine(closes_on, time(), ZONE) + timedelta(days=1)
 
 
-def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
+def _render_new_survey_form(place: str, form: ConversationForm, extra: Any = ()) -> str:
     """Render the form for opening a viewpoint survey; raises `Refused` without permission."""
     community = places.place(place)
     require(may(get_actor(), "conversation.open", community.id, community.path), NOT_ALLOWED)
@@ -93,10 +93,10 @@ def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
 @allow("viewpoint.read")
 def conversation(code: str) -> Any:
     """Show a survey: its question, the user's progress and, once enough people have taken part, its result."""
-    actor, sheet, at = get_actor_or_none(), queries.sheet(code), now()
+    actor, sheet, at = get_actor_or_none(), queries.load_survey_page(code), now()
     survey = sheet.conversation
     result = sheet.read
-    display = results.shown(result) if result and not rules.missing(survey.participants) else None
+    display = results.prepare_display(result) if result and not rules.missing(survey.participants) else None
     waiting = rules.MORE if survey.state == "open" and not result else 0
     statements = queries.statements(survey.id)
     entry = actor.roll_entry(survey.place_id) if actor else None
@@ -104,7 +104,7 @@ def conversation(code: str) -> Any:
         "deliberation/viewpoints/conversation.html",
         sheet=sheet,
         c=survey,
-        state=standing(survey, at),
+        state=get_survey_status(survey, at),
         shown=display,
         picture=picture(display.sizes) if display else None,
         heads=[(_(name), "number") for name in NAMES[: len(display.sizes)]] if display else [],
@@ -116,14 +116,16 @@ def conversation(code: str) -> Any:
         if actor
         else {},
         listed=entry is not None,
-        mine=queries.mine(survey.id, entry) if entry is not None and survey.state == "open" else None,
+        mine=queries.load_participant_progress(survey.id, entry)
+        if entry is not None and survey.state == "open"
+        else None,
         worker=may(actor, "conversation.answer_for", survey.place_id, survey.path),
         fewest=rules.FEWEST + waiting,
         smallest=representing.FEWEST,
     )
 
 
-def standing(c: Conversation, at: datetime) -> str:
+def get_survey_status(c: Conversation, at: datetime) -> str:
     """Return a survey's display status at `at`: ``before``, ``open``, ``over`` (awaiting the scheduler) or
     ``closed``.
     """
@@ -132,7 +134,7 @@ def standing(c: Conversation, at: datetime) -> str:
     return "before" if at < c.opens_at else "open" if at < c.closes_at else "over"
 
 
-def listed(actor: Actor, c: Conversation) -> int:
+def require_roll_entry(actor: Actor, c: Conversation) -> int:
     """Return the id of the actor's roll entry in the survey's community. Raises `Refused` (403) if they have none."""
     entry = actor.roll_entry(c.place_id)
     require(entry is not None, rules.NOT_LISTED)

@@ -69,7 +69,7 @@ def plan_convening(community: Community) -> Iterator[Task]:
     ):
         place = community.stage.cast.code
         day = community.now.astimezone(ZONE) + timedelta(
-            days=cycles.pack_of(community.place_id).convene_days + 1
+            days=cycles.ruleset_of(community.place_id).convene_days + 1
         )
         yield community.plan_form(
             place, "moderator", f"/c/{place}/sessions/new", starts_at=f"{day:%Y-%m-%d}T09:00", venue=VENUE

@@ -10,7 +10,7 @@ from sqlalchemy import exists, select
 from micro_projects.demo import notice_stops
 from micro_projects.demo.skipping.tasks import Community, Task
 from micro_projects.disclosure import desk_queries
-from micro_projects.disclosure.log.models import Lot, Notice, PostingReport
+from micro_projects.disclosure.log.models import Notice, PostingReport, RandomDraw
 from micro_projects.disclosure.objections import queries as objections
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
@@ -52,10 +52,10 @@ def plan_objections(community: Community) -> Iterator[Task]:
 
 def plan_draws(community: Community) -> Iterator[Task]:
     """Enter the public number of each draw that is due."""
-    query = select(Lot).where(
-        Lot.place_id == community.place_id,
-        Lot.second_entered_by.is_(None),
-        Lot.number_due_at <= community.now,
+    query = select(RandomDraw).where(
+        RandomDraw.place_id == community.place_id,
+        RandomDraw.second_entered_by.is_(None),
+        RandomDraw.number_due_at <= community.now,
     )
     for lot in db.session.scalars(query):
         if desk_queries.is_wanted(lot):
@@ -66,7 +66,7 @@ def _enter_number(community: Community, lot_id: int) -> None:
     """Complete a draw's two entries. The visitor may have made the first, and one entry can serve several draws."""
     for login in ("worker1", "affairs"):
         with community.stage.app.app_context():
-            lot = db.session.get_one(Lot, lot_id)
+            lot = db.session.get_one(RandomDraw, lot_id)
             if lot.second_entered_by or (
                 lot.first_entered_by and community.get_login(lot.first_entered_by) == login
             ):

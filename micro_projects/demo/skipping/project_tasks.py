@@ -37,7 +37,7 @@ def _load_work(community: Community, project: Project) -> Work:
     serving = oversight.serving(project.id) - community.visitor_ids
     work.supervisors = [community.get_login(person_id) for person_id in sorted(serving)]
     if award := award_queries.award(project.id):
-        work.contractor = community.get_login(award_queries.firm_person(award.contractor_id))
+        work.contractor = community.get_login(award_queries.get_representative_id(award.contractor_id))
         work.contract = award.amount
     return work
 
@@ -82,7 +82,7 @@ def plan_procurement(community: Community) -> Iterator[Task]:
                 yield Task(code, partial(executing.award, stage, work))
         elif not work.contract:
             yield Task(code, partial(executing.choose_bidder, stage, work))
-        elif procurement.award_let_go(project.id):
+        elif procurement.is_award_effective(project.id):
             yield Task(code, partial(executing.sign_contract, stage, work, project.id))
 
 
@@ -190,8 +190,8 @@ def plan_ratings(community: Community) -> Iterator[Task]:
         evaluation = evaluations.newest(project.id)
         if evaluation is None or not evaluation.closes_at - LAST_DAYS <= community.now < evaluation.closes_at:
             continue
-        silent = evaluations.silent(evaluation.id)
-        answered = len(evaluations.lines(evaluation.id)) - len(silent)
+        silent = evaluations.list_pending_invitees(evaluation.id)
+        answered = len(evaluations.list_invitees(evaluation.id)) - len(silent)
         slips = [line.asked.slip for line in silent if line.person_id not in community.visitor_ids]
         url = f"/projects/{project.code}/evaluation/enter"
         for number, slip in zip(range(answered, RATINGS), slips, strict=False):

@@ -118,7 +118,7 @@ def plan_answers(community: Community) -> Iterator[Task]:
 def plan_opinions(community: Community) -> Iterator[Task]:
     """Give the professional opinions that the current text of each proposal lacks."""
     for proposal in community.list_rows(Proposal, Proposal.state.in_(("deliberating", "advanced"))):
-        code, given = proposal.code, opinions.of(proposal)
+        code, given = proposal.code, opinions.get_current_opinions(proposal)
         if given.assessed is None and proposal.state == "deliberating":
             idea = _assess(proposal)
             yield Task(code, partial(deliberating.opine, community.stage, code, idea.price, idea.counted))
@@ -199,5 +199,5 @@ def _cast_ballots(stage: Stage, code: str, ballots: dict[str, list[str]]) -> Non
 def plan_approvals(community: Community) -> Iterator[Task]:
     """Approve the winners whose notice has taken effect."""
     for proposal in community.list_rows(Proposal, Proposal.state == "selected"):
-        if told_queries.let_go(proposal.id):
+        if told_queries.get_result_release_time(proposal.id):
             yield Task(proposal.code, partial(resolving.approve, community.stage, proposal.code, proposal.id))

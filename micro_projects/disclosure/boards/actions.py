@@ -5,15 +5,15 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.actions import press
+from micro_projects.community.letters.actions import send_urgent_throttled
 from micro_projects.community.people.queries import holders
 from micro_projects.disclosure.boards import queries, rules
-from micro_projects.disclosure.boards.models import SheetDown
-from micro_projects.disclosure.boards.queries import Hung
+from micro_projects.disclosure.boards.models import DamageReport
+from micro_projects.disclosure.boards.queries import PostedCopy
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Notice
-from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.periods.queries import awaits_extension
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -29,7 +29,7 @@ FOUND = {
 HINT = N_("有人说公示%(notice)s贴在%(board)s的那一张不见了或看不清，请去看看；没有了就重新张贴并登记。")
 
 
-def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> None:
+def report_damage(by: Actor, notice: Notice, hung: PostedCopy, what: str, now: datetime) -> None:
     """Report a posted notice as missing or damaged (`what`).
 
     A community worker's report is published at once; anyone else's notifies the workers to go and check. Raises
@@ -37,19 +37,19 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     """
     permit(by, "notice.tell_down", notice.place_id, notice.path)
     require(what in rules.WHAT and hung.found is None, rules.NOT_HANGING)
-    require(not seems_over(notice, now), DAYS_OWED)
+    require(not awaits_extension(notice, now), DAYS_OWED)
     require(notice.ends_at is not None and now < notice.ends_at, rules.OVER)
-    pending_reports = queries.hints(hung.report.id)
+    pending_reports = queries.list_pending_reports(hung.report.id)
     if may(by, "notice.look_down", notice.place_id, notice.path):
         since = pending_reports[0].told_at if pending_reports else now
-        own_report = SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=since)
-        _found(by, notice, hung, own_report, now)
+        own_report = DamageReport(report_id=hung.report.id, what=what, told_by=by.id, told_at=since)
+        _confirm_damage(by, notice, hung, own_report, now)
         return
     require(all(report.told_by != by.id for report in pending_reports), rules.TOLD_ALREADY)
-    db.session.add(SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
-    journal.write_audit_entry(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
+    db.session.add(DamageReport(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
+    journal.write_audit_entry(by, "notice.tell_down", _get_notice_owner(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
-    press(
+    send_urgent_throttled(
         workers,
         build_message(HINT, notice=notice.code, board=hung.report.board),
         f"/notices/{notice.code}",
@@ -57,26 +57,30 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     )
 
 
-def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> None:
+def record_inspection(by: Actor, notice: Notice, hung: PostedCopy, down: bool, now: datetime) -> None:
     """Record a worker's inspection of a posted notice that was reported missing or damaged.
 
     If `down`, publish it as down since the first report; otherwise dismiss the reports. Raises `Refused` if none is
     pending.
     """
     permit(by, "notice.look_down", notice.place_id, notice.path)
-    pending_reports = queries.hints(hung.report.id)
+    pending_reports = queries.list_pending_reports(hung.report.id)
     require(pending_reports and hung.found is None, rules.NOTHING_TOLD)
     if down:
-        _found(by, notice, hung, pending_reports[0], now)
+        _confirm_damage(by, notice, hung, pending_reports[0], now)
         return
     for report in pending_reports:
         report.seen_by, report.seen_at, report.found = by.id, now, False
-    journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=False)
+    journal.write_audit_entry(
+        by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=False
+    )
 
 
-def _found(by: Actor, notice: Notice, posted_copy: Hung, first_report: SheetDown, now: datetime) -> None:
+def _confirm_damage(
+    by: Actor, notice: Notice, posted_copy: PostedCopy, first_report: DamageReport, now: datetime
+) -> None:
     """Confirm the damage report `first_report`, close the other pending ones and publish that the copy is down."""
-    for report in (*queries.hints(posted_copy.report.id), first_report):
+    for report in (*queries.list_pending_reports(posted_copy.report.id), first_report):
         report.seen_by, report.seen_at, report.found = by.id, now, report is first_report
     db.session.add(first_report)
     db.session.flush()
@@ -87,7 +91,7 @@ def _found(by: Actor, notice: Notice, posted_copy: Hung, first_report: SheetDown
         place_id=notice.place_id,
         path=notice.path,
         at=now,
-        ref=_ref(notice),
+        ref=_get_notice_owner(notice),
         code=notice.code,
         facts={
             "board": board,
@@ -96,10 +100,12 @@ def _found(by: Actor, notice: Notice, posted_copy: Hung, first_report: SheetDown
             "since": since.isoformat(),
         },
     )
-    journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=True)
+    journal.write_audit_entry(
+        by, "notice.look_down", _get_notice_owner(notice), now, notice=notice.code, down=True
+    )
 
 
-def _ref(notice: Notice) -> Subject:
+def _get_notice_owner(notice: Notice) -> Subject:
     """Return a reference to the cycle or project that a notice is filed under."""
     entry = notices.entry_of(notice)
     return Subject(entry.subject_kind or "", entry.subject_id or 0)

@@ -9,15 +9,15 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.boards.rules import WHAT
 from micro_projects.extensions import Base
 
-_WHAT = ", ".join(f"'{kind}'" for kind in WHAT)
+_DAMAGE_KINDS_SQL = ", ".join(f"'{kind}'" for kind in WHAT)
 
 
-class SheetDown(Base):
+class DamageReport(Base):
     """A report that a posted notice is missing or damaged, pending until a worker confirms or dismisses it."""
 
     __tablename__ = "sheet_down"
     __table_args__ = (
-        CheckConstraint(f"what IN ({_WHAT})", name="what"),
+        CheckConstraint(f"what IN ({_DAMAGE_KINDS_SQL})", name="what"),
         CheckConstraint(
             "(found IS NULL) = (seen_at IS NULL) AND (found IS NULL) = (seen_by IS NULL)", name="seen"
         ),

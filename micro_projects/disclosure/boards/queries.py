@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, ScalarSelect, Select, Subquery, and_, exists, func, select
 
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.boards.models import SheetDown
+from micro_projects.disclosure.boards.models import DamageReport
 from micro_projects.disclosure.log.models import Notice, PostingReport
 from micro_projects.extensions import db
 
@@ -17,34 +17,34 @@ KNOWN = 12
 """The maximum number of board names suggested in the form."""
 
 
-def hangs() -> ColumnElement[bool]:
+def is_posted() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` is posted on at least one board."""
-    return exists().where(PostingReport.notice_id == Notice.id, ~_found())
+    return exists().where(PostingReport.notice_id == Notice.id, ~_is_confirmed_down())
 
 
-def hinted() -> ColumnElement[bool]:
+def has_pending_report() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` has an unchecked report of a missing or damaged copy."""
     return exists().where(
         PostingReport.notice_id == Notice.id,
-        SheetDown.report_id == PostingReport.id,
-        SheetDown.found.is_(None),
+        DamageReport.report_id == PostingReport.id,
+        DamageReport.found.is_(None),
     )
 
 
-def _found() -> ColumnElement[bool]:
+def _is_confirmed_down() -> ColumnElement[bool]:
     """Return the SQL condition that the printed notice recorded by a `PostingReport` was confirmed missing or
     damaged.
     """
-    return exists().where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True))
+    return exists().where(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True))
 
 
-def last_fell() -> Subquery:
+def select_last_down_times() -> Subquery:
     """Return a subquery of `notice_id` and `at`, the latest time since which a printed copy of that notice was
     confirmed missing or damaged.
     """
     return (
-        select(PostingReport.notice_id.label("notice_id"), func.max(SheetDown.told_at).label("at"))
-        .join(SheetDown, and_(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True)))
+        select(PostingReport.notice_id.label("notice_id"), func.max(DamageReport.told_at).label("at"))
+        .join(DamageReport, and_(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True)))
         .group_by(PostingReport.notice_id)
         .subquery()
     )
@@ -52,47 +52,49 @@ def last_fell() -> Subquery:
 
 def down_since(notice: Notice) -> datetime | None:
     """Return since when a notice has been on no board; None if it is posted now or never was."""
-    if db.session.scalar(select(Notice.id).where(Notice.id == notice.id, hangs())) is not None:
+    if db.session.scalar(select(Notice.id).where(Notice.id == notice.id, is_posted())) is not None:
         return None
-    down_times = last_fell()
+    down_times = select_last_down_times()
     return db.session.scalar(select(down_times.c.at).where(down_times.c.notice_id == notice.id))
 
 
-class Hung(NamedTuple):
+class PostedCopy(NamedTuple):
     """A posted copy of a notice, with the confirmed report that it is down (if any) and its pending report count."""
 
     report: PostingReport
-    found: SheetDown | None
+    found: DamageReport | None
     hints: int
 
 
-def unlooked() -> ScalarSelect[int]:
+def select_pending_report_count() -> ScalarSelect[int]:
     """Return a correlated subquery counting the unchecked reports that a `PostingReport`'s printed notice is
     missing or damaged.
     """
     return (
         select(func.count())
-        .where(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(None))
+        .where(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(None))
         .correlate(PostingReport)
         .scalar_subquery()
     )
 
 
-def hung(notice_id: int) -> Sequence[Hung]:
+def list_posted_copies(notice_id: int) -> Sequence[PostedCopy]:
     """Return every copy of a notice ever posted on a board, oldest first, in one query."""
     query = (
-        select(PostingReport, SheetDown, unlooked())
-        .outerjoin(SheetDown, and_(SheetDown.report_id == PostingReport.id, SheetDown.found.is_(True)))
+        select(PostingReport, DamageReport, select_pending_report_count())
+        .outerjoin(
+            DamageReport, and_(DamageReport.report_id == PostingReport.id, DamageReport.found.is_(True))
+        )
         .where(PostingReport.notice_id == notice_id)
         .order_by(PostingReport.id)
     )
-    return [Hung(row[0], row[1], row[2]) for row in db.session.execute(query)]
+    return [PostedCopy(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
-def hints(report_id: int) -> Sequence[SheetDown]:
+def list_pending_reports(report_id: int) -> Sequence[DamageReport]:
     """Return the unchecked reports that a posted copy is missing or damaged, oldest first."""
-    query = select(SheetDown).where(SheetDown.report_id == report_id, SheetDown.found.is_(None))
-    return db.session.scalars(query.order_by(SheetDown.told_at, SheetDown.id)).all()
+    query = select(DamageReport).where(DamageReport.report_id == report_id, DamageReport.found.is_(None))
+    return db.session.scalars(query.order_by(DamageReport.told_at, DamageReport.id)).all()
 
 
 def boards(place_id: int) -> Sequence[str]:

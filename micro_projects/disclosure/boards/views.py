@@ -12,8 +12,8 @@ from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.boards import actions as down_actions
 from micro_projects.disclosure.boards import queries as down_queries
 from micro_projects.disclosure.boards import rules as down_rules
-from micro_projects.disclosure.boards.queries import Hung
-from micro_projects.disclosure.forms import TellDown
+from micro_projects.disclosure.boards.queries import PostedCopy
+from micro_projects.disclosure.forms import DamageReportForm
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import showing
@@ -31,7 +31,9 @@ from micro_projects.web.preview import publish
 def down_form(code: str) -> Any:
     """Show the form for reporting a posted notice as missing or damaged."""
     notice = queries.notice(code)
-    return _page(notice, _offered(TellDown(), down_queries.hung(notice.id)))
+    return _render_damage_form(
+        notice, _fill_choices(DamageReportForm(), down_queries.list_posted_copies(notice.id))
+    )
 
 
 @bp.post("/notices/<code>/down")
@@ -39,13 +41,13 @@ def down_form(code: str) -> Any:
 def tell_down(code: str) -> Any:
     """Handle a report that a posted notice is missing or damaged."""
     notice = queries.notice(code)
-    form = _offered(TellDown(), down_queries.hung(notice.id))
+    form = _fill_choices(DamageReportForm(), down_queries.list_posted_copies(notice.id))
     return handle_form(
         form,
-        lambda at: down_actions.tell(
-            get_actor(), notice, _nth(notice, int(form.sheet.data)), form.what.data, at
+        lambda at: down_actions.report_damage(
+            get_actor(), notice, _get_posted_copy(notice, int(form.sheet.data)), form.what.data, at
         ),
-        lambda refused: _page(notice, form, refused),
+        lambda refused: _render_damage_form(notice, form, refused),
         url_for("notices.notice", code=code),
         within=publish,
     )
@@ -57,10 +59,10 @@ def look_down(code: str, nth: int, word: str) -> Any:
     """Record that a worker found the `nth` posted copy missing (`down`) or intact (`hangs`)."""
     with publish() as at:
         notice = queries.notice(code)
-        posted_copy = _nth(notice, nth)
+        posted_copy = _get_posted_copy(notice, nth)
         if word == "hangs" and posted_copy.hints:
-            require_unchanged(_hints(posted_copy.report.id))
-        down_actions.look(get_actor(), notice, posted_copy, word == "down", at)
+            require_unchanged(_serialise_pending_report_ids(posted_copy.report.id))
+        down_actions.record_inspection(get_actor(), notice, posted_copy, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
 
 
@@ -69,23 +71,23 @@ def hints_shown(report_id: int) -> str:
     """Return a hash of the pending damage reports on a posted notice, for the dismissal form to detect newer
     reports.
     """
-    return hash_version(_hints(report_id))
+    return hash_version(_serialise_pending_report_ids(report_id))
 
 
-def _hints(report_id: int) -> str:
+def _serialise_pending_report_ids(report_id: int) -> str:
     """Return the ids of the pending damage reports on a posted notice as one string, to be hashed for detecting
     changes.
     """
-    return str([report.id for report in down_queries.hints(report_id)])
+    return str([report.id for report in down_queries.list_pending_reports(report_id)])
 
 
-def _nth(notice: Notice, nth: int) -> Hung:
+def _get_posted_copy(notice: Notice, nth: int) -> PostedCopy:
     """Return the `nth` posted copy of a notice, counting from 1. Raises `Refused` if there is none."""
-    copies = down_queries.hung(notice.id)
+    copies = down_queries.list_posted_copies(notice.id)
     return require_found(copies[nth - 1] if 0 < nth <= len(copies) else None, down_rules.NOT_HANGING)
 
 
-def _offered(form: TellDown, copies: Any) -> TellDown:
+def _fill_choices(form: DamageReportForm, copies: Any) -> DamageReportForm:
     """Fill the form for reporting a damaged printed notice with the copies in `copies` that are still posted and the
     damage types, and return it.
     """
@@ -100,7 +102,7 @@ def _offered(form: TellDown, copies: Any) -> TellDown:
     return form
 
 
-def _page(notice: Notice, form: TellDown, refused: Refused | None = None) -> str:
+def _render_damage_form(notice: Notice, form: DamageReportForm, refused: Refused | None = None) -> str:
     """Render the form for reporting a missing or damaged notice, with any error."""
     return render_template(
         "disclosure/down.html",

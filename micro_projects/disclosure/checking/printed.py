@@ -60,7 +60,7 @@ def address(
     return f"{base_url.rstrip('/')}/v/{log}/{index}#{fragment(content, size, root, public)}"
 
 
-def words(lang: str, *, script: bool = True) -> dict[str, str]:
+def get_messages(lang: str, *, script: bool = True) -> dict[str, str]:
     """Return the verification page's messages by key in `zh` or `en`; with `script`, only those the script uses."""
     keys = FOR_THE_SCRIPT if script else WORDS
     return {key: in_english(WORDS[key], ENGLISH) if lang == "en" else WORDS[key] for key in keys}
@@ -88,7 +88,7 @@ def script_hash() -> str:
 def policy() -> str:
     """Return the Content-Security-Policy of `check.html`: only its inline script and style, and HTTP(S) fetches."""
     return (
-        f"default-src 'none'; script-src {_source(_script_block())}; style-src {_source(_style_block())}; "
+        f"default-src 'none'; script-src {_build_csp_hash(_build_inline_script())}; style-src {_build_csp_hash(_build_inline_style())}; "
         "connect-src http: https:; base-uri 'none'; form-action 'none'"
     )
 
@@ -102,10 +102,13 @@ def page_bytes() -> bytes:
     environment = Environment(loader=FileSystemLoader(TOP / "templates"), autoescape=True)
     page = environment.get_template("disclosure/check_file.html").render(
         policy=policy(),
-        script=_script_block(),
-        style=_style_block(),
-        words={lang: words(lang) for lang in ("zh", "en")},
-        languages=[("zh", "zh-CN", words("zh", script=False)), ("en", "en", words("en", script=False))],
+        script=_build_inline_script(),
+        style=_build_inline_style(),
+        words={lang: get_messages(lang) for lang in ("zh", "en")},
+        languages=[
+            ("zh", "zh-CN", get_messages("zh", script=False)),
+            ("en", "en", get_messages("en", script=False)),
+        ],
     )
     return page.encode()
 
@@ -115,13 +118,13 @@ def page_hash() -> str:
     return hashlib.sha256(page_bytes()).hexdigest()
 
 
-def _script_block() -> str:
+def _build_inline_script() -> str:
     """Return the exact content of the inline script element in `check.html`, the standalone log verification page."""
     return "\n" + script()
 
 
 @cache
-def _style_block() -> str:
+def _build_inline_style() -> str:
     """Return the exact content of the inline style element in `check.html`, the standalone log verification page."""
     css = TOP / "static" / "css"
     return (
@@ -131,7 +134,7 @@ def _style_block() -> str:
     )
 
 
-def _source(text: str) -> str:
+def _build_csp_hash(text: str) -> str:
     """Return the Content-Security-Policy hash source for inline `text`."""
     digest = hashlib.sha256(text.encode()).digest()
     return f"'sha256-{b64encode(digest).decode()}'"

@@ -11,14 +11,14 @@ from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.extensions import db
 
 
-class At(NamedTuple):
+class LogPosition(NamedTuple):
     """The position of a log entry: log code and index."""
 
     log: str
     number: int
 
 
-def redactions_of(entry: LogEntry, log: str) -> dict[str, At]:
+def redactions_of(entry: LogEntry, log: str) -> dict[str, LogPosition]:
     """Return the position of the newest log entry recording the redaction of each redacted content part of `entry`,
     by part name, in one query.
     """
@@ -37,10 +37,10 @@ def redactions_of(entry: LogEntry, log: str) -> dict[str, At]:
         )
         .order_by(LogEntry.log_id, LogEntry.index)
     )
-    positions: dict[str, At] = {}
+    positions: dict[str, LogPosition] = {}
     for code, index, body in db.session.execute(query):
         facts = json.loads(body or b"{}")
         if facts.get("index") == entry.index and facts.get("log", code) == log:
             for part in facts["parts"]:
-                positions[part] = At(code, index)
+                positions[part] = LogPosition(code, index)
     return positions

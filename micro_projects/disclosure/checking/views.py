@@ -27,7 +27,7 @@ def check(log: str, index: int) -> Any:
         index=index,
         there=index < row.size,
         words=WORDS,
-        script_words={language(): checking.words(language())},
+        script_words={language(): checking.get_messages(language())},
         script_hash=checking.script_hash(),
         file_hash=checking.page_hash(),
     )
@@ -39,9 +39,9 @@ def withheld(log: str, index: int) -> Any:
     """Return JSON that maps each redacted content part of a log entry to the log entry recording its redaction, for
     clients to verify.
     """
-    positions = check_queries.redactions_of(page_queries.leaf(log, index).entry, log)
+    positions = check_queries.redactions_of(page_queries.load_entry_page(log, index).entry, log)
     parts = {name: {"log": position.log, "index": position.number} for name, position in positions.items()}
-    return _readable(jsonify(log=log, index=index, parts=parts))
+    return _add_cors_and_etag(jsonify(log=log, index=index, parts=parts))
 
 
 @bp.get("/log/<log>/witnesses")
@@ -50,10 +50,10 @@ def witnesses(log: str) -> Any:
     """Return the registered witnesses' public keys as text. A careful verifier gets them from the witnesses."""
     page_queries.log(log)
     lines = "".join(f"{verifier.line}\n" for verifier in log_queries.witness_keys())
-    return _readable(Response(lines, mimetype="text/plain"))
+    return _add_cors_and_etag(Response(lines, mimetype="text/plain"))
 
 
-def _readable(response: Response) -> Response:
+def _add_cors_and_etag(response: Response) -> Response:
     """Add CORS and ETag revalidation headers to the response and return it."""
     response.headers["Access-Control-Allow-Origin"] = "*"
     response.headers["Cache-Control"] = "public, no-cache"

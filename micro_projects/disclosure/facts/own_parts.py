@@ -11,13 +11,13 @@ from collections.abc import Mapping
 from typing import Any
 
 
-class OwnPart(str):
+class RedactableText(str):
     """A string marked for storage as a separate part of a log entry. It otherwise behaves as a plain string."""
 
     __slots__ = ("about",)
     about: str
 
-    def __new__(cls, text: str, about: str) -> OwnPart:
+    def __new__(cls, text: str, about: str) -> RedactableText:
         """Create a string marked to be stored in a log entry as a separately redactable part; `about` (`person` or
         `said`) prefixes the part's name.
         """
@@ -28,16 +28,16 @@ class OwnPart(str):
 
 def mark_person_name(name: str) -> str:
     """Mark a person's name in an entry's facts so that it can be redacted separately."""
-    return OwnPart(name, "person") if name else ""
+    return RedactableText(name, "person") if name else ""
 
 
 def mark_user_text(words: str) -> str:
     """Mark user-written text in an entry's facts so that it can be redacted separately."""
-    return OwnPart(words, "said") if words else ""
+    return RedactableText(words, "said") if words else ""
 
 
 def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]]:
-    """Move names and user text (`OwnPart` strings) out of a log entry's facts so that each can be redacted
+    """Move names and user text (`RedactableText` strings) out of a log entry's facts so that each can be redacted
     separately.
 
     Returns (facts with references such as `{"part": "person-1"}`, texts by part name). Parts are numbered in order
@@ -52,7 +52,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
         """
         if type(value) is str:
             return value
-        if isinstance(value, OwnPart):
+        if isinstance(value, RedactableText):
             counts[value.about] = counts.get(value.about, 0) + 1
             name = f"{value.about}-{counts[value.about]}"
             parts[name] = str(value)
@@ -67,13 +67,13 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
     return replace_with_references(facts), parts
 
 
-class Withheld(str):
+class RedactedText(str):
     """The placeholder for a redacted part: an empty string that pages display as "redacted"."""
 
     __slots__ = ()
 
 
-WITHHELD = Withheld()
+WITHHELD = RedactedText()
 
 
 def put_together(facts: Any, texts: Mapping[str, str | None]) -> Any:

@@ -44,7 +44,7 @@ def part_name(name: str) -> str:
     return str(_(NAMES[name])) if name in NAMES else name
 
 
-def in_order(name: str) -> tuple[str, int]:
+def part_sort_key(name: str) -> tuple[str, int]:
     """Return a natural sort key for a part name, so that `photo-2` comes before `photo-10`."""
     match = _NUMBER.fullmatch(name)
     return (match[1], int(match[2])) if match else (name, 0)

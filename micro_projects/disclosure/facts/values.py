@@ -10,7 +10,7 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.disclosure.facts.own_parts import Withheld
+from micro_projects.disclosure.facts.own_parts import RedactedText
 from micro_projects.disclosure.facts.part_words import part_name
 from micro_projects.disclosure.facts.places import CHANGES, ENDS, LABELS_AT, SHARES, TENTHS
 from micro_projects.disclosure.facts.words import LABELS, LONG, MONEY
@@ -45,15 +45,15 @@ class FormattedFact:
 
 
 @dataclass(frozen=True, slots=True)
-class Where:
+class FactContext:
     """The context of a fact: its entry kind and, if nested, its parent key."""
 
     kind: str = ""
     key: str = ""
 
-    def under(self, key: str) -> Where:
+    def under(self, key: str) -> FactContext:
         """Return the label lookup context for log entry facts nested under `key`, keeping the entry kind."""
-        return Where(self.kind, key)
+        return FactContext(self.kind, key)
 
     @property
     def named(self) -> str:
@@ -61,10 +61,10 @@ class Where:
         return self.key or self.kind
 
 
-NOWHERE = Where()
+NOWHERE = FactContext()
 
 
-def label(key: str, at: Where = NOWHERE) -> str:
+def label(key: str, at: FactContext = NOWHERE) -> str:
     """Return the translated label of a key in a log entry's facts, preferring one specific to the entry kind or
     parent key in `at`. An unknown key is returned with spaces for underscores.
     """
@@ -73,7 +73,7 @@ def label(key: str, at: Where = NOWHERE) -> str:
     return _(LABELS[key]) if key in LABELS else key.replace("_", " ")
 
 
-def format_fact(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact:
+def format_fact(key: str, value: Any, at: FactContext = NOWHERE) -> FormattedFact:
     """Format one scalar fact for display, as money, a date, a coded label or text according to its key and type."""
     if isinstance(value, bool):
         return FormattedFact(_("是") if value else _("否"))
@@ -83,23 +83,23 @@ def format_fact(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact:
         return (
             FormattedFact(str(Money(value)), "money")
             if key in MONEY
-            else FormattedFact(_number(key, value), "number")
+            else FormattedFact(_format_number(key, value), "number")
         )
     if value is None:
         return FormattedFact("—")
-    return _written(key, value if isinstance(value, str) else str(value), at)
+    return _format_string(key, value if isinstance(value, str) else str(value), at)
 
 
-def _number(key: str, value: int) -> str:
+def _format_number(key: str, value: int) -> str:
     """Format a non-money integer as a percentage, tenths or a plain number, according to its key."""
     if key in SHARES:
         return f"{value / 100:g}%"
     return f"{value / 10:.1f}" if key in TENTHS else str(value)
 
 
-def _written(key: str, value: str, context: Where) -> FormattedFact:
+def _format_string(key: str, value: str, context: FactContext) -> FormattedFact:
     """Format a string fact as a redaction placeholder, label, prose, hash, code, time or date."""
-    if isinstance(value, Withheld):
+    if isinstance(value, RedactedText):
         return FormattedFact(_("（已依法遮盖）"))
     if code_label := disclosure_codes.word(key, value, context.kind):
         return FormattedFact(_(code_label))

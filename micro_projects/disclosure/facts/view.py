@@ -14,16 +14,23 @@ from typing import Any
 from flask_babel import gettext as _
 
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.facts.own_parts import Withheld
+from micro_projects.disclosure.facts.own_parts import RedactedText
 from micro_projects.disclosure.facts.places import COLUMNS
-from micro_projects.disclosure.facts.values import DATE, NOWHERE, FormattedFact, Where, format_fact, label
+from micro_projects.disclosure.facts.values import (
+    DATE,
+    NOWHERE,
+    FactContext,
+    FormattedFact,
+    format_fact,
+    label,
+)
 from micro_projects.disclosure.facts.words import BOOLEANS, MAPS, MONEY
 from micro_projects.kernel.disclosure import disclosure_codes
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.formatting import day
 
-__all__ = ["PERIOD", "Block", "FormattedFact", "Table", "block", "format_fact", "overview", "with_titles"]
+__all__ = ["PERIOD", "FactBlock", "FormattedFact", "Table", "block", "format_fact", "overview", "with_titles"]
 
 PERIOD = frozenset({"notice", "period"})
 """Fact keys about a notice's period, which the notice page shows separately."""
@@ -47,14 +54,14 @@ class Table:
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
+class FactBlock:
     """A titled group of formatted facts, with its tables and nested groups."""
 
     title: str = ""
     lines: Sequence[tuple[str, FormattedFact]] = ()
     prose: Sequence[tuple[str, FormattedFact]] = ()
     tables: Sequence[Table] = ()
-    inner: Sequence[Block] = field(default=())
+    inner: Sequence[FactBlock] = field(default=())
     versions: str = ""
     """The proposal's code if these facts quote a version of its text; otherwise empty."""
 
@@ -68,11 +75,11 @@ def block(
     facts: Mapping[str, Any],
     title: str = "",
     without: frozenset[str] = frozenset(),
-    at: Where = NOWHERE,
+    at: FactContext = NOWHERE,
     *,
     short: bool = False,
-) -> Block:
-    """Format a log entry's `facts` as a `Block` of labelled lines and tables, omitting empty values and the keys in
+) -> FactBlock:
+    """Format a log entry's `facts` as a `FactBlock` of labelled lines and tables, omitting empty values and the keys in
     `without`.
 
     `at` is the entry kind and parent key, which select the labels. `short` truncates very long lists.
@@ -80,13 +87,13 @@ def block(
     lines: list[tuple[str, FormattedFact]] = []
     prose: list[tuple[str, FormattedFact]] = []
     tables: list[Table] = []
-    inner: list[Block] = []
-    days = _days(facts)
+    inner: list[FactBlock] = []
+    days = _build_calendar_table(facts)
     if days:
         tables.append(days)
         without = without | {"days", "names"}
-    for key, value in sorted(facts.items(), key=lambda pair: _order(pair[0], at)):
-        if key in without or _nothing(value) or (key, value) == ("estimate", 0):  # 0: left to staff
+    for key, value in sorted(facts.items(), key=lambda pair: _get_fact_sort_key(pair[0], at)):
+        if key in without or _is_empty_fact(value) or (key, value) == ("estimate", 0):  # 0: left to staff
             continue
         # show a proposal's text inline rather than as a nested block
         if key == "text" and isinstance(value, dict):
@@ -94,33 +101,38 @@ def block(
             lines += text_block.lines
             prose += text_block.prose
         elif isinstance(value, dict):
-            inner.append(_named(key, value, at))
+            inner.append(_build_nested_block(key, value, at))
         elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
-            _listed(key, value, at, tables, inner, short)
+            _append_table_or_blocks(key, value, at, tables, inner, short)
         elif isinstance(value, list):
-            lines.append((label(key, at), FormattedFact((_begun if short else _flat)(key, value, at))))
+            lines.append(
+                (
+                    label(key, at),
+                    FormattedFact((_format_truncated_list if short else _format_inline)(key, value, at)),
+                )
+            )
         else:
             fact = format_fact(key, value, at)
             (prose if fact.kind == "prose" else lines).append((label(key, at), fact))
-    return Block(title, lines, prose, tables, inner, _versions_of(facts))
+    return FactBlock(title, lines, prose, tables, inner, _get_versioned_proposal_code(facts))
 
 
-def _versions_of(facts: Mapping[str, Any]) -> str:
+def _get_versioned_proposal_code(facts: Mapping[str, Any]) -> str:
     """Return the proposal's code if the facts quote a version of its text, otherwise an empty string."""
     code = facts.get("proposal")
     return code if isinstance(code, str) and "version" in facts and "text" in facts else ""
 
 
-def _days(facts: Mapping[str, Any]) -> Table | None:
+def _build_calendar_table(facts: Mapping[str, Any]) -> Table | None:
     """Return a table of holidays and working weekends, or None if the facts do not describe a calendar."""
     days, names = facts.get("days"), facts.get("names")
     if not isinstance(days, dict) or not isinstance(names, dict) or not all(map(DATE.fullmatch, days)):
         return None
     rows = [
         [
-            FormattedFact(_own_key("days", on, NOWHERE)),
-            _of_map("days", is_working_day, NOWHERE),
-            _cell("name", names.get(on), NOWHERE),
+            FormattedFact(_format_map_key("days", on, NOWHERE)),
+            _format_map_value("days", is_working_day, NOWHERE),
+            _format_cell("name", names.get(on), NOWHERE),
         ]
         for on, is_working_day in sorted(days.items())
     ]
@@ -147,9 +159,9 @@ def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
     return {**facts, "projects": [{"title": titles.get(row.get("code", "")), **row} for row in rows]}
 
 
-def _nothing(value: Any) -> bool:
+def _is_empty_fact(value: Any) -> bool:
     """Return whether a fact is empty and should be omitted. Redacted values do not count as empty."""
-    return not isinstance(value, Withheld) and value in (None, "", [], {})
+    return not isinstance(value, RedactedText) and value in (None, "", [], {})
 
 
 FIRST = (
@@ -170,7 +182,7 @@ FIRST = (
 LAST = ("version", "text_hash", "frozen_hash", "pack_hash", "population", "log_root", "seed", "public_key")
 
 
-def _order(key: str, context: Where) -> tuple[int, str]:
+def _get_fact_sort_key(key: str, context: FactContext) -> tuple[int, str]:
     """Return the sort key that orders a log entry's fact for display: the column order set for the entry kind or
     parent key in `context`, then common keys, the rest alphabetically, and hashes last.
     """
@@ -182,45 +194,47 @@ def _order(key: str, context: Where) -> tuple[int, str]:
     return len(FIRST) + 1 + (LAST.index(key) + 1 if key in LAST else 0), key
 
 
-def _flat(key: str, value: Any, context: Where) -> str:
+def _format_inline(key: str, value: Any, context: FactContext) -> str:
     """Format a value, including nested lists and dicts, as one line of text."""
     if isinstance(value, list):
-        return str(_("、").join(_flat(key, item, context) for item in value))
+        return str(_("、").join(_format_inline(key, item, context) for item in value))
     if isinstance(value, dict):
         return str(
-            _("、").join(f"{label(name)} {_flat(name, item, context)}" for name, item in value.items())
+            _("、").join(
+                f"{label(name)} {_format_inline(name, item, context)}" for name, item in value.items()
+            )
         )
     return format_fact(key, value, context).text
 
 
-def _begun(key: str, values: list[Any], context: Where) -> str:
+def _format_truncated_list(key: str, values: list[Any], context: FactContext) -> str:
     """Format a list from a log entry's facts on one line, giving only its first items and its length if it is very
     long.
     """
     if len(values) <= LONG:
-        return _flat(key, values, context)
-    first = _flat(key, values[:BEGINNING], context)
+        return _format_inline(key, values, context)
+    first = _format_inline(key, values[:BEGINNING], context)
     return str(
         _("%(first)s……共%(n)d个，全部在这条公开记录的数据格式（JSON）里。", first=first, n=len(values))
     )
 
 
-def _named(key: str, value: Mapping[str, Any], context: Where) -> Block:
+def _build_nested_block(key: str, value: Mapping[str, Any], context: FactContext) -> FactBlock:
     """Format the dict nested under `key` in a log entry's facts as a titled block for display."""
     if key in MAPS or key in BOOLEANS:
         lines = [
-            (_own_key(key, name, context), _of_map(key, item, context))
+            (_format_map_key(key, name, context), _format_map_value(key, item, context))
             for name, item in sorted(value.items())
         ]
-        return Block(label(key), lines)
+        return FactBlock(label(key), lines)
     if key in disclosure_codes:  # keyed by random draw codes: show what each represents
-        return Block(
+        return FactBlock(
             label(key), [(name, format_fact(key, item, context)) for name, item in sorted(value.items())]
         )
     return block(value, label(key), at=context.under(key))
 
 
-def _own_key(key: str, map_key: str, context: Where) -> str:
+def _format_map_key(key: str, map_key: str, context: FactContext) -> str:
     """Return the display label of `map_key`, a date or code that is a key of the dict under `key` in a log entry's
     facts.
     """
@@ -229,7 +243,7 @@ def _own_key(key: str, map_key: str, context: Where) -> str:
     return str(_(disclosure_codes.word(MAPS[key], map_key, context.kind) or map_key))
 
 
-def _of_map(key: str, value: Any, context: Where) -> FormattedFact:
+def _format_map_value(key: str, value: Any, context: FactContext) -> FormattedFact:
     """Format for display one value of a dict in a log entry's facts.
 
     The dict's own name, `key`, decides whether it is money or a labelled boolean.
@@ -239,12 +253,12 @@ def _of_map(key: str, value: Any, context: Where) -> FormattedFact:
     return format_fact("fen" if key in MONEY else key, value, context)
 
 
-def _listed(
+def _append_table_or_blocks(
     key: str,
     rows: Sequence[Mapping[str, Any]],
-    context: Where,
+    context: FactContext,
     tables: list[Table],
-    inner: list[Block],
+    inner: list[FactBlock],
     short: bool,
 ) -> None:
     """Format a list of dicts from a log entry's facts: append one table to `tables` if they are flat, otherwise one
@@ -261,15 +275,18 @@ def _listed(
     ]
 
 
-def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> Table:
+def table(key: str, rows: Sequence[Mapping[str, Any]], at: FactContext = NOWHERE) -> Table:
     """Build a table from dicts of scalar values, with a column for each key that has a value in any row."""
     row_context = at.under(key)
     keys = sorted(
         {column for row in rows for column, value in row.items() if value is not None},
-        key=lambda column: _order(column, row_context),
+        key=lambda column: _get_fact_sort_key(column, row_context),
     )
-    kinds = ["money" if column in MONEY else "number" if _counts(column, rows) else "text" for column in keys]
-    cells = [[_cell(column, row.get(column), row_context) for column in keys] for row in rows]
+    kinds = [
+        "money" if column in MONEY else "number" if _is_integer_column(column, rows) else "text"
+        for column in keys
+    ]
+    cells = [[_format_cell(column, row.get(column), row_context) for column in keys] for row in rows]
     return Table(
         label(key),
         [(label(column, row_context), kind) for column, kind in zip(keys, kinds, strict=True)],
@@ -277,15 +294,15 @@ def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> T
     )
 
 
-def _counts(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
+def _is_integer_column(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
     """Return whether the column `key` has values and they are all integers."""
     values = [row[key] for row in rows if row.get(key) is not None]
     return bool(values) and all(type(value) is int for value in values)
 
 
-def _cell(key: str, value: Any, context: Where = NOWHERE) -> FormattedFact | None:
+def _format_cell(key: str, value: Any, context: FactContext = NOWHERE) -> FormattedFact | None:
     """Format a table cell, or return None if the value is empty."""
-    return None if _nothing(value) else format_fact(key, value, context)
+    return None if _is_empty_fact(value) else format_fact(key, value, context)
 
 
 def overview(facts: Mapping[str, Any]) -> Table | None:
@@ -294,7 +311,7 @@ def overview(facts: Mapping[str, Any]) -> Table | None:
     rows = [row for row in proposals if isinstance(row, dict)] if isinstance(proposals, list) else []
     if not rows:
         return None
-    lines = [_glance(row) for row in rows]
+    lines = [_build_overview_row(row) for row in rows]
     used_columns = [column for column in range(len(_COLUMNS)) if any(line[column] for line in lines)]
     columns = [(_(_COLUMNS[column][0]), _COLUMNS[column][1]) for column in used_columns]
     return Table(_("各提案一览"), columns, [[line[column] for column in used_columns] for line in lines])
@@ -310,7 +327,7 @@ _COLUMNS = (
 )
 
 
-def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
+def _build_overview_row(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     """Return one proposal's cells for a notice's summary table: title, code, outcome, reason, amount and council
     vote, with None for empty ones.
     """
@@ -319,15 +336,15 @@ def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     reason = _("：").join(format_fact(name, row[name]).text for name in ("ground", "reason") if row.get(name))
     return [
         FormattedFact(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
-        _cell("proposal", row.get("proposal")),
-        _cell("outcome", row.get("outcome")),
+        _format_cell("proposal", row.get("proposal")),
+        _format_cell("outcome", row.get("outcome")),
         FormattedFact(reason) if reason else None,
         FormattedFact(str(Money(amount)), "money") if type(amount) is int else None,
-        _votes(row.get("vote")),
+        _format_vote_counts(row.get("vote")),
     ]
 
 
-def _votes(vote: Any) -> FormattedFact | None:
+def _format_vote_counts(vote: Any) -> FormattedFact | None:
     """Format a council vote's yes, no and abstain counts, or return None if they are missing."""
     if not isinstance(vote, dict) or not all(
         isinstance(vote.get(choice), int) for choice in ("yes", "no", "abstain")

@@ -25,7 +25,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry, LogNode
-from micro_projects.disclosure.log.run import Run
+from micro_projects.disclosure.log.run import WriteBatch
 from micro_projects.disclosure.periods import lateness
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
@@ -41,7 +41,7 @@ from micro_projects.web.pending_disclosure import WouldPublish
 VERSION = 1
 
 
-class About(Protocol):
+class DisclosureSubject(Protocol):
     """Anything with a subject reference, code and area, such as a `community.journal.models.IsSubject` row."""
 
     @property
@@ -55,7 +55,7 @@ class About(Protocol):
 
 
 def disclose_about(
-    about: About,
+    about: DisclosureSubject,
     kind: str,
     sentence: Sentence,
     at: datetime,
@@ -99,7 +99,7 @@ def disclose(
     """
     disclosure_kinds[kind]  # raises for an unregistered kind, which is a programming error
     if kind.endswith(lateness.KINDS):
-        sentence = lateness.with_outage(sentence, _outage_before(at))
+        sentence = lateness.with_outage(sentence, _find_outage_before(at))
     if (
         code
         and "year" in sentence.facts
@@ -113,14 +113,14 @@ def disclose(
         sentence,
         facts or {},
         attachments or {},
-        _place_code(place_id),
+        _get_place_code(place_id),
         f"{ref.kind}:{code}" if ref and code else None,
         *(reason_code, supersedes, at),
     )
-    preview.note(publication)
-    salted_parts = _salted(sentence, publication.facts, publication.attachments)
-    manifest = _manifest(salted_parts)
-    entry = _entry(publication, content := hashlib.sha256(manifest).digest())
+    preview.collect_disclosure(publication)
+    salted_parts = _build_salted_parts(sentence, publication.facts, publication.attachments)
+    manifest = _build_manifest(salted_parts)
+    entry = _serialise_entry(publication, content := hashlib.sha256(manifest).digest())
     row = LogEntry(
         entry=entry,
         leaf=merkle.leaf_hash(entry),
@@ -137,38 +137,38 @@ def disclose(
         sentence_facts=canonical.dump(sentence.kept()).decode(),
         supersedes=supersedes,
     )
-    _write(row, salted_parts)
+    _write_entry(row, salted_parts)
     if ref is not None:  # notify the subject's followers
         linked_message = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
         disclosure_hooks.entry_disclosed.emit(ref.kind, ref, kind, linked_message, at)
     return row
 
 
-def _place_code(place_id: int) -> str:
+def _get_place_code(place_id: int) -> str:
     """Return an area's code, cached while log writes are batched."""
-    cache = run.places if (run := _run.get()) is not None else {}
+    cache = run.places if (run := _current_batch.get()) is not None else {}
     if place_id not in cache:
-        cache[place_id] = db.session.scalars(*_code_of(place_id)).one()
+        cache[place_id] = db.session.scalars(*_select_place_code(place_id)).one()
     return cache[place_id]
 
 
-def _outage_before(at: datetime) -> Outage | None:
+def _find_outage_before(at: datetime) -> Outage | None:
     """Return the significant outage in the day before `at`, or None; cached while log writes are batched."""
-    cache = run.outages if (run := _run.get()) is not None else {}
+    cache = run.outages if (run := _current_batch.get()) is not None else {}
     if at not in cache:
         cache[at] = lateness.outage_before(at)
     return cache[at]
 
 
 @built_once
-def _code_of(place_id: int) -> Select[str]:
+def _select_place_code(place_id: int) -> Select[str]:
     """Build the query for an area's code."""
     return select(Place.code).where(Place.id == place_id)
 
 
-def _write(row: LogEntry, salted_parts: Salted) -> None:
+def _write_entry(row: LogEntry, salted_parts: Salted) -> None:
     """Append an entry and its parts to the log, or to the current batch if there is one."""
-    if (run := _run.get()) is not None:
+    if (run := _current_batch.get()) is not None:
         run.put(row, salted_parts)
         if row.kind.startswith("notice."):  # the notice row is about to reference this entry
             run.store()
@@ -178,7 +178,7 @@ def _write(row: LogEntry, salted_parts: Salted) -> None:
     bulk.insert_rows(ContentPart, "log_id index name media salt body", parts)
 
 
-def _entry(publication: WouldPublish, content_hash: bytes) -> bytes:
+def _serialise_entry(publication: WouldPublish, content_hash: bytes) -> bytes:
     """Return the entry's canonical JSON, which is hashed as the Merkle leaf."""
     return canonical.dump_entry(
         {
@@ -198,7 +198,7 @@ Salted = dict[str, tuple[str, bytes, bytes]]
 """Each part's media type, 32-byte salt and content, by part name."""
 
 
-def _salted(
+def _build_salted_parts(
     sentence: Sentence, facts: Mapping[str, Any], attachments: Mapping[str, tuple[str, bytes]]
 ) -> Salted:
     """Split an entry's summary, facts, marked texts and attachments into parts, each with a new random salt."""
@@ -212,7 +212,7 @@ def _salted(
     return {name: (media, os.urandom(32), body) for name, (media, body) in parts.items()}
 
 
-def _manifest(salted_parts: Salted) -> bytes:
+def _build_manifest(salted_parts: Salted) -> bytes:
     """Return the canonical JSON manifest that lists each part's name, media type, size and salted hash."""
     parts: list[canonical.Value] = [
         {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body)}
@@ -221,35 +221,35 @@ def _manifest(salted_parts: Salted) -> bytes:
     return canonical.dump({"parts": parts, "v": VERSION})
 
 
-_run: ContextVar[Run | None] = ContextVar("many_disclosures", default=None)
+_current_batch: ContextVar[WriteBatch | None] = ContextVar("many_disclosures", default=None)
 
 
 @contextmanager
-def many() -> Iterator[None]:
+def batch_log_writes() -> Iterator[None]:
     """Batch the log writes of a transaction that publishes hundreds of entries, to save SQL statements.
 
     Entries are returned detached. They are stored on exit, or earlier when a notice is posted or `current_log` is
     called.
     """
     db.session.flush()
-    if _run.get() is not None:
+    if _current_batch.get() is not None:
         yield
         return
     log = current_log()
-    run = Run(log.id, log.size, reader(log.id))
-    token = _run.set(run)
+    run = WriteBatch(log.id, log.size, reader(log.id))
+    token = _current_batch.set(run)
     try:
         yield
         run.store()
     finally:
-        _run.reset(token)
+        _current_batch.reset(token)
 
 
 def append(log: Log, entry: LogEntry) -> None:
     """Append `entry` to `log`, incrementing its size and storing the Merkle nodes that the entry completes."""
     db.session.flush()
     connection = db.session.connection()
-    size: int = connection.execute(*_grown(log.id)).scalar_one()
+    size: int = connection.execute(*_build_size_increment(log.id)).scalar_one()
     attributes.set_committed_value(log, "size", size)
     entry.log_id, entry.index = log.id, size - 1
     db.session.add(entry)
@@ -259,7 +259,7 @@ def append(log: Log, entry: LogEntry) -> None:
 
 
 @built_once
-def _grown(log_id: int) -> ReturningUpdate[int]:
+def _build_size_increment(log_id: int) -> ReturningUpdate[int]:
     """Build the statement that increments a log's size and returns the new value."""
     log = cast(Table, Log.__table__)
     return update(log).where(log.c.id == log_id).values(size=log.c.size + 1).returning(log.c.size)
@@ -270,14 +270,14 @@ def reader(log_id: int) -> merkle.Read:
 
     def read_node(level: int, index: int) -> bytes:
         """Return the stored hash of the Merkle node at this level and index."""
-        stored: bytes = db.session.scalars(*_node(log_id, level, index)).one()
+        stored: bytes = db.session.scalars(*_select_node_hash(log_id, level, index)).one()
         return stored
 
     return read_node
 
 
 @built_once
-def _node(log_id: int, level: int, index: int) -> Select[bytes]:
+def _select_node_hash(log_id: int, level: int, index: int) -> Select[bytes]:
     """Build the query for the hash of one stored Merkle node."""
     return select(LogNode.hash).where(
         LogNode.log_id == log_id, LogNode.level == level, LogNode.index == index
@@ -294,12 +294,12 @@ _ANY_LOG = select(Log.id).limit(1)
 
 def has_log() -> bool:
     """Return whether the district's public log has been created."""
-    return _run.get() is not None or db.session.scalar(_ANY_LOG) is not None
+    return _current_batch.get() is not None or db.session.scalar(_ANY_LOG) is not None
 
 
 def current_log() -> Log:
     """Return the newest log, which receives new entries, after storing any batched entries."""
-    if (run := _run.get()) is not None:
+    if (run := _current_batch.get()) is not None:
         run.store()
     return db.session.scalars(_NEWEST_LOG).one()
 

@@ -17,7 +17,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.db import bulk
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import disclosing, population
-from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
+from micro_projects.disclosure.log.models import DrawEntrant, DrawPopulation, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import lot as draws
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -34,9 +34,9 @@ LEAST = 200
 """The minimum size a draw counts as, to allow for the fixed cost of publishing and applying it."""
 RANKS = 1000
 """The number of ranks the scheduler writes per transaction."""
-WAITS = and_(Lot.second_entered_by.is_not(None), Lot.drawn_at.is_(None))
+WAITS = and_(RandomDraw.second_entered_by.is_not(None), RandomDraw.drawn_at.is_(None))
 """The SQL condition that two people entered the number but the draw is not complete."""
-_PLACE = cast(Table, LotPlace.__table__)
+_PLACE = cast(Table, DrawEntrant.__table__)
 _RANK = (
     update(_PLACE)
     .where(_PLACE.c.lot_id == bindparam("lot"), _PLACE.c.code == bindparam("place"))
@@ -50,63 +50,65 @@ class Members(list[int]):
     codes: Sequence[str] = ()
 
 
-class Ordered(NamedTuple):
-    """A computed draw, its members in order, and whether its `LotPlace` rows have yet to be inserted."""
+class DrawResult(NamedTuple):
+    """A computed draw, its members in order, and whether its `DrawEntrant` rows have yet to be inserted."""
 
     draw: Draw
     members: Members
     unwritten: bool
 
 
-def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
+def begin(by: Actor, lots: Sequence[RandomDraw], now: datetime) -> None:
     """Rank and publish as many of these random draws as fit in one short transaction, leaving the rest to the
     scheduler.
     """
-    sizes = _sizes([draw.id for draw in lots])
+    sizes = _count_entrants([draw.id for draw in lots])
     space = AT_ONCE
     for draw in lots:
-        space -= max(LEAST, sizes.get(draw.id, AT_ONCE + 1))  # a large draw has no `LotPlace` rows yet
+        space -= max(LEAST, sizes.get(draw.id, AT_ONCE + 1))  # a large draw has no `DrawEntrant` rows yet
         if space >= 0:
-            result = ordered(draw)
-            _rank(draw, result, 0, len(result.members))
-            _finish(by, draw, result, now)
+            result = compute_order(draw)
+            _store_ranks(draw, result, 0, len(result.members))
+            _complete_draw(by, draw, result, now)
 
 
-def ordered(lot: Lot) -> Ordered:
+def compute_order(lot: RandomDraw) -> DrawResult:
     """Compute a random draw's order from its entrants, log root and public number, without storing it.
 
     Returns the draw, the member ids in order, and whether the entrants' rows have yet to be inserted.
     """
     assert lot.number is not None
-    unwritten = population.waiting(lot.id)
-    codes = unwritten or population.of_lot(lot.id)
+    unwritten = population.load_packed_entrants(lot.id)
+    codes = unwritten or population.load_entrants(lot.id)
     result = draws.draw(codes, lot.log_root, lot.number)
     members = Members(map(codes.__getitem__, result.order))
     members.codes = result.order
-    return Ordered(result, members, bool(unwritten))
+    return DrawResult(result, members, bool(unwritten))
 
 
-def _sizes(draw_ids: Sequence[int]) -> dict[int, int]:
-    """Return the number of stored entrants (`LotPlace` rows) of each random draw that has any, by draw id."""
+def _count_entrants(draw_ids: Sequence[int]) -> dict[int, int]:
+    """Return the number of stored entrants (`DrawEntrant` rows) of each random draw that has any, by draw id."""
     query = (
-        select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(draw_ids)).group_by(LotPlace.lot_id)
+        select(DrawEntrant.lot_id, func.count())
+        .where(DrawEntrant.lot_id.in_(draw_ids))
+        .group_by(DrawEntrant.lot_id)
     )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def _rank(draw: Lot, result: Ordered, start: int, end: int) -> None:
+def _store_ranks(draw: RandomDraw, result: DrawResult, start: int, end: int) -> None:
     """Store the ranks of the entrants at positions `start` to `end` in the drawn order."""
     ranks = list(enumerate(result.draw.order[start:end], start + 1))
     if result.unwritten:
         rows = sorted((draw.id, code, result.members[rank - 1], rank) for rank, code in ranks)
-        bulk.insert_rows(LotPlace, "lot_id code member_id rank", rows)
+        bulk.insert_rows(DrawEntrant, "lot_id code member_id rank", rows)
     else:
         db.session.connection().execute(
             _RANK, [{"lot": draw.id, "place": code, "at": rank} for rank, code in ranks]
         )
 
 
-def _finish(by: Actor, draw: Lot, result: Ordered, now: datetime) -> None:
+def _complete_draw(by: Actor, draw: RandomDraw, result: DrawResult, now: datetime) -> None:
     """Mark a fully ranked draw as complete, publish its order and emit `lot_drawn`."""
     outcome = result.draw
     draw.seed, draw.drawn_at = outcome.seed, now
@@ -131,49 +133,53 @@ def _finish(by: Actor, draw: Lot, result: Ordered, now: datetime) -> None:
     )
     db.session.flush()
     if result.unwritten:
-        db.session.execute(delete(LotPopulation).where(LotPopulation.lot_id == draw.id))
+        db.session.execute(delete(DrawPopulation).where(DrawPopulation.lot_id == draw.id))
     disclosure_hooks.lot_drawn.emit(draw.purpose, draw, result.members, by, now)
 
 
 # Scheduled job
 
 
-def _waiting(now: datetime) -> Iterator[Due]:
+def _find_unfinished_draws(now: datetime) -> Iterator[Due]:
     """Yield a job item for each unfinished draw, keyed by its id and the number of ranks written."""
-    query = select(Lot, func.count(LotPlace.rank)).outerjoin(LotPlace, LotPlace.lot_id == Lot.id)
-    for draw, ranked_count in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
+    query = select(RandomDraw, func.count(DrawEntrant.rank)).outerjoin(
+        DrawEntrant, DrawEntrant.lot_id == RandomDraw.id
+    )
+    for draw, ranked_count in db.session.execute(
+        query.where(WAITS).group_by(RandomDraw.id).order_by(RandomDraw.id)
+    ):
         yield Due(f"{draw.id}:{ranked_count}", draw.number_due_at)
 
 
-def _of(due: Due) -> tuple[Lot, int]:
+def _load_draw_progress(due: Due) -> tuple[RandomDraw, int]:
     """Return the draw that a job item refers to and the number of ranks already written."""
     draw_id, ranked_count = map(int, due.key.split(":"))
-    return db.session.get_one(Lot, draw_id), ranked_count
+    return db.session.get_one(RandomDraw, draw_id), ranked_count
 
 
-def _ahead(due: Due) -> Ordered:
+def _precompute_order(due: Due) -> DrawResult:
     """Compute and return the order of a job item's random draw before the write lock is taken.
 
-    Once a large draw is fully ranked, refresh the planner statistics of `LotPlace`: triggers query it for every row
+    Once a large draw is fully ranked, refresh the planner statistics of `DrawEntrant`: triggers query it for every row
     written afterwards.
     """
-    draw, ranked_count = _of(due)
-    result = ordered(draw)
+    draw, ranked_count = _load_draw_progress(due)
+    result = compute_order(draw)
     if ranked_count >= len(result.members) > AT_ONCE:
-        bulk.grown(LotPlace)
+        bulk.refresh_statistics(DrawEntrant)
     return result
 
 
-def _go_on(due: Due, now: datetime, result: Ordered) -> None:
+def _continue_draw(due: Due, now: datetime, result: DrawResult) -> None:
     """Write the next batch of entrant ranks of a job item's random draw, or complete and publish the draw if all
     are written.
     """
-    draw, ranked_count = _of(due)
+    draw, ranked_count = _load_draw_progress(due)
     if ranked_count < len(result.members):
-        _rank(draw, result, ranked_count, ranked_count + RANKS)
+        _store_ranks(draw, result, ranked_count, ranked_count + RANKS)
         return
     assert draw.second_entered_by is not None
-    _finish(people.actor(draw.second_entered_by, now) or CLOCK_ACTOR, draw, result, now)
+    _complete_draw(people.actor(draw.second_entered_by, now) or CLOCK_ACTOR, draw, result, now)
 
 
-JOB = Job("lot.draw", _waiting, _go_on, ahead=_ahead, among=WAITS)
+JOB = Job("lot.draw", _find_unfinished_draws, _continue_draw, ahead=_precompute_order, among=WAITS)

@@ -11,7 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import disclosing, drawing, queries, rules
-from micro_projects.disclosure.log.models import Lot, LotPlace, LotPopulation
+from micro_projects.disclosure.log.models import DrawEntrant, DrawPopulation, RandomDraw
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -45,7 +45,7 @@ def prepare(
     now: datetime,
     *,
     codes: Mapping[str, int] | None = None,
-) -> Lot:
+) -> RandomDraw:
     """Create a random draw, publishing its population as codes and the source of a future public number.
 
     `members` are person ids (subject ids for ties) and get new random codes. Alternatively pass `codes`, ideally as
@@ -76,7 +76,7 @@ def prepare(
             "purpose": purpose,
         },
     )
-    draw = Lot(
+    draw = RandomDraw(
         code=code,
         purpose=purpose,
         subject_kind=subject.kind,
@@ -92,16 +92,16 @@ def prepare(
     db.session.add(draw)
     db.session.flush()
     if len(codes) > drawing.AT_ONCE:
-        db.session.add(LotPopulation(lot_id=draw.id, places=codes.packed))
+        db.session.add(DrawPopulation(lot_id=draw.id, places=codes.packed))
     else:
         bulk.insert_rows(
-            LotPlace, "lot_id code member_id", [(draw.id, *entrant) for entrant in codes.items()]
+            DrawEntrant, "lot_id code member_id", [(draw.id, *entrant) for entrant in codes.items()]
         )
     journal.write_audit_entry(by, "lot.prepare", ref, now, lot=draw.code, purpose=purpose, size=len(codes))
     return draw
 
 
-def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
+def enter_number(by: Actor, lot: RandomDraw, number: str, now: datetime) -> bool:
     """Record a draw's public number; return True if this is a second person's matching entry, starting the draw.
 
     Until then the first person can correct their entry, as can any authorised person once the first has left the
@@ -111,11 +111,11 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     require(lot.second_entered_by is None, rules.ALREADY_DRAWN)
     require(now >= lot.number_due_at, rules.NUMBER_EARLY, due=lot.number_due_at)
     require(number.isascii() and number.isdigit(), rules.NOT_A_NUMBER)
-    linked_draws = [lot, *queries.lots_of_number(lot)] if lot.purpose in TOGETHER else [lot]
+    linked_draws = [lot, *queries.draws_sharing_number(lot)] if lot.purpose in TOGETHER else [lot]
     for draw in linked_draws:
         ref = Subject(draw.subject_kind, draw.subject_id)
         journal.write_audit_entry(by, "lot.enter_number", ref, now, lot=draw.code, number=number)
-    if lot.first_entered_by is None or (lot.first_number != number and _may_replace(by, lot, now)):
+    if lot.first_entered_by is None or (lot.first_number != number and _can_replace_number(by, lot, now)):
         for draw in linked_draws:
             draw.first_entered_by, draw.first_number = by.id, number
         return False
@@ -128,7 +128,7 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     return True
 
 
-def _may_replace(by: Actor, draw: Lot, now: datetime) -> bool:
+def _can_replace_number(by: Actor, draw: RandomDraw, now: datetime) -> bool:
     """Return whether the actor may overwrite a draw's first number: they entered it, or its author has left."""
     assert draw.first_entered_by is not None
     if draw.first_entered_by == by.id:

@@ -24,13 +24,15 @@ TEXTS = frozenset({"text/plain", "application/json"})
 Parts = Mapping[str, ContentPart]
 
 
-def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
+def serialise_entry(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
     """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`."""
     parts_json: dict[str, Any] = {}
     for line in manifest(entry):
         part = parts.get(line["name"])
         is_readable = part is not None and part.body is not None and part.salt is not None
-        parts_json[line["name"]] = _part(part, line, folder) if part is not None and is_readable else None
+        parts_json[line["name"]] = (
+            _serialise_part(part, line, folder) if part is not None and is_readable else None
+        )
     value = {
         "log": log,
         "index": entry.index,
@@ -41,7 +43,7 @@ def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> byte
     return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def _part(part: ContentPart, manifest_line: Mapping[str, Any], folder: str) -> dict[str, Any]:
+def _serialise_part(part: ContentPart, manifest_line: Mapping[str, Any], folder: str) -> dict[str, Any]:
     """Return the JSON form of a log entry's content part: media type and size from its manifest `manifest_line`, salt, and
     its text or its file path under `folder`.
     """
@@ -64,7 +66,7 @@ def manifest(entry: LogEntry) -> list[dict[str, Any]]:
     return parts
 
 
-def tag(form: bytes) -> str:
+def compute_etag(form: bytes) -> str:
     """Return the ETag for a response body."""
     return hashlib.sha256(form).hexdigest()[:32]
 
@@ -101,7 +103,7 @@ def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
     """
     low = number * BATCH
     for entry, parts in read(log_id, LogEntry.index.between(low, low + size - 1)):
-        yield form(code, entry, parts) + b"\n"
+        yield serialise_entry(code, entry, parts) + b"\n"
 
 
 def read(

@@ -15,7 +15,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import index_of_given, limit_column_statistics
+from micro_projects.db.indexes import index_not_null, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, add_trigger, append_only, never_deleted
 from micro_projects.disclosure.boards import models as down_models
 from micro_projects.disclosure.objections import models as objection_models
@@ -58,7 +58,7 @@ class LogEntry(Base):
         Index("ix_log_entry_subject", "subject_kind", "subject_id"),
         Index("ix_log_entry_path", "path"),
         Index("ix_log_entry_kind_log_id_index", "kind", "log_id", "index"),
-        index_of_given("ix_log_entry_supersedes", "supersedes", "log_id"),
+        index_not_null("ix_log_entry_supersedes", "supersedes", "log_id"),
     )
 
     log_id: Mapped[int] = mapped_column(ForeignKey("log.id"), primary_key=True)
@@ -182,7 +182,7 @@ class PostingReport(Base):
     file_id: Mapped[int | None] = mapped_column(ForeignKey("file.id"))
 
 
-class Lot(Base):
+class RandomDraw(Base):
     """A public random draw (公开抽签), which anyone can reproduce from the published data."""
 
     __tablename__ = "lot"
@@ -217,7 +217,7 @@ class Lot(Base):
     )
 
 
-class LotPlace(Base):
+class DrawEntrant(Base):
     """An entrant in a draw, under a code specific to that draw. `rank` starts at 1 and is set when drawn."""
 
     __tablename__ = "lot_place"
@@ -230,8 +230,8 @@ class LotPlace(Base):
     rank: Mapped[int | None]
 
 
-class LotPopulation(Base):
-    """A large draw's population packed into one row. It is replaced by `LotPlace` rows when drawn."""
+class DrawPopulation(Base):
+    """A large draw's population packed into one row. It is replaced by `DrawEntrant` rows when drawn."""
 
     __tablename__ = "lot_population"
 
@@ -244,7 +244,7 @@ SUPPLEMENT_BEGINS = "补充公示"  # zh only
 """The prefix of a supplementary notice's message. Database triggers also contain this text."""
 
 
-def not_let_go(kind: str, *, since: str = "") -> str:
+def build_not_released_sql(kind: str, *, since: str = "") -> str:
     """Return trigger SQL that is true if the newest `kind` notice has not released the subject `NEW.id`.
 
     If `since` names a column, it is also true if no notice other than supplements was posted from that time on.
@@ -263,7 +263,7 @@ def not_let_go(kind: str, *, since: str = "") -> str:
     )
 
 
-limit_column_statistics(LotPlace.lot_id)
+limit_column_statistics(DrawEntrant.lot_id)
 
 append_only("log_node")
 for table in ("log", "log_entry", "content_part", "notice", "notice_subject", "lot", "lot_place"):

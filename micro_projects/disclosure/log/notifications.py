@@ -56,7 +56,9 @@ ANSWERED = {
 ESCALATED = N_("您的异议%(code)s逾期没有办理，已转给下一个部门，最迟%(due)s办理。")
 
 
-def about(people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any) -> None:
+def notify_about_objection(
+    people: Iterable[int | None], msgid: str, code: str, now: datetime, **facts: Any
+) -> None:
     """Send `people` a notification about the objection `code`, linking to its page."""
     send_notification(people, build_message(msgid, code=code, **facts), f"/objections/{code}", now)
 
@@ -85,7 +87,7 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
     """Notify people that a notice was posted. `people` maps each subject's title to the interested person ids."""
-    kind_name, url = build_message(KINDS[notice.kind].name), _of(notice)
+    kind_name, url = build_message(KINDS[notice.kind].name), _build_notice_url(notice)
     with batch_notifications():
         for title, persons in people.items():
             send_notification(persons, build_message(POSTED, what=kind_name, subject=title), url, now)
@@ -104,19 +106,26 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
     people = interested(notice) | disclosure_hooks.find_possible_appellants(notice)
     if reason == "unposted":
         people |= {holder.person_id for holder in holders(notice.path, now, ("worker",))}
-    of_end(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
+    notify_of_end_time(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
 
 
-def of_end(people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime) -> None:
+def notify_of_end_time(
+    people: set[int], objectors: set[int], msgid: str, notice: Notice, now: datetime
+) -> None:
     """Notify `people` and `objectors` of a notice's end time.
 
     The notification is marked private for anyone who receives it only as a confidential objector.
     """
     facts = {"notice": notice.code, "ends": notice.ends_at}
     shielded = (objectors & objections.objectors(notice.id, shielded=True)) - people if objectors else set()
-    send_notification((people | objectors) - shielded, build_message(msgid, **facts), _of(notice), now)
     send_notification(
-        shielded, build_message(msgid, **facts, due=notice.ends_at, private=True), _of(notice), now
+        (people | objectors) - shielded, build_message(msgid, **facts), _build_notice_url(notice), now
+    )
+    send_notification(
+        shielded,
+        build_message(msgid, **facts, due=notice.ends_at, private=True),
+        _build_notice_url(notice),
+        now,
     )
 
 
@@ -127,20 +136,20 @@ def released(notice: Notice, subject: Subject, title: str, now: datetime) -> Non
         send_notification(
             people,
             build_message(RELEASED, what=build_message(KINDS[notice.kind].name), subject=title),
-            _of(notice),
+            _build_notice_url(notice),
             now,
         )
 
 
 def held(people: Iterable[int], objection: str, about: str, due: datetime | None, now: datetime) -> None:
-    """Notify `people` that an objection is holding back the subject `about`, without naming the objector."""
+    """Notify `people` that an objection is holding back the subject `notify_about_objection`, without naming the objector."""
     send_notification(
         people, build_message(HELD, code=objection, subject=about, due=due), f"/objections/{objection}", now
     )
 
 
 def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: datetime) -> None:
-    """Notify `people` of the outcome of an objection to the subject `about`."""
+    """Notify `people` of the outcome of an objection to the subject `notify_about_objection`."""
     send_notification(
         people,
         build_message(ANSWERED[outcome], code=objection, subject=about),
@@ -149,6 +158,6 @@ def ended(people: Iterable[int], objection: str, about: str, outcome: str, now: 
     )
 
 
-def _of(notice: Notice) -> str:
+def _build_notice_url(notice: Notice) -> str:
     """Return the URL path of a notice's page."""
     return f"/notices/{notice.code}"

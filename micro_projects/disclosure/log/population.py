@@ -8,7 +8,7 @@ from typing import Self
 
 from sqlalchemy import select
 
-from micro_projects.disclosure.log.models import LotPlace, LotPopulation
+from micro_projects.disclosure.log.models import DrawEntrant, DrawPopulation
 from micro_projects.extensions import db
 from micro_projects.kernel.lot import population_hash
 
@@ -28,24 +28,28 @@ class Population(dict[str, int]):
         return cls({secrets.token_hex(8): member for member in members})
 
 
-def waiting(lot_id: int) -> dict[str, int]:
+def load_packed_entrants(lot_id: int) -> dict[str, int]:
     """Return the entrants' member ids by draw code for a large random draw that is not complete; empty for any
     other draw.
     """
     tokens = (
-        db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
+        db.session.scalar(select(DrawPopulation.places).where(DrawPopulation.lot_id == lot_id)) or ""
     ).split()
     return dict(zip(tokens[::2], map(int, tokens[1::2]), strict=True))
 
 
-def of_lot(lot_id: int) -> dict[str, int]:
+def load_entrants(lot_id: int) -> dict[str, int]:
     """Return a draw's member ids by code, sorted by code."""
-    query = select(LotPlace.code, LotPlace.member_id).where(LotPlace.lot_id == lot_id).order_by(LotPlace.code)
-    return waiting(lot_id) or {row[0]: row[1] for row in db.session.execute(query)}
+    query = (
+        select(DrawEntrant.code, DrawEntrant.member_id)
+        .where(DrawEntrant.lot_id == lot_id)
+        .order_by(DrawEntrant.code)
+    )
+    return load_packed_entrants(lot_id) or {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def waiting_code(lot_id: int, member: int) -> str | None:
     """Return a member's code in a large draw that is not complete, or None."""
-    packed = db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
+    packed = db.session.scalar(select(DrawPopulation.places).where(DrawPopulation.lot_id == lot_id)) or ""
     before, separator, _ = packed.partition(f" {member}\n")
     return before.rpartition("\n")[2] if separator else None

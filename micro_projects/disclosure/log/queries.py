@@ -16,12 +16,12 @@ from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     SUPPLEMENT_BEGINS,
     ContentPart,
+    DrawEntrant,
     Log,
     LogEntry,
-    Lot,
-    LotPlace,
     Notice,
     NoticeSubject,
+    RandomDraw,
 )
 from micro_projects.disclosure.log.rules import NO_NOTICE_FOUND, ONLY_OVER
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
@@ -51,12 +51,12 @@ def newest(subject_id: int, kind: str) -> tuple[Notice, NoticeSubject] | None:
     """Return a subject's newest public notice of `kind` with the row recording whether it released the subject, or
     None.
     """
-    row = db.session.execute(*_newest(subject_id, kind)).first()
+    row = db.session.execute(*_select_newest_notice(subject_id, kind)).first()
     return (row[0], row[1]) if row else None
 
 
 @built_once
-def _newest(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
+def _select_newest_notice(subject_id: int, kind: str) -> Select[Notice, NoticeSubject]:
     """Build the query for a subject's newest notice of `kind` and its hold row."""
     return (
         select(Notice, NoticeSubject)
@@ -76,11 +76,11 @@ def newest_of_each(subject_ids: Sequence[int], kind: str) -> dict[int, Notice]:
 
 def next_number(owner_code: str, kind: str) -> int:
     """Return the sequence number, starting at 1, for the next notice of `kind` filed under a cycle or project code."""
-    return (db.session.scalar(*_next_number(owner_code, kind)) or 0) + 1
+    return (db.session.scalar(*_select_last_notice_number(owner_code, kind)) or 0) + 1
 
 
 @built_once
-def _next_number(owner_code: str, kind: str) -> Select[int]:
+def _select_last_notice_number(owner_code: str, kind: str) -> Select[int]:
     """Build the query for the highest sequence number among the notices of `kind` filed under a cycle or project
     code.
     """
@@ -89,11 +89,11 @@ def _next_number(owner_code: str, kind: str) -> Select[int]:
 
 def open_objections(subject_id: int, kind: str) -> int:
     """Count the open objections, to the subject or to the procedure, that hold it in notices of `kind`."""
-    return db.session.scalar(*_open_objections(subject_id, kind)) or 0
+    return db.session.scalar(*_select_open_objection_count(subject_id, kind)) or 0
 
 
 @built_once
-def _open_objections(subject_id: int, kind: str) -> Select[int]:
+def _select_open_objection_count(subject_id: int, kind: str) -> Select[int]:
     """Build the query that counts the open objections holding a subject in notices of `kind`."""
     return (
         select(func.count(func.distinct(Objection.id)))
@@ -113,11 +113,11 @@ class Release(NamedTuple):
 
 def upheld(notice_id: int, subject_id: int) -> bool:
     """Return whether an upheld objection permanently blocks this notice for the subject, requiring a new one."""
-    return db.session.scalar(*_upheld(notice_id, subject_id)) is not None
+    return db.session.scalar(*_select_upheld_objection(notice_id, subject_id)) is not None
 
 
 @built_once
-def _upheld(notice_id: int, subject_id: int) -> Select[int]:
+def _select_upheld_objection(notice_id: int, subject_id: int) -> Select[int]:
     """Build the query for the id of an upheld objection to the notice that concerns the subject."""
     query = select(Objection.id).where(
         Objection.notice_id == notice_id,
@@ -134,11 +134,11 @@ def releasable(now: datetime) -> Sequence[Release]:
 
 def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
     """Return whether this notice's hold on the subject is due for release and not blocked."""
-    return db.session.execute(*_releasable(notice_id, subject_id, now)).first() is not None
+    return db.session.execute(*_select_releasable_hold(notice_id, subject_id, now)).first() is not None
 
 
 @built_once
-def _releasable(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
+def _select_releasable_hold(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
     """Build the query that returns a row if this notice's hold on the subject can be released."""
     is_this_hold = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
     return select_releasable(now).where(is_this_hold)
@@ -157,12 +157,12 @@ def select_releasable(now: Moment) -> Select[int, int, datetime]:
     return (
         select(NoticeSubject.notice_id, NoticeSubject.subject_id, gate)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
-        .where(NoticeSubject.waits(), gate <= now, ~held, ~_replaced())
+        .where(NoticeSubject.waits(), gate <= now, ~held, ~_is_notice_replaced())
         .order_by(gate, NoticeSubject.notice_id, NoticeSubject.subject_id)
     )
 
 
-def _replaced() -> ColumnElement[bool]:
+def _is_notice_replaced() -> ColumnElement[bool]:
     """Return the SQL condition that a later notice of the same kind replaces this one for the subject.
 
     Suspension notices (E7) on one project are independent: each is replaced only by its own correction.
@@ -186,7 +186,7 @@ def _replaced() -> ColumnElement[bool]:
     )
 
 
-def gate_to_come() -> ColumnElement[bool]:
+def is_release_pending() -> ColumnElement[bool]:
     """Return the SQL condition that a public notice has yet to release its hold on a subject and still can: it has
     a period, still applies, was not replaced and has no upheld objection.
     """
@@ -197,13 +197,13 @@ def gate_to_come() -> ColumnElement[bool]:
     )
     waits = NoticeSubject.released_at.is_(None) & Notice.ends_at.is_not(None)
     waits &= NoticeSubject.gated.is_not(False)
-    return waits & ~barred.correlate(Notice, NoticeSubject) & ~_replaced()
+    return waits & ~barred.correlate(Notice, NoticeSubject) & ~_is_notice_replaced()
 
 
-def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
+def select_full_notice_times(kind: str, subject_id: object) -> Select[datetime]:
     """Return a query for the posting times of a subject's notices of `kind`, excluding supplements.
 
-    It matches the trigger condition in `models.not_let_go`.
+    It matches the trigger condition in `models.build_not_released_sql`.
     """
     return (
         select(Notice.posted_at)
@@ -215,7 +215,7 @@ def told_in_full(kind: str, subject_id: object) -> Select[datetime]:
     )
 
 
-def in_doubt(cycle_id: int, kind: str, now: datetime) -> bool:
+def has_running_or_contested_notice(cycle_id: int, kind: str, now: datetime) -> bool:
     """Return whether a cycle has a notice of `kind` that is still running or has an open objection."""
     objected = exists().where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))
     query = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind == kind)
@@ -229,7 +229,7 @@ def holding(kind: str, subject_id: object) -> ColumnElement[bool]:
         select(Notice.id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == subject_id, Notice.kind == kind)
-        .where(objected.correlate(Notice, NoticeSubject) | gate_to_come())
+        .where(objected.correlate(Notice, NoticeSubject) | is_release_pending())
         .correlate_except(Notice, NoticeSubject)
         .exists()
     )
@@ -244,7 +244,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
     has_pending_release = (
-        exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
+        exists().where(NoticeSubject.notice_id == Notice.id, is_release_pending()).correlate(Notice)
     )
     running = select(Notice.id).where(
         Notice.cycle_id == cycle_id, Notice.kind.in_(("D1", "D2", "D3")), has_pending_release
@@ -260,7 +260,7 @@ def unfinished(cycle_id: int) -> bool:
 
 
 @unpacks_until("open")
-class InNotice(NamedTuple):
+class ListedSubject(NamedTuple):
     """A subject listed in a notice, with its release time and number of open objections."""
 
     subject: Subject
@@ -271,13 +271,16 @@ class InNotice(NamedTuple):
     """Whether no step was waiting for the notice when it ended."""
 
 
-def subjects(notice_id: int) -> Sequence[InNotice]:
+def subjects(notice_id: int) -> Sequence[ListedSubject]:
     """Return a notice's subjects, sorted by code, with the number of open objections holding each."""
-    return [InNotice(Subject(row[0], row[1]), *row[2:]) for row in db.session.execute(*_subjects(notice_id))]
+    return [
+        ListedSubject(Subject(row[0], row[1]), *row[2:])
+        for row in db.session.execute(*_select_notice_subjects(notice_id))
+    ]
 
 
 @built_once
-def _subjects(notice_id: int) -> Executable:
+def _select_notice_subjects(notice_id: int) -> Executable:
     """Build the query for a notice's subjects, sorted by code: kind, id, code, release time, open objection count,
     and whether it was released with no step waiting.
     """
@@ -323,16 +326,16 @@ def running(path: str, now: datetime, limit: int = 20) -> Sequence[Notice]:
     return db.session.scalars(query.order_by(Notice.ends_at).limit(limit)).all()
 
 
-def disclosed(now: datetime) -> tuple[int, ...]:
+def last_entry_position(now: datetime) -> tuple[int, ...]:
     """Return (log id, index) of the last public log entry issued by `now`, or an empty tuple.
 
     Scheduled jobs use it to detect that something new was published.
     """
-    return tuple(db.session.execute(*_disclosed(now)).first() or ())
+    return tuple(db.session.execute(*_select_last_entry_position(now)).first() or ())
 
 
 @built_once
-def _disclosed(now: datetime) -> Select[int, int]:
+def _select_last_entry_position(now: datetime) -> Select[int, int]:
     """Build the query for (log id, index) of the last entry issued by `now`."""
     query = select(LogEntry.log_id, LogEntry.index).where(LogEntry.issued_at <= now)
     return query.order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
@@ -357,11 +360,11 @@ def was_disclosed(notice: Notice, kind: str) -> bool:
 
 def codes(ids: Sequence[int]) -> dict[int, str]:
     """Return subject codes by id, in one query."""
-    return {row[0]: row[1] for row in db.session.execute(*_codes(ids))}
+    return {row[0]: row[1] for row in db.session.execute(*_select_subject_codes(ids))}
 
 
 @built_once
-def _codes(ids: Sequence[int]) -> Select[int, str]:
+def _select_subject_codes(ids: Sequence[int]) -> Select[int, str]:
     """Build the query for (id, code) of these subjects."""
     return select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids))
 
@@ -388,35 +391,36 @@ def entries_below(path: str, before: int, limit: int) -> Sequence[LogEntry]:
     ).all()
 
 
-def lot(code: str) -> Lot | None:
+def find_draw(code: str) -> RandomDraw | None:
     """Return the random draw with this code, or None."""
-    return db.session.scalar(select(Lot).where(Lot.code == code))
+    return db.session.scalar(select(RandomDraw).where(RandomDraw.code == code))
 
 
-def lots_of_number(lot: Lot) -> Sequence[Lot]:
+def draws_sharing_number(lot: RandomDraw) -> Sequence[RandomDraw]:
     """Return the area's other pending draws with the same purpose, number source and due time."""
-    query = select(Lot).where(
-        Lot.id != lot.id,
-        Lot.place_id == lot.place_id,
-        Lot.purpose == lot.purpose,
-        Lot.number_source == lot.number_source,
-        Lot.number_due_at == lot.number_due_at,
-        Lot.second_entered_by.is_(None),
+    query = select(RandomDraw).where(
+        RandomDraw.id != lot.id,
+        RandomDraw.place_id == lot.place_id,
+        RandomDraw.purpose == lot.purpose,
+        RandomDraw.number_source == lot.number_source,
+        RandomDraw.number_due_at == lot.number_due_at,
+        RandomDraw.second_entered_by.is_(None),
     )
-    return db.session.scalars(query.order_by(Lot.id)).all()
+    return db.session.scalars(query.order_by(RandomDraw.id)).all()
 
 
-def lot_places(lot_id: int) -> Sequence[LotPlace]:
+def draw_entrants(lot_id: int) -> Sequence[DrawEntrant]:
     """Return a draw's entrants in drawn order, or by code if it is not drawn yet."""
-    if packed_entrants := population.waiting(lot_id):
+    if packed_entrants := population.load_packed_entrants(lot_id):
         return [
-            LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in packed_entrants.items()
+            DrawEntrant(lot_id=lot_id, code=code, member_id=member)
+            for code, member in packed_entrants.items()
         ]
-    query = select(LotPlace).where(LotPlace.lot_id == lot_id)
-    return db.session.scalars(query.order_by(LotPlace.rank, LotPlace.code)).all()
+    query = select(DrawEntrant).where(DrawEntrant.lot_id == lot_id)
+    return db.session.scalars(query.order_by(DrawEntrant.rank, DrawEntrant.code)).all()
 
 
-class Quoted(NamedTuple):
+class QuotingPart(NamedTuple):
     """The location and time of a log entry part that quotes user text."""
 
     log: str
@@ -425,7 +429,7 @@ class Quoted(NamedTuple):
     at: datetime
 
 
-def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[Quoted]:
+def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[QuotingPart]:
     """Return the log code, entry index, part name and time of each unredacted content part that equals `words`,
     among an area's log entries of these kinds, oldest first.
     """
@@ -435,4 +439,6 @@ def quoting(place_id: int, kinds: Sequence[str], words: str) -> list[Quoted]:
         .join(ContentPart, (ContentPart.log_id == LogEntry.log_id) & (ContentPart.index == LogEntry.index))
         .where(LogEntry.kind.in_(kinds), LogEntry.place_id == place_id, ContentPart.body == words.encode())
     )
-    return [Quoted(*row) for row in db.session.execute(query.order_by(LogEntry.issued_at, ContentPart.name))]
+    return [
+        QuotingPart(*row) for row in db.session.execute(query.order_by(LogEntry.issued_at, ContentPart.name))
+    ]

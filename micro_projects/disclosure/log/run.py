@@ -15,16 +15,19 @@ from micro_projects.extensions import db
 from micro_projects.kernel.tlog import merkle
 
 _COLUMNS = tuple(LogEntry.__table__.c.keys())
-_INTO = "INSERT INTO log_entry ({})".format(", ".join(f'"{name}"' for name in _COLUMNS))
-_SQLITE = "UPDATE log SET size = size + 1 WHERE id = ?", f"{_INTO} VALUES ({', '.join('?' * len(_COLUMNS))})"
+_INSERT_PREFIX = "INSERT INTO log_entry ({})".format(", ".join(f'"{name}"' for name in _COLUMNS))
+_SQLITE = (
+    "UPDATE log SET size = size + 1 WHERE id = ?",
+    f"{_INSERT_PREFIX} VALUES ({', '.join('?' * len(_COLUMNS))})",
+)
 _POSTGRESQL = (
     "WITH grown AS (UPDATE log SET size = size + 1 WHERE id = %s RETURNING id) "  # noqa: S608  # nosec B608 - names of ours
-    f"{_INTO} SELECT {', '.join(['%s'] * len(_COLUMNS))} FROM grown"
+    f"{_INSERT_PREFIX} SELECT {', '.join(['%s'] * len(_COLUMNS))} FROM grown"
 )
 """One statement increments the log size and inserts the entry, so that the driver can pipeline many."""
 
 
-class Run:
+class WriteBatch:
     """An in-memory buffer of new entries, parts and Merkle nodes for a locked log."""
 
     def __init__(self, log_id: int, size: int, stored: merkle.Read) -> None:

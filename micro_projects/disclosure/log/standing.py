@@ -1,7 +1,7 @@
 """Event listeners that publish calendar versions, roll sizes, role holders and cycle changes to the log.
 
 The packages that own this data are in lower layers, so they emit events instead of publishing. Before the log
-exists nothing is published; `begin` then records the current state.
+exists nothing is published; `publish_opening_entries` then records the current state.
 """
 
 from __future__ import annotations
@@ -49,12 +49,12 @@ UNNAMED = ("supervisor", "contractor")
 """Roles whose holders are not listed: randomly drawn residents, and contractors, whom contracts name."""
 
 
-def begin(top: Place, now: datetime) -> None:
+def publish_opening_entries(top: Place, now: datetime) -> None:
     """Write a new log's opening entries: the current calendar, role holders and roll sizes."""
     calendar_made(top, now)
     for place in places.below([top.path]):
         if any(office.role not in UNNAMED for office in office_queries.offices([place.path], now)):
-            _holders(place, [place.path], now)
+            _publish_role_holders(place, [place.path], now)
         if place.level == "community":
             roll_drawn_up(place, people.roll_size(place.id), now)
 
@@ -103,15 +103,15 @@ def roll_drawn_up(place: Place, added: int, now: datetime) -> None:
 
 def role_given(holding: RoleHolding, now: datetime) -> None:
     """Publish to the public log that a person was given a role, except for resident supervisors and contractors."""
-    _role("people.role_given", GIVEN, holding, now)
+    _publish_role_change("people.role_given", GIVEN, holding, now)
 
 
 def role_ended(holding: RoleHolding, now: datetime) -> None:
     """Publish to the public log the date a person's role ends, except for resident supervisors and contractors."""
-    _role("people.role_ended", ENDED, holding, now)
+    _publish_role_change("people.role_ended", ENDED, holding, now)
 
 
-def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
+def _publish_role_change(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
     """Publish the start or end of a role as a public log entry of `kind`, except for resident supervisors and
     contractors.
     """
@@ -125,11 +125,13 @@ def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
         if on and f"%({name_})" in msgid
     }
     message = build_message(msgid, place=place.name, name=name, role=ROLES[holding.role], **dates)
-    facts = _facts(office_queries.Office(name, holding.role, place.code, holding.from_on, holding.until_on))
+    facts = _build_holder_facts(
+        office_queries.Office(name, holding.role, place.code, holding.from_on, holding.until_on)
+    )
     disclose(kind, message, place_id=place.id, path=place.path, at=now, facts=facts)
 
 
-def _facts(office: office_queries.Office) -> dict[str, Any]:
+def _build_holder_facts(office: office_queries.Office) -> dict[str, Any]:
     """Return a role holder's facts for a log entry, with the name marked as redactable."""
     return {
         "from_on": office.from_on.isoformat(),
@@ -152,7 +154,7 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
         place_id=place.id,
         path=place.path,
         at=now,
-        facts={"holders": [_facts(office) for office in offices], "place": place.code},
+        facts={"holders": [_build_holder_facts(office) for office in offices], "place": place.code},
     )
 
 
@@ -161,10 +163,10 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
     opens.
     """
     place = db.session.get_one(Place, cycle.place_id)
-    _holders(place, people.list_ancestor_paths(place.path), now)
+    _publish_role_holders(place, people.list_ancestor_paths(place.path), now)
 
 
-def _holders(place: Place, paths: list[str], now: datetime) -> None:
+def _publish_role_holders(place: Place, paths: list[str], now: datetime) -> None:
     """Publish the current role holders of the areas at `paths` as an entry for `place`."""
     offices = [office for office in office_queries.offices(paths, now) if office.role not in UNNAMED]
     disclose(
@@ -173,7 +175,7 @@ def _holders(place: Place, paths: list[str], now: datetime) -> None:
         place_id=place.id,
         path=place.path,
         at=now,
-        facts={"holders": [_facts(office) for office in offices], "place": place.code},
+        facts={"holders": [_build_holder_facts(office) for office in offices], "place": place.code},
     )
 
 

@@ -73,12 +73,12 @@ def post_notice(
         at=now,
         ref=ref,
         code=code,
-        facts={**facts, "notice": code, "period": _period_facts(days, period, calendar.version)},
+        facts={**facts, "notice": code, "period": _build_period_facts(days, period, calendar.version)},
         attachments=attachments,
         reason_code=reason_code,
-        supersedes=_back(supersedes),
+        supersedes=_get_superseded_index(supersedes),
     )
-    notice = _notice(owner, kind, number, code, entry, calendar.version, period)
+    notice = _build_notice(owner, kind, number, code, entry, calendar.version, period)
     notice.simplified = simplified
     db.session.add(notice)
     db.session.flush()
@@ -91,28 +91,28 @@ def post_notice(
     if supersedes and entry.supersedes is None:
         shut_gates([supersedes], [subject.id for subject in subjects])
     journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
-    notifications.posted(notice, _people(subjects), now)
+    notifications.posted(notice, _group_recipients_by_title(subjects), now)
     disclosure_hooks.notice_posted.emit(notice, subjects, now)
     return notice
 
 
-def _back(corrected: Notice | None) -> int | None:
+def _get_superseded_index(corrected: Notice | None) -> int | None:
     """Return the log index of the corrected notice, or None if there is none or it is in an earlier log."""
     if corrected is None or corrected.log_id != current_log().id:
         return None
     return corrected.log_index
 
 
-def _people(subjects: Sequence[Subject]) -> dict[str, set[int]]:
+def _group_recipients_by_title(subjects: Sequence[Subject]) -> dict[str, set[int]]:
     """Return the ids of the people to notify (authors, contractors, relatives), by subject title."""
     titles = letter_queries.titles(subjects)
     recipients: dict[str, set[int]] = {}
-    for subject_id, people in interested.of(subjects).items():
+    for subject_id, people in interested.find_by_subject(subjects).items():
         recipients.setdefault(titles[subject_id], set()).update(people)
     return recipients
 
 
-def _notice(
+def _build_notice(
     owner: SubjectRow,
     kind: str,
     number: int,
@@ -142,7 +142,7 @@ def _notice(
     )
 
 
-def _period_facts(
+def _build_period_facts(
     days: int | None, period: calendar_rules.Period | None, calendar: str
 ) -> dict[str, canonical.Value]:
     """Return a notice period's calendar version, length, end and release times as log facts."""
@@ -170,7 +170,7 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     assert photo_hash is not None
     is_first, down_since = not extension_queries.reported(notice.id), down_queries.down_since(notice)
     db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
-    _note(
+    _disclose_and_audit(
         by, notice, "notice.posted", POSTED, now, board=board, photo=photo_hash.hex(), sheet=sheet_hash.hex()
     )
     if is_first:
@@ -190,7 +190,7 @@ def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
     require(notice.letter_box_at is None, rules.ALREADY_CONFIRMED)
     require(not extension_queries.gains_days(notice, now), extension_rules.DAYS_OWED)
     notice.letter_box_at = now
-    _note(by, notice, "notice.letter_box", LETTER_BOX, now)
+    _disclose_and_audit(by, notice, "notice.letter_box", LETTER_BOX, now)
 
 
 def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
@@ -201,10 +201,10 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
     """
     permit(by, "notice.release", notice.place_id, notice.path)
     require_over(notice, subject, now)
-    require(not extension_queries.unsettled(notice, now), extension_rules.NOT_ALONE)
+    require(not extension_queries.has_uncompensated_outage(notice, now), extension_rules.NOT_ALONE)
     require(not extension_queries.runs_again(notice, now), extension_rules.NOT_HUNG)
     if notice.letter_box_at is None and not queries.was_disclosed(notice, "notice.unconfirmed"):
-        _disclose(
+        _disclose_about_notice(
             notice, "notice.unconfirmed", UNCONFIRMED_URGENT if notice.kind in AT_ONCE else UNCONFIRMED, now
         )
     db.session.execute(
@@ -308,7 +308,7 @@ def _explain_wait(notice: Notice, now: datetime) -> Refused:
     return Refused(rules.AWAITS_LETTER_BOX, earliest=notice.gate_confirmed_at, gate=gate)
 
 
-def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
+def _disclose_about_notice(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
     """Publish a log entry of `kind` about a notice, with the message `msgid` and these facts."""
     disclose(
         kind,
@@ -316,19 +316,21 @@ def _disclose(notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
         place_id=notice.place_id,
         path=notice.path,
         at=now,
-        ref=_owner(notice),
+        ref=_get_notice_owner(notice),
         code=notice.code,
         facts={"notice": notice.code, **facts},
     )
 
 
-def _note(by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any) -> None:
+def _disclose_and_audit(
+    by: Actor, notice: Notice, kind: str, msgid: str, now: datetime, **facts: Any
+) -> None:
     """Publish a log entry of `kind` about a notice and record the action in the audit trail."""
-    _disclose(notice, kind, msgid, now, **facts)
-    journal.write_audit_entry(by, kind, _owner(notice), now, notice=notice.code)
+    _disclose_about_notice(notice, kind, msgid, now, **facts)
+    journal.write_audit_entry(by, kind, _get_notice_owner(notice), now, notice=notice.code)
 
 
-def _owner(notice: Notice) -> Subject:
+def _get_notice_owner(notice: Notice) -> Subject:
     """Return a reference to the cycle or project that a notice is filed under."""
     entry = queries.entry_of(notice)
     assert entry.subject_kind is not None and entry.subject_id is not None

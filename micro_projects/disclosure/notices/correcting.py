@@ -9,8 +9,8 @@ from sqlalchemy import Executable, select
 
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.values import Where
-from micro_projects.disclosure.facts.view import Block
+from micro_projects.disclosure.facts.values import FactContext
+from micro_projects.disclosure.facts.view import FactBlock
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.extensions import db
@@ -21,11 +21,11 @@ LONGEST_CHAIN = 100
 
 def chain(entry: LogEntry) -> Sequence[LogEntry]:
     """Return the chain of corrections that includes `entry`, newest first, in one query."""
-    return db.session.scalars(*_chain(entry.log_id, entry.index)).all()
+    return db.session.scalars(*_select_correction_chain(entry.log_id, entry.index)).all()
 
 
 @built_once
-def _chain(log_id: int, index: int) -> Executable:
+def _select_correction_chain(log_id: int, index: int) -> Executable:
     """Build a recursive query that follows `supersedes` back to the original entry, then forward to all
     corrections.
     """
@@ -56,11 +56,11 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
     text, then each fact. Redacted content is skipped.
     """
     differences = []
-    before, after = _text(old), _text(new)
+    before, after = _get_summary_text(old), _get_summary_text(new)
     if before is not None and after is not None and before != after:
         differences.append(Change("", word_diff.changes(before, after)))
     facts = page_queries.facts_of(new)
-    old_lines, new_lines = _lines(page_queries.facts_of(old), kind), _lines(facts, kind)
+    old_lines, new_lines = _flatten_facts(page_queries.facts_of(old), kind), _flatten_facts(facts, kind)
     # A supplement lists only what changed, so facts that it omits are not deletions.
     removed_labels = (
         []
@@ -74,23 +74,25 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
     return differences
 
 
-def _text(parts: dict[str, ContentPart]) -> str | None:
+def _get_summary_text(parts: dict[str, ContentPart]) -> str | None:
     """Return a log entry's summary text from its content parts, or None if it is redacted."""
     part = parts.get("text")
     return part.body.decode() if part is not None and part.body is not None else None
 
 
-def _lines(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
+def _flatten_facts(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
     """Flatten a log entry's facts into display strings keyed by label path, such as `FT-LH-2026-001 坡道 › 估价`,
     for comparing versions. The notice period and cycle rules are left out.
     """
     lines: dict[str, str] = {}
     if facts:
-        _gather(facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=Where(kind)), "", lines)
+        _collect_block_lines(
+            facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=FactContext(kind)), "", lines
+        )
     return lines
 
 
-def _gather(block: Block, prefix: str, lines: dict[str, str]) -> None:
+def _collect_block_lines(block: FactBlock, prefix: str, lines: dict[str, str]) -> None:
     """Add a block's formatted values to `lines`, keyed by label path under the prefix `prefix`."""
     for label, fact in (*block.lines, *block.prose):
         lines[f"{prefix}{label}"] = fact.text
@@ -99,4 +101,4 @@ def _gather(block: Block, prefix: str, lines: dict[str, str]) -> None:
             cells = [cell.text for cell in row if cell is not None]
             lines[f"{prefix}{table.title} {number}"] = " ".join(cells)
     for inner in block.inner:
-        _gather(inner, f"{prefix}{inner.title} › ", lines)
+        _collect_block_lines(inner, f"{prefix}{inner.title} › ", lines)

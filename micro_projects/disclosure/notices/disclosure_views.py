@@ -9,7 +9,7 @@ from flask import Response, render_template, request
 
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.part_words import in_order, part_name
+from micro_projects.disclosure.facts.part_words import part_name, part_sort_key
 from micro_projects.disclosure.log import machine_form, rules
 from micro_projects.disclosure.notices import correcting, page_queries, showing
 from micro_projects.disclosure.redactions import queries as redaction_queries
@@ -28,7 +28,7 @@ __all__ = ["redaction_views"]  # imported to register the redaction routes
 @allow("disclosure.read")
 def disclosure(log: str, index: int) -> Any:
     """Show a log entry with its content, corrections, redactions and signature status."""
-    leaf = page_queries.leaf(log, index)
+    leaf = page_queries.load_entry_page(log, index)
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
     chain = correcting.chain(leaf.entry)
@@ -41,12 +41,12 @@ def disclosure(log: str, index: int) -> Any:
         kind_name=showing.kind_name(leaf.entry.kind),
         glance=facts_view.overview(facts or {}),
         block=showing.content(leaf.entry.kind, facts or {}),
-        pack=showing.pack_shown(facts or {}),
+        pack=showing.format_ruleset(facts or {}),
         parts=parts,
         manifest={
             item["name"]: item
             for item in sorted(
-                json.loads(leaf.entry.manifest)["parts"], key=lambda item: in_order(item["name"])
+                json.loads(leaf.entry.manifest)["parts"], key=lambda item: part_sort_key(item["name"])
             )
         },
         subject=page_queries.subject_of(leaf.entry),
@@ -70,9 +70,9 @@ def disclosure(log: str, index: int) -> Any:
 @allow("disclosure.read")
 def disclosure_json(log: str, index: int) -> Any:
     """Return a log entry as JSON with its manifest and salted parts (docs/reference/log-format.md)."""
-    leaf = page_queries.leaf(log, index)
-    body = machine_form.form(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
-    return _readable(Response(body, mimetype="application/json"), machine_form.tag(body))
+    leaf = page_queries.load_entry_page(log, index)
+    body = machine_form.serialise_entry(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
+    return _add_cors_and_etag(Response(body, mimetype="application/json"), machine_form.compute_etag(body))
 
 
 @bp.get("/disclosures/<log>/batch/<int:number>.jsonl")
@@ -82,7 +82,7 @@ def batch(log: str, number: int) -> Any:
     row = page_queries.log(log)
     size = machine_form.batch_size(row, number)
     require(size > 0, rules.NO_ENTRY)
-    response = _readable(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
+    response = _add_cors_and_etag(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
     if response.status_code == 200:  # not streamed: a verifier would treat a truncated response as a fault
         response.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
     return response
@@ -92,16 +92,16 @@ def batch(log: str, number: int) -> Any:
 @allow("disclosure.read")
 def part(log: str, index: int, name: str) -> Any:
     """Download the exact bytes of one part of a log entry; 404 if it is missing or redacted."""
-    content_part = page_queries.parts(page_queries.leaf(log, index).entry).get(name)
+    content_part = page_queries.parts(page_queries.load_entry_page(log, index).entry).get(name)
     require(content_part is not None and content_part.body is not None, rules.NO_ENTRY)
     assert content_part is not None and content_part.body is not None
     response = Response(content_part.body, mimetype=content_part.media)
     save_as(response, f"{log}-{index}-{name}")
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
-    return _readable(response, machine_form.tag(content_part.body))
+    return _add_cors_and_etag(response, machine_form.compute_etag(content_part.body))
 
 
-def _readable(response: Response, etag: str) -> Response:
+def _add_cors_and_etag(response: Response, etag: str) -> Response:
     """Add CORS and ETag revalidation headers to the response and return it."""
     response.headers["Access-Control-Allow-Origin"] = "*"
     response.headers["Cache-Control"] = "public, no-cache"

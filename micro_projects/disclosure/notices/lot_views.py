@@ -30,7 +30,7 @@ SHOWN = 100
 @allow("lot.read")
 def lot(code: str) -> Any:
     """Show a random draw's page."""
-    return _page(code, EnterNumber())
+    return _render_draw_page(code, EnterNumber())
 
 
 @bp.post("/lots/<code>/number")
@@ -38,21 +38,23 @@ def lot(code: str) -> Any:
 def enter_number(code: str) -> Any:
     """Handle one of the two independent entries of a draw's public number."""
     form = EnterNumber()
-    draw = page_queries.lot_page(code).lot
+    draw = page_queries.load_draw_page(code).lot
     return handle_form(
         form,
         lambda at: lots.enter_number(get_actor(), draw, form.number.data, at),
-        lambda refused: _page(code, form, refused),
+        lambda refused: _render_draw_page(code, form, refused),
         url_for("notices.lot", code=code),
     )
 
 
-def _asked() -> str:
+def _get_search_prefix() -> str:
     """Return the `q` search parameter, a draw code prefix, normalised to lower case without spaces."""
     return "".join(normalize("NFKC", paging.after("q")).lower().split())
 
 
-def _shown(codes: Sequence[tuple[str, int | None]], prefix: str) -> paging.Page[tuple[str, int | None]]:
+def _paginate_entrants(
+    codes: Sequence[tuple[str, int | None]], prefix: str
+) -> paging.Page[tuple[str, int | None]]:
     """Return the requested page of a random draw's (entrant code, rank) pairs whose code starts with `prefix`.
 
     Offsets are stable because the entrants are fixed.
@@ -64,13 +66,13 @@ def _shown(codes: Sequence[tuple[str, int | None]], prefix: str) -> paging.Page[
     return paging.page(matching[offset : offset + SHOWN + 1], lambda _: offset + SHOWN, SHOWN)
 
 
-def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
+def _render_draw_page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     """Render a random draw's page with its number form and any error."""
-    page, at = page_queries.lot_page(code), now()
-    draw_row, codes, by = page.lot, page_queries.lot_codes(page.lot.id), get_actor_or_none()
+    page, at = page_queries.load_draw_page(code), now()
+    draw_row, codes, by = page.lot, page_queries.draw_codes(page.lot.id), get_actor_or_none()
     drawn_codes = [entrant_code for entrant_code, rank in codes if rank is not None]
-    log_entries = page_queries.lot_entries(draw_row)
-    prefix, reproduced = _asked(), None
+    log_entries = page_queries.draw_log_entries(draw_row)
+    prefix, reproduced = _get_search_prefix(), None
     is_pending = draw_row.second_entered_by is None
     needless = is_pending and not desk_queries.is_wanted(draw_row)
     if draw_row.number is not None and draw_row.seed is not None:
@@ -83,7 +85,7 @@ def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
         **page._asdict(),
         purpose=PURPOSES.get(draw_row.purpose, draw_row.purpose),
         every=len(codes),
-        codes=_shown(codes, prefix),
+        codes=_paginate_entrants(codes, prefix),
         asked=prefix,
         after=paging.after_id(),
         many=len(codes) > SHOWN,

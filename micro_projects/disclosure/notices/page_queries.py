@@ -18,18 +18,18 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.boards import queries as down_queries
-from micro_projects.disclosure.boards.models import SheetDown
+from micro_projects.disclosure.boards.models import DamageReport
 from micro_projects.disclosure.facts import own_parts
 from micro_projects.disclosure.log import population
 from micro_projects.disclosure.log.models import (
     ContentPart,
+    DrawEntrant,
     Log,
     LogEntry,
     LogNode,
-    Lot,
-    LotPlace,
     Notice,
     PostingReport,
+    RandomDraw,
 )
 from micro_projects.disclosure.log.rules import NO_ENTRY, NO_LOG, NO_LOT, NO_NOTICE_FOUND
 from micro_projects.disclosure.objections.models import OPEN_STATES, Objection
@@ -37,7 +37,7 @@ from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.disclosure.sheets.models import NoticeSheet
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.kernel.tlog import merkle
 from micro_projects.kernel.tuples import unpacks_until
 
@@ -45,7 +45,7 @@ Made = TypeVar("Made")
 
 
 @unpacks_until("made")
-class Posted(NamedTuple):
+class NoticePage(NamedTuple):
     """A notice with its log entry, log and area."""
 
     notice: Notice
@@ -68,14 +68,14 @@ class Posted(NamedTuple):
         return {form: int(size) if is_unredacted else 0 for form, size in pairs}
 
 
-def posted(code: str) -> Posted:
+def load_notice_page(code: str) -> NoticePage:
     """Load the notice with this code and its page data. Raises `Refused` (404) if there is none."""
-    row = require_found(db.session.execute(*_posted(code)).first(), NO_NOTICE_FOUND)
-    return Posted(*row)
+    row = require_found(db.session.execute(*_select_notice_page(code)).first(), NO_NOTICE_FOUND)
+    return NoticePage(*row)
 
 
 @built_once
-def _posted(code: str) -> Executable:
+def _select_notice_page(code: str) -> Executable:
     """Build the query for a notice with its entry, log, area, PDF sizes, cycle and outage flag."""
     size = cast(func.coalesce(func.length(NoticeSheet.pdf), 0), String)
     pdf_sizes = (
@@ -98,11 +98,11 @@ def _posted(code: str) -> Executable:
 
 def parts(entry: LogEntry) -> dict[str, ContentPart]:
     """Return a log entry's content parts by name."""
-    return {part.name: part for part in db.session.scalars(*_parts(entry.log_id, entry.index))}
+    return {part.name: part for part in db.session.scalars(*_select_content_parts(entry.log_id, entry.index))}
 
 
 @built_once
-def _parts(log_id: int, index: int) -> Select[ContentPart]:
+def _select_content_parts(log_id: int, index: int) -> Select[ContentPart]:
     """Build the query for a log entry's parts, sorted by name."""
     query = select(ContentPart).where(ContentPart.log_id == log_id, ContentPart.index == index)
     return query.order_by(ContentPart.name)
@@ -122,12 +122,12 @@ def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
     return facts
 
 
-def described(subjects: Iterable[Subject]) -> dict[int, Described]:
+def described(subjects: Iterable[Subject]) -> dict[int, SubjectLink]:
     """Return each subject's title and URL by id, with one query per subject kind."""
     ids: dict[str, list[int]] = defaultdict(list)
     for subject in subjects:
         ids[subject.kind].append(subject.id)
-    descriptions: dict[int, Described] = {}
+    descriptions: dict[int, SubjectLink] = {}
     for kind, subject_ids in ids.items():
         if letter_hooks.describe_subjects.is_implemented(kind):
             descriptions |= letter_hooks.describe_subjects(kind, subject_ids)
@@ -140,25 +140,27 @@ class Report(NamedTuple):
     report: PostingReport
     photo: File | None
     by: str
-    down: SheetDown | None
+    down: DamageReport | None
     hints: int
 
 
 def reports(notice_id: int) -> Sequence[Report]:
     """Return the reports of where and when a notice was posted on boards, oldest first."""
-    return [Report(*row) for row in db.session.execute(*_reports(notice_id))]
+    return [Report(*row) for row in db.session.execute(*_select_posting_reports(notice_id))]
 
 
 @built_once
-def _reports(notice_id: int) -> Executable:
+def _select_posting_reports(notice_id: int) -> Executable:
     """Build the query for where a notice was posted on boards, oldest first: posting report, photo, reporter's
     name, confirmed damage report and number of unchecked damage reports.
     """
     query = (
-        select(PostingReport, File, Person.public_name, SheetDown, down_queries.unlooked())
+        select(
+            PostingReport, File, Person.public_name, DamageReport, down_queries.select_pending_report_count()
+        )
         .join(Person, Person.id == PostingReport.by_id)
         .outerjoin(File, File.id == PostingReport.file_id)
-        .outerjoin(SheetDown, (SheetDown.report_id == PostingReport.id) & SheetDown.found.is_(True))
+        .outerjoin(DamageReport, (DamageReport.report_id == PostingReport.id) & DamageReport.found.is_(True))
         .where(PostingReport.notice_id == notice_id)
     )
     return query.order_by(PostingReport.id)
@@ -176,11 +178,13 @@ class Sibling(NamedTuple):
 
 def siblings(notice: Notice) -> Sequence[Sibling]:
     """Return all notices with this notice's kind and owner, with the log index each corrects, oldest first."""
-    return [Sibling(*row) for row in db.session.execute(*_siblings(notice.owner_code, notice.kind))]
+    return [
+        Sibling(*row) for row in db.session.execute(*_select_sibling_notices(notice.owner_code, notice.kind))
+    ]
 
 
 @built_once
-def _siblings(owner_code: str, kind: str) -> Executable:
+def _select_sibling_notices(owner_code: str, kind: str) -> Executable:
     """Build the query for the notices of `kind` filed under a cycle or project code, in sequence order: code,
     number, posting time, log index and the log index it corrects.
     """
@@ -192,7 +196,7 @@ def _siblings(owner_code: str, kind: str) -> Executable:
     )
 
 
-class Listed(NamedTuple):
+class NoticeListRow(NamedTuple):
     """A row in an area's list of notices."""
 
     notice: Notice
@@ -202,17 +206,17 @@ class Listed(NamedTuple):
     open: int
 
 
-def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) -> Sequence[Listed]:
+def listed(path: str, now: datetime, after: tuple[int, int] | None, limit: int) -> Sequence[NoticeListRow]:
     """Return a page of notices in an area and its subareas: running ones first, then newest first.
 
     `after` is the (rank, id) pagination cursor.
     """
-    rows = db.session.execute(*_listed(path, now, *(after or (-1, 0)), limit))
-    return [Listed(row[0], row[1], row[2], row[3]) for row in rows]
+    rows = db.session.execute(*_select_notice_list(path, now, *(after or (-1, 0)), limit))
+    return [NoticeListRow(row[0], row[1], row[2], row[3]) for row in rows]
 
 
 @built_once
-def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) -> Executable:
+def _select_notice_list(path: str, now: datetime, last_rank: int, last_id: int, limit: int) -> Executable:
     """Build the query for a page of an area's notices, running ones first and then newest first, after the cursor
     (`last_rank`, `last_id`).
 
@@ -237,12 +241,12 @@ def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) 
 
 def log(code: str) -> Log:
     """Return the log with this code. Raises `Refused` (404) if there is none."""
-    row: Log | None = db.session.scalars(*_log(code)).first()
+    row: Log | None = db.session.scalars(*_select_log(code)).first()
     return require_found(row, NO_LOG)
 
 
 @built_once
-def _log(code: str) -> Select[Log]:
+def _select_log(code: str) -> Select[Log]:
     """Build the query for the log with this code."""
     return select(Log).where(Log.code == code)
 
@@ -251,7 +255,7 @@ def entries(
     log_id: int, before: int | None, limit: int, kind: str = "", path: str = ""
 ) -> Sequence[LogEntry]:
     """Return a log's entries below index `before`, newest first, optionally filtered by kind and area path."""
-    query, params = _entries(log_id, limit)
+    query, params = _select_newest_entries(log_id, limit)
     if kind:
         query = query.where(LogEntry.kind == kind)
     if path:
@@ -262,12 +266,12 @@ def entries(
 
 
 @built_once
-def _entries(log_id: int, limit: int) -> Select[LogEntry]:
+def _select_newest_entries(log_id: int, limit: int) -> Select[LogEntry]:
     """Build the query for a log's newest `limit` entries."""
     return select(LogEntry).where(LogEntry.log_id == log_id).order_by(LogEntry.index.desc()).limit(limit)
 
 
-class Leaf(NamedTuple):
+class EntryPage(NamedTuple):
     """A log entry with its log, its area and, if it is a notice, the notice's code."""
 
     entry: LogEntry
@@ -276,14 +280,14 @@ class Leaf(NamedTuple):
     notice: str | None
 
 
-def leaf(log_code: str, index: int) -> Leaf:
+def load_entry_page(log_code: str, index: int) -> EntryPage:
     """Load a log entry with its log and area. Raises `Refused` (404) if there is none."""
-    row = require_found(db.session.execute(*_leaf(log_code, index)).first(), NO_ENTRY)
-    return Leaf(row[0], row[1], row[2], row[3])
+    row = require_found(db.session.execute(*_select_entry_page(log_code, index)).first(), NO_ENTRY)
+    return EntryPage(row[0], row[1], row[2], row[3])
 
 
 @built_once
-def _leaf(log_code: str, index: int) -> Executable:
+def _select_entry_page(log_code: str, index: int) -> Executable:
     """Build the query for a log entry with its log, area and notice code."""
     return (
         select(LogEntry, Log, Place, Notice.code)
@@ -320,45 +324,45 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     return work(lambda level, index: nodes[level, index])
 
 
-class LotPage(NamedTuple):
+class DrawPage(NamedTuple):
     """A random draw with its area, the names of the two people who entered its number, and any related objection."""
 
-    lot: Lot
+    lot: RandomDraw
     place: Place
     first: str | None
     second: str | None
     objection: str | None
 
 
-def lot_page(code: str) -> LotPage:
+def load_draw_page(code: str) -> DrawPage:
     """Load the page data of the random draw with this code. Raises `Refused` (404) if there is none."""
-    row = require_found(db.session.execute(*_select_lot_page(code)).first(), NO_LOT)
-    return LotPage(*row)
+    row = require_found(db.session.execute(*_select_draw_page(code)).first(), NO_LOT)
+    return DrawPage(*row)
 
 
 @built_once
-def _select_lot_page(code: str) -> Select[Lot, Place, str, str, str]:
+def _select_draw_page(code: str) -> Select[RandomDraw, Place, str, str, str]:
     """Build the query for a draw with its area, the two people who entered its number, and its objection."""
     first, second = get_alias(Person, "first"), get_alias(Person, "second")
     return (
-        select(Lot, Place, first.public_name, second.public_name, Objection.code)
-        .join(Place, Place.id == Lot.place_id)
-        .outerjoin(first, first.id == Lot.first_entered_by)
-        .outerjoin(second, second.id == Lot.second_entered_by)
-        .outerjoin(Objection, Objection.panel_lot_id == Lot.id)
-        .where(Lot.code == code)
+        select(RandomDraw, Place, first.public_name, second.public_name, Objection.code)
+        .join(Place, Place.id == RandomDraw.place_id)
+        .outerjoin(first, first.id == RandomDraw.first_entered_by)
+        .outerjoin(second, second.id == RandomDraw.second_entered_by)
+        .outerjoin(Objection, Objection.panel_lot_id == RandomDraw.id)
+        .where(RandomDraw.code == code)
     )
 
 
-def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
+def draw_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
     """Return a draw's (code, rank) pairs in drawn order; until it is complete, sorted by code with rank None."""
-    if db.session.get_one(Lot, lot_id).drawn_at is None:
-        return [(code, None) for code in population.of_lot(lot_id)]
-    query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
-    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(LotPlace.rank))]
+    if db.session.get_one(RandomDraw, lot_id).drawn_at is None:
+        return [(code, None) for code in population.load_entrants(lot_id)]
+    query = select(DrawEntrant.code, DrawEntrant.rank).where(DrawEntrant.lot_id == lot_id)
+    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(DrawEntrant.rank))]
 
 
-def lot_entries(lot: Lot) -> Sequence[LogEntry]:
+def draw_log_entries(lot: RandomDraw) -> Sequence[LogEntry]:
     """Return the log entries that published a draw's preparation and result."""
     query = select(LogEntry).where(
         LogEntry.subject_kind == lot.subject_kind,
@@ -369,7 +373,7 @@ def lot_entries(lot: Lot) -> Sequence[LogEntry]:
     return db.session.scalars(query.order_by(LogEntry.index)).all()
 
 
-def log_of(lot: Lot) -> Log | None:
+def log_of(lot: RandomDraw) -> Log | None:
     """Return the newest log with entries about the draw's subject, or None."""
     return db.session.scalar(
         select(Log)
@@ -380,7 +384,7 @@ def log_of(lot: Lot) -> Log | None:
     )
 
 
-def subject_of(entry: LogEntry) -> Described | None:
+def subject_of(entry: LogEntry) -> SubjectLink | None:
     """Return the title and URL of a log entry's subject, or None if it has none that a package can describe."""
     if entry.subject_kind is None or entry.subject_id is None:
         return None

@@ -11,10 +11,10 @@ from typing import Any
 from flask import render_template, request
 
 from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.view import Block, Table
+from micro_projects.disclosure.facts.view import FactBlock, Table
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.notices import showing
-from micro_projects.disclosure.notices.showing import PackShown
+from micro_projects.disclosure.notices.showing import RulesetDisplay
 from micro_projects.web import preview
 from micro_projects.web.pending_disclosure import DRAWN, WouldPublish
 
@@ -23,7 +23,7 @@ MOST_PICTURE = 2 * 1024 * 1024
 
 
 @dataclass(frozen=True, slots=True)
-class Paper:
+class AttachmentPreview:
     """An attachment prepared for the preview, with its text or image data URL."""
 
     name: str
@@ -33,7 +33,7 @@ class Paper:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class EntryPreview:
     """One prospective log entry, formatted for the preview page."""
 
     name: str
@@ -42,9 +42,9 @@ class Shown:
     ends_at: datetime | None
     """The end of the notice period that the entry starts, or None."""
     glance: Table | None
-    block: Block
-    pack: PackShown | None
-    papers: Sequence[Paper]
+    block: FactBlock
+    pack: RulesetDisplay | None
+    papers: Sequence[AttachmentPreview]
     drawn: bool
     """Whether the entry is a random draw, whose result cannot be previewed."""
     provisional: bool = False
@@ -55,7 +55,7 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
     """Render the preview of the entries in `would`, with confirm and back buttons that resubmit `fields`."""
     return render_template(
         "disclosure/preview.html",
-        would=shown(would),
+        would=build_previews(would),
         changed=changed,
         fields=fields,
         back_name=preview.BACK,
@@ -63,35 +63,40 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
     )
 
 
-def shown(would: Sequence[WouldPublish]) -> list[Shown]:
+def build_previews(would: Sequence[WouldPublish]) -> list[EntryPreview]:
     """Format prospective log entries for display on a preview page."""
-    return [_shown(publication) for publication in would]
+    return [_build_entry_preview(publication) for publication in would]
 
 
-def _shown(publication: WouldPublish) -> Shown:
+def _build_entry_preview(publication: WouldPublish) -> EntryPreview:
     """Format one prospective log entry for the preview page, omitting the facts of a random draw."""
     prefix, _dot, rest = publication.kind.partition(".")
     is_draw = publication.kind.startswith(DRAWN)
     facts: dict[str, Any] = {} if is_draw else dict(publication.facts)
     period = facts.get("period") if prefix == "notice" and rest in KINDS else None
     ends = period.get("ends_at") if isinstance(period, dict) else None
-    return Shown(
+    return EntryPreview(
         showing.kind_name(publication.kind),
         publication.sentence.chinese(),
         datetime.fromisoformat(ends) if ends else None,
         facts_view.overview(facts),
         showing.content(publication.kind, facts),
-        showing.pack_shown(facts),
-        [_paper(name, media, body) for name, (media, body) in sorted(publication.attachments.items())],
+        showing.format_ruleset(facts),
+        [
+            _build_attachment_preview(name, media, body)
+            for name, (media, body) in sorted(publication.attachments.items())
+        ],
         is_draw,
         isinstance(period, dict) and bool(period.get("provisional")),
     )
 
 
-def _paper(name: str, media: str, body: bytes) -> Paper:
+def _build_attachment_preview(name: str, media: str, body: bytes) -> AttachmentPreview:
     """Prepare an attachment for preview: text inline, a small image as a data URL, anything else by name."""
     if media == "text/plain":
-        return Paper(name, media, text=body.decode())
+        return AttachmentPreview(name, media, text=body.decode())
     if media.startswith("image/") and len(body) <= MOST_PICTURE:
-        return Paper(name, media, picture=f"data:{media};base64,{base64.b64encode(body).decode()}")
-    return Paper(name, media)
+        return AttachmentPreview(
+            name, media, picture=f"data:{media};base64,{base64.b64encode(body).decode()}"
+        )
+    return AttachmentPreview(name, media)

@@ -21,9 +21,9 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.remind_box", "objection.remind"
 
 
-def _unsent(job: str, due_times: Mapping[str, datetime]) -> Iterator[Due]:
+def _filter_unsent(job: str, due_times: Mapping[str, datetime]) -> Iterator[Due]:
     """Yield a job item for each reminder in `due_times` (due times by key) that `job` has not yet sent."""
-    sent = queries.done(job, due_times)
+    sent = queries.processed_keys(job, due_times)
     return (Due(key, at) for key, at in due_times.items() if key not in sent)
 
 
@@ -34,17 +34,17 @@ def ending(now: datetime) -> Iterator[Due]:
         for notice in queries.ending(now)
         if notice.ends_at
     }
-    return _unsent(END, due_times)
+    return _filter_unsent(END, due_times)
 
 
 def remind_of_end(due: Due, now: datetime) -> None:
     """Remind interested people, objectors and, for decision-stage notices (D1–D3), the council that a notice is
     about to end.
     """
-    reminder_notifications.ending(_notice(due), now)
+    reminder_notifications.ending(_load_notice(due), now)
 
 
-def sheets(now: datetime) -> Iterator[Due]:
+def find_unposted_notices(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each notice still on no board at 09:00 on its first working day."""
     due_times = {}
     for notice in queries.unposted(now):
@@ -52,40 +52,40 @@ def sheets(now: datetime) -> Iterator[Due]:
         morning = calendar_rules.add_working_days(notice.posted_at, 1, calendar) - queries.MORNING
         if morning <= now:
             due_times[str(notice.id)] = morning
-    return _unsent(SHEET, due_times)
+    return _filter_unsent(SHEET, due_times)
 
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
     """Remind the community workers to post a notice on the board."""
-    reminder_notifications.sheet(_notice(due), now)
+    reminder_notifications.remind_to_post(_load_notice(due), now)
 
 
-def boxes(now: datetime) -> Iterator[Due]:
+def find_unchecked_letter_boxes(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each notice whose letter box must be checked by noon."""
     due_times = {
         f"{notice.id}:{notice.gate_confirmed_at.isoformat()}": notice.gate_confirmed_at - queries.BEFORE_NOON
         for notice in queries.unconfirmed(now)
         if notice.gate_confirmed_at
     }
-    return _unsent(BOX, due_times)
+    return _filter_unsent(BOX, due_times)
 
 
 def remind_of_box(due: Due, now: datetime) -> None:
     """Remind the community workers to check a notice's letter box."""
-    reminder_notifications.box(_notice(due), now)
+    reminder_notifications.remind_to_check_letter_box(_load_notice(due), now)
 
 
-def clocks(now: datetime) -> Iterator[Due]:
+def find_near_objection_deadlines(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each objection whose handling or appeal deadline is near."""
     due_times = {
         f"{objection.id}:{objection.due_at.isoformat()}": objection.due_at - queries.BEFORE
         for objection in queries.running_out(now)
         if objection.due_at
     }
-    return _unsent(CLOCK, due_times)
+    return _filter_unsent(CLOCK, due_times)
 
 
-def remind_of_clock(due: Due, now: datetime) -> None:
+def remind_of_objection_deadline(due: Due, now: datetime) -> None:
     """Remind whoever must act next on an objection: its handler, panel members yet to vote, or the objector."""
     objection = db.session.get_one(Objection, int(due.key.split(":")[0]))
     require_due(objection.state in OPEN_STATES and objection.due_at == due.due_at + queries.BEFORE)
@@ -96,29 +96,36 @@ def remind_of_clock(due: Due, now: datetime) -> None:
     if objection.office == "panel":
         waiting = [seat.person_id for seat in objections.panel(objection) if seat.voted_at is None]
         reminder_notifications.handle(
-            [person_id for person_id in waiting if _holds(person_id, objection, notice, now)], objection, now
+            [person_id for person_id in waiting if _can_decide(person_id, objection, notice, now)],
+            objection,
+            now,
         )
-    elif objection.handler_id is not None and _holds(objection.handler_id, objection, notice, now):
+    elif objection.handler_id is not None and _can_decide(objection.handler_id, objection, notice, now):
         reminder_notifications.handle([objection.handler_id], objection, now)
     else:  # no impartial handler, or they have left: alert the officers
         officers, districts = objections.holders(notice.path, now)
-        reminder_notifications.nobody([*officers, *districts], objection, now)
+        reminder_notifications.warn_no_handler([*officers, *districts], objection, now)
 
 
-def _holds(person_id: int, objection: Objection, notice: Notice, now: datetime) -> bool:
+def _can_decide(person_id: int, objection: Objection, notice: Notice, now: datetime) -> bool:
     """Return whether the person is currently entitled to decide the objection."""
     actor = people.actor(person_id, now)
-    return actor is not None and deciding.holds(actor, objection, notice)
+    return actor is not None and deciding.is_handler(actor, objection, notice)
 
 
-def _notice(due: Due) -> Notice:
+def _load_notice(due: Due) -> Notice:
     """Load the notice that a job item refers to."""
     return db.session.get_one(Notice, int(due.key.split(":")[0]))
 
 
 JOBS = (
     Job(END, ending, remind_of_end, among=any_of(queries.select_ending(NOW))),
-    Job(SHEET, sheets, remind_of_sheet, among=any_of(queries.select_unposted(NOW))),
-    Job(BOX, boxes, remind_of_box, among=any_of(queries.select_unconfirmed(NOW))),
-    Job(CLOCK, clocks, remind_of_clock, among=Objection.state.in_(OPEN_STATES)),
+    Job(SHEET, find_unposted_notices, remind_of_sheet, among=any_of(queries.select_unposted(NOW))),
+    Job(BOX, find_unchecked_letter_boxes, remind_of_box, among=any_of(queries.select_unconfirmed(NOW))),
+    Job(
+        CLOCK,
+        find_near_objection_deadlines,
+        remind_of_objection_deadline,
+        among=Objection.state.in_(OPEN_STATES),
+    ),
 )

@@ -31,40 +31,42 @@ def ending(notice: Notice, now: datetime) -> None:
     people = notifications.interested(notice)
     if notice.kind.startswith("D") and disclosure_hooks.list_council_members.is_implemented():
         people |= set(disclosure_hooks.list_council_members(notice.place_id))
-    notifications.of_end(people, objections.objectors(notice.id), ENDING, notice, now)
+    notifications.notify_of_end_time(people, objections.objectors(notice.id), ENDING, notice, now)
 
 
-def sheet(notice: Notice, now: datetime) -> None:
+def remind_to_post(notice: Notice, now: datetime) -> None:
     """Remind the community workers that a notice is not yet posted on a board."""
     midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
     message = build_message(
         SHEET, notice=notice.code, until=midnight
     )  # `until` defines "today" for delayed delivery
-    send_notification(_workers(notice, now), message, f"/notices/{notice.code}/report", now)
+    send_notification(_get_worker_ids(notice, now), message, f"/notices/{notice.code}/report", now)
 
 
-def box(notice: Notice, now: datetime) -> None:
+def remind_to_check_letter_box(notice: Notice, now: datetime) -> None:
     """Remind the community workers to check a notice's letter box."""
     message = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
-    send_notification(_workers(notice, now), message, f"/notices/{notice.code}", now)
+    send_notification(_get_worker_ids(notice, now), message, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
     """Remind `people` that the deadline for handling an objection is near."""
-    _about(people, HANDLE, one, now)
+    _send_objection_reminder(people, HANDLE, one, now)
 
 
 def appeal(people: Iterable[int], one: Objection, now: datetime) -> None:
     """Remind `people` that the deadline for appealing a rejected objection is near."""
-    _about(people, APPEAL, one, now, private=one.shielded)
+    _send_objection_reminder(people, APPEAL, one, now, private=one.shielded)
 
 
-def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
+def warn_no_handler(people: Iterable[int], one: Objection, now: datetime) -> None:
     """Notify `people` that no impartial handler could be found for an objection."""
-    _about(people, NOBODY, one, now)
+    _send_objection_reminder(people, NOBODY, one, now)
 
 
-def _about(people: Iterable[int], msgid: str, objection: Objection, now: datetime, **more: bool) -> None:
+def _send_objection_reminder(
+    people: Iterable[int], msgid: str, objection: Objection, now: datetime, **more: bool
+) -> None:
     """Send `people` the reminder `msgid` with an objection's code and deadline."""
     send_notification(
         people,
@@ -74,6 +76,6 @@ def _about(people: Iterable[int], msgid: str, objection: Objection, now: datetim
     )
 
 
-def _workers(notice: Notice, now: datetime) -> set[int]:
+def _get_worker_ids(notice: Notice, now: datetime) -> set[int]:
     """Return the ids of the community workers responsible for a notice's area."""
     return {holder.person_id for holder in holders(notice.path, now, ("worker",))}

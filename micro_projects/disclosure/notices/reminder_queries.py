@@ -73,7 +73,7 @@ def running_out(now: datetime) -> Sequence[Objection]:
     return db.session.scalars(query.order_by(Objection.due_at, Objection.id)).all()
 
 
-def done(job: str, keys: Iterable[str]) -> set[str]:
+def processed_keys(job: str, keys: Iterable[str]) -> set[str]:
     """Return those of `keys` that the scheduled job `job` has already processed."""
     key_list = list(keys)
     if not key_list:

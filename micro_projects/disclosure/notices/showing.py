@@ -16,14 +16,14 @@ from micro_projects.cycles import pack_table
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.facts import view as facts_view
-from micro_projects.disclosure.facts.values import Where
-from micro_projects.disclosure.facts.view import Block
+from micro_projects.disclosure.facts.values import FactContext
+from micro_projects.disclosure.facts.view import FactBlock
 from micro_projects.disclosure.log import rules
 from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.log.models import LogEntry, Notice
-from micro_projects.disclosure.log.queries import InNotice
+from micro_projects.disclosure.log.queries import ListedSubject
 from micro_projects.kernel.batch import parse_slug
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.web.i18n.locale import language
@@ -55,7 +55,7 @@ OF_A_YEAR = ("C1", "D1", "D2", "D3")
 
 
 @dataclass(frozen=True, slots=True)
-class State:
+class NoticeStatus:
     """A notice's status for display.
 
     `word` is `running`, `held` (by an objection), `waiting` (for release), `open` (released) or `none` (no period).
@@ -67,7 +67,7 @@ class State:
     """Whether the first working day has passed without a posting report."""
 
 
-def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: datetime) -> State:
+def state(notice: Notice, subjects: Sequence[ListedSubject], reported: bool, now: datetime) -> NoticeStatus:
     """Return a notice's display status at `now`. `reported` is whether it has a posting report."""
     gate = rules.gate_at(
         notice.gate_confirmed_at, notice.gate_unconfirmed_at, notice.letter_box_at is not None
@@ -83,34 +83,34 @@ def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: dat
         status = "held"
     else:
         status = "waiting" if waiting else "open"
-    return State(status, gate, unposted)
+    return NoticeStatus(status, gate, unposted)
 
 
-def content(kind: str, facts: Mapping[str, Any]) -> Block:
-    """Format a log entry's facts for display, without the notice period and the cycle rules (see `pack_shown`)."""
+def content(kind: str, facts: Mapping[str, Any]) -> FactBlock:
+    """Format a log entry's facts for display, without the notice period and the cycle rules (see `format_ruleset`)."""
     without = facts_view.PERIOD if kind.startswith("notice.") else frozenset[str]()
     return facts_view.block(
-        facts_view.with_titles(facts), without=without | {"pack"}, at=Where(kind), short=True
+        facts_view.with_titles(facts), without=without | {"pack"}, at=FactContext(kind), short=True
     )
 
 
-class PackShown(NamedTuple):
+class RulesetDisplay(NamedTuple):
     """The cycle rules in a C1 notice, grouped and with sources. Rules introduced after the notice are omitted."""
 
-    parts: Sequence[pack_table.PackPart]
+    parts: Sequence[pack_table.RuleSection]
     before: Cycle | None
     """The community's previous cycle, for comparison."""
 
 
-def pack_shown(facts: Mapping[str, Any]) -> PackShown | None:
+def format_ruleset(facts: Mapping[str, Any]) -> RulesetDisplay | None:
     """Return the cycle rules in an entry's facts, formatted for display, or None if there are none."""
     ruleset = facts.get("pack")
     if not ruleset:
         return None
     previous_cycle = cycles.before_code(str(facts.get("cycle", "")))
-    return PackShown(
+    return RulesetDisplay(
         pack_table.parts(
-            Pack.said(ruleset), frozenset(ruleset), previous_cycle.pack if previous_cycle else None
+            Ruleset.said(ruleset), frozenset(ruleset), previous_cycle.pack if previous_cycle else None
         ),
         previous_cycle,
     )

@@ -17,7 +17,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import corrections, filing_queries, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionAppeal
 from micro_projects.disclosure.periods import making_up
-from micro_projects.disclosure.periods.queries import gains_days, seems_over
+from micro_projects.disclosure.periods.queries import awaits_extension, gains_days
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -41,7 +41,7 @@ APPEALED = {
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class ObjectionInput:
     """The content of a new objection. `subject` is None for an objection to the procedure."""
 
     subject: Subject | None
@@ -51,18 +51,18 @@ class Said:
     """How an objector who is not on the roll is affected."""
 
 
-def file_objection(by: Actor, notice: Notice, said: Said, now: datetime) -> Objection:
+def file_objection(by: Actor, notice: Notice, said: ObjectionInput, now: datetime) -> Objection:
     """File an objection online and return it.
 
     Raises `Refused` if the notice is not running, the daily limit is reached, the person has no standing, or they
     already have the same objection open.
     """
     permit(by, "objection.file", notice.place_id, notice.path)
-    _require_period(notice, now)
+    _require_objection_period(notice, now)
     filed_today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
     require(filed_today < rules.MOST_A_DAY, rules.TOO_MANY, count=filed_today)
     legal_standing = standing_of(by, notice, said.affected)
-    return _receive(by, notice, said, by.id, by.name, "web", legal_standing, now, now)
+    return _create_objection(by, notice, said, by.id, by.name, "web", legal_standing, now, now)
 
 
 def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
@@ -74,7 +74,7 @@ def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
 def enter_objection(
     by: Actor,
     notice: Notice,
-    said: Said,
+    said: ObjectionInput,
     name: str,
     phone: str,
     box_on: date | None,
@@ -92,18 +92,18 @@ def enter_objection(
     require(notice.ends_at is not None, rules.NO_PERIOD)
     received_at = now
     if box_on is None:
-        _require_period(notice, now)
+        _require_objection_period(notice, now)
     else:
         today = now.astimezone(ZONE).date()
         received_at = rules.in_box_at(box_on, now, ZONE)
         timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received_at)
-        require(box_on > today or not _owed(notice, received_at, now), DAYS_OWED)
+        require(box_on > today or not _is_extension_pending(notice, received_at, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
         if said.subject and disclosure_hooks.find_merge_target.is_implemented(said.subject.kind):
             said = replace(
                 said, subject=disclosure_hooks.find_merge_target(said.subject.kind, said.subject.id)
             )
-        require(not _moved_on(notice, said.subject), rules.MOVED_ON)
+        require(not _has_subject_advanced(notice, said.subject), rules.MOVED_ON)
     person_id = person_id or queries.with_phone_and_name(phone, name)
     if person_id is None:
         person_id = people_actions.add_person(by, name, now, phone=phone, objector=notice.code).id
@@ -113,10 +113,12 @@ def enter_objection(
     )
     public_name = people_queries.names([person_id])[person_id]
     channel = "letter" if box_on else "counter"
-    return _receive(by, notice, said, person_id, public_name, channel, legal_standing, received_at, now)
+    return _create_objection(
+        by, notice, said, person_id, public_name, channel, legal_standing, received_at, now
+    )
 
 
-def _moved_on(notice: Notice, subject: Subject | None) -> bool:
+def _has_subject_advanced(notice: Notice, subject: Subject | None) -> bool:
     """Return whether it is too late to enter an objection because its subject has gone on to the next step."""
     # no eligible proposals: only the cycle can move on
     if notice.kind == "D1" and not notices.subjects(notice.id):
@@ -129,19 +131,23 @@ def _moved_on(notice: Notice, subject: Subject | None) -> bool:
 def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     """Withdraw an undecided objection for the objector, lifting its hold and notifying those involved."""
     notice = queries.notice_of(objection)
-    behalf = _by_objector(by, "objection.withdraw", objection, notice)
+    behalf = _require_objector_or_helper(by, "objection.withdraw", objection, notice)
     journal.apply_transition(objection, rules.MACHINE, "withdraw", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
     panel = queries.panel(objection) if objection.panel_lot_id else []
-    recipients = {objection.handler_id, *(seat.person_id for seat in panel), *handling.with_part(objection)}
-    notifications.about(recipients - {objection.person_id}, WITHDRAWN, objection.code, now)
+    recipients = {
+        objection.handler_id,
+        *(seat.person_id for seat in panel),
+        *handling.find_interested_people(objection),
+    }
+    notifications.notify_about_objection(recipients - {objection.person_id}, WITHDRAWN, objection.code, now)
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:
     """Record that the objector accepts a rejection, closing the objection before the appeal period ends."""
     notice = queries.notice_of(objection)
-    behalf = _by_objector(by, "objection.accept", objection, notice)
+    behalf = _require_objector_or_helper(by, "objection.accept", objection, notice)
     journal.apply_transition(objection, rules.MACHINE, "accept", by=by, at=now, on_behalf_of=behalf)
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.settled", ACCEPTED, now)
@@ -153,10 +159,10 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     Raises `Refused` if the appeal period is over or the actor is not the objector or a worker assisting them.
     """
     notice = queries.notice_of(objection)
-    behalf = _by_objector(by, "objection.appeal", objection, notice)
+    behalf = _require_objector_or_helper(by, "objection.appeal", objection, notice)
     in_time = objection.due_at is not None and now < objection.due_at
     if not in_time and objection.state == "rejected":
-        since, days = objection.state_since, handling.pack_of(notice).appeal_days
+        since, days = objection.state_since, handling.ruleset_of(notice).appeal_days
         making_up.require_none_owed(since, places.due_after(since, days), now)
     require(in_time, rules.APPEAL_LATE)
     journal.apply_transition(objection, rules.MACHINE, "appeal", by=by, at=now, on_behalf_of=behalf)
@@ -168,24 +174,26 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     msgid = APPEALED[objection.office]
     handling.disclose_step(objection, notice, "objection.appealed", msgid, now, due=objection.due_at)
     params = {"due": objection.due_at, "private": objection.shielded}
-    notifications.about([objection.person_id], notifications.APPEALED, objection.code, now, **params)
+    notifications.notify_about_objection(
+        [objection.person_id], notifications.APPEALED, objection.code, now, **params
+    )
 
 
-def _require_period(notice: Notice, now: datetime) -> None:
+def _require_objection_period(notice: Notice, now: datetime) -> None:
     """Raise `Refused` unless the notice is open to objections at `now`."""
     require(notice.ends_at is not None, rules.NO_PERIOD)
-    require(not seems_over(notice, now), DAYS_OWED)
+    require(not awaits_extension(notice, now), DAYS_OWED)
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
 
 
-def _owed(notice: Notice, received_at: datetime, now: datetime) -> bool:
+def _is_extension_pending(notice: Notice, received_at: datetime, now: datetime) -> bool:
     """Return whether an objection letter was received after the notice's end while an extension of that end is
     still pending.
     """
     return notice.ends_at is not None and notice.ends_at <= received_at and gains_days(notice, now)
 
 
-def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
+def _require_objector_or_helper(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
     """Require the actor to be the objector, or a worker acting for an offline objector.
 
     Return the objector's id in the second case and None in the first.
@@ -198,10 +206,10 @@ def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> i
     return objection.person_id
 
 
-def _receive(
+def _create_objection(
     by: Actor,
     notice: Notice,
-    content: Said,
+    content: ObjectionInput,
     person_id: int,
     public_name: str,
     channel: str,
@@ -248,7 +256,7 @@ def _receive(
     journal.write_audit_entry(
         by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code
     )
-    notifications.about(
+    notifications.notify_about_objection(
         [person_id],
         notifications.RECEIVED,
         objection.code,
@@ -258,6 +266,10 @@ def _receive(
     )
     row = handling.subject_row(objection, notice)
     notifications.held(
-        handling.with_part(objection) - {person_id}, objection.code, row.code, objection.due_at, now
+        handling.find_interested_people(objection) - {person_id},
+        objection.code,
+        row.code,
+        objection.due_at,
+        now,
     )
     return objection

@@ -20,11 +20,11 @@ from sqlalchemy import (
     tuple_,
 )
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.log.queries import gate_to_come
+from micro_projects.disclosure.log.queries import is_release_pending
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision
 from micro_projects.disclosure.objections.rules import AT_ONCE, OPEN
 from micro_projects.extensions import db
@@ -46,7 +46,9 @@ def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool
     them if `whole`.
     """
     return (
-        select(SubjectRow).where(SubjectRow.id.in_(_borne(notice_id, named, whole))).order_by(SubjectRow.id)
+        select(SubjectRow)
+        .where(SubjectRow.id.in_(_select_subject_ids(notice_id, named, whole)))
+        .order_by(SubjectRow.id)
     )
 
 
@@ -70,12 +72,14 @@ def _select_took_part(
     before, or acted on the notice's subjects in `named` (any of its subjects if `whole`).
     """
     acted = (
-        select(JournalEntry.person_id)
+        select(AuditEntry.person_id)
         .join(
             SubjectRow,
-            and_(SubjectRow.id == JournalEntry.subject_id, SubjectRow.kind == JournalEntry.subject_kind),
+            and_(SubjectRow.id == AuditEntry.subject_id, SubjectRow.kind == AuditEntry.subject_kind),
         )
-        .where(SubjectRow.id.in_(_borne(notice_id, named, whole)), JournalEntry.person_id.in_(people))
+        .where(
+            SubjectRow.id.in_(_select_subject_ids(notice_id, named, whole)), AuditEntry.person_id.in_(people)
+        )
         .where(~_follows_from_upholding(notice_id))
     )
     decided = select(ObjectionDecision.by_id).where(
@@ -85,7 +89,7 @@ def _select_took_part(
     return acted.union(decided)
 
 
-def has_part(person_id: int) -> ColumnElement[bool]:
+def has_conflict(person_id: int) -> ColumnElement[bool]:
     """Return the SQL condition that a person has a conflict of interest in an `Objection`.
 
     This means an interest in its subject or, unless a panel has it, being the handler and having acted on the
@@ -101,7 +105,7 @@ def has_part(person_id: int) -> ColumnElement[bool]:
         or_(is_procedural, Objection.subject_id == subject_id),
         or_(false(), *interests),
     )
-    acted = _acted_on(person_id)
+    acted = _select_subjects_acted_on(person_id)
     has_acted = case(
         (is_procedural, Objection.notice_id.in_(acted.with_only_columns(NoticeSubject.notice_id))),
         else_=tuple_(Objection.notice_id, Objection.subject_id).in_(acted),
@@ -115,25 +119,25 @@ def handlers() -> list[int]:
     return [handler_id for handler_id in db.session.scalars(query) if handler_id is not None]
 
 
-def set_aside(person_id: int) -> Sequence[Objection]:
+def list_conflicted_objections(person_id: int) -> Sequence[Objection]:
     """Return the undecided objections assigned to a person in which they now have a conflict of interest."""
-    return db.session.scalars(*_set_aside(person_id)).all()
+    return db.session.scalars(*_select_conflicted_objections(person_id)).all()
 
 
 @built_once
-def _set_aside(person_id: Any) -> Select[Objection]:
+def _select_conflicted_objections(person_id: Any) -> Select[Objection]:
     """Build the query for a handler's undecided objections in which they have a conflict of interest."""
-    return select(Objection).where(Objection.handler_id == person_id, _UNDECIDED, has_part(person_id))
+    return select(Objection).where(Objection.handler_id == person_id, _UNDECIDED, has_conflict(person_id))
 
 
-def _acted_on(person_id: int) -> Select[int, int]:
+def _select_subjects_acted_on(person_id: int) -> Select[int, int]:
     """Return a query for the (notice, subject) pairs a person acted on, in notices whose objections they handle."""
     handled = get_alias(Objection, "held")
     notices = select(handled.notice_id).where(handled.handler_id == person_id, handled.state.in_(OPEN))
     acted = exists().where(
-        JournalEntry.subject_id == NoticeSubject.subject_id,
-        JournalEntry.subject_kind == SubjectRow.kind,
-        JournalEntry.person_id == person_id,
+        AuditEntry.subject_id == NoticeSubject.subject_id,
+        AuditEntry.subject_kind == SubjectRow.kind,
+        AuditEntry.person_id == person_id,
         ~_follows_from_upholding(NoticeSubject.notice_id),
     )
     return select(NoticeSubject.notice_id, NoticeSubject.subject_id).where(
@@ -141,7 +145,7 @@ def _acted_on(person_id: int) -> Select[int, int]:
     )
 
 
-def overtaken(notice: Notice, at: datetime) -> bool:
+def is_moot(notice: Notice, at: datetime) -> bool:
     """Return whether, by `at`, upholding an objection to the notice could no longer change anything.
 
     That is so once a variation, suspension or emergency notice (E6–E8) has taken effect, once the round behind a
@@ -155,14 +159,12 @@ def overtaken(notice: Notice, at: datetime) -> bool:
     if notice.kind != "D3":
         return False
     rounds = select(SubjectRow.id).where(SubjectRow.cycle_id == notice.cycle_id, SubjectRow.kind == "round")
-    void = select(JournalEntry.id).where(
-        JournalEntry.subject_id.in_(rounds), JournalEntry.act == "round.void"
-    )
-    void = void.where(JournalEntry.at >= notice.posted_at, JournalEntry.at < at)
+    void = select(AuditEntry.id).where(AuditEntry.subject_id.in_(rounds), AuditEntry.act == "round.void")
+    void = void.where(AuditEntry.at >= notice.posted_at, AuditEntry.at < at)
     return db.session.scalar(void.limit(1)) is not None
 
 
-def let_go() -> ColumnElement[datetime | None]:
+def effective_release_time() -> ColumnElement[datetime | None]:
     """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
     (`NoticeSubject`); NULL if neither has.
     """
@@ -175,33 +177,33 @@ def let_go() -> ColumnElement[datetime | None]:
             later.kind == Notice.kind,
             later.id > Notice.id,
         )
-        .where(~gate_to_come())  # a second suspension does not replace the first
+        .where(~is_release_pending())  # a second suspension does not replace the first
         .correlate(Notice, NoticeSubject)
     )
     return func.coalesce(NoticeSubject.released_at, later_release.scalar_subquery())
 
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
-    """Return the SQL condition that a `JournalEntry` is only a consequence of upholding an objection.
+    """Return the SQL condition that a `AuditEntry` is only a consequence of upholding an objection.
 
     Posting this notice as a correction does not count: whoever corrected it is its author.
     """
-    upheld = get_alias(JournalEntry, "upheld")
+    upheld = get_alias(AuditEntry, "upheld")
     posted = select(Notice.posted_at).where(Notice.id == notice_id).correlate(NoticeSubject).scalar_subquery()
     return (
         exists()
         .where(
-            upheld.at == JournalEntry.at,
-            upheld.person_id == JournalEntry.person_id,
-            upheld.id < JournalEntry.id,
+            upheld.at == AuditEntry.at,
+            upheld.person_id == AuditEntry.person_id,
+            upheld.id < AuditEntry.id,
         )
         .where(upheld.act == "objection.uphold", Objection.id == upheld.subject_id)
         .where(or_(Objection.notice_id >= notice_id, upheld.at != posted))
-        .correlate(JournalEntry, NoticeSubject)
+        .correlate(AuditEntry, NoticeSubject)
     )
 
 
-def _borne(notice_id: int, subject_ids: Sequence[int | None], all_subjects: bool) -> Select[int]:
+def _select_subject_ids(notice_id: int, subject_ids: Sequence[int | None], all_subjects: bool) -> Select[int]:
     """Return a query for the ids of a notice's subjects in `subject_ids`, or all of them if `all_subjects`."""
     query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == notice_id)
     return query if all_subjects else query.where(NoticeSubject.subject_id.in_(subject_ids))

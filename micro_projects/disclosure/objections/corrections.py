@@ -36,7 +36,9 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
     rows = db.session.execute(query).all()
     all_notices = {notice, *(row[1] for row in rows)}
     upheld_times = (
-        _upheld_at(all_notices) if any(other.log_id != notice.log_id for other in all_notices) else set()
+        _load_upheld_times(all_notices)
+        if any(other.log_id != notice.log_id for other in all_notices)
+        else set()
     )
     chains: dict[int, list[list[Notice]]] = {key: [] for key in subject_ids}
     for subject_id, later, corrects in rows:
@@ -59,7 +61,7 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
     }
 
 
-def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
+def _load_upheld_times(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
     """Return (notice id, decision time) of the factual objections upheld against these notices."""
     query = select(Objection.notice_id, Objection.decided_at).where(
         Objection.notice_id.in_([notice.id for notice in notices]), Objection.outcome == "fact"
@@ -67,7 +69,7 @@ def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
     return {(row[0], row[1]) for row in db.session.execute(query)}
 
 
-def said_before(
+def was_upheld_with_same_reply(
     objection: Objection, notice: Notice, subject_id: int, together: Sequence[Objection] = ()
 ) -> bool:
     """Return whether a factual objection to the notice, outside `together`, was already upheld with the same reply."""

@@ -13,14 +13,14 @@ from sqlalchemy.orm import attributes
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.community.letters.queries import followers_of
+from micro_projects.community.letters.queries import preload_followers
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.community.places import queries as places
 from micro_projects.db import bulk
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import notifications
-from micro_projects.disclosure.log.disclosing import many
+from micro_projects.disclosure.log.disclosing import batch_log_writes
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.objections import bearing, corrections, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionDecision, ObjectionVote
@@ -59,7 +59,7 @@ NOBODY_LEFT = N_("异议%(code)s原来的办理人要回避；现在没有别人
 LEFT = N_("异议%(code)s原来的办理人已经卸任，改由他人办理，时限顺延到%(due)s。")
 NO_SUCCESSOR = N_("异议%(code)s原来的办理人已经卸任；现在没有别人可以办理，由区里负责，%(due)s再找办理人。")
 
-Abouts = Mapping[int | None, handling.About]
+Abouts = Mapping[int | None, handling.ObjectionSubject]
 
 
 def acknowledge(by: Actor, objection: Objection, now: datetime) -> None:
@@ -82,17 +82,17 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
         objections = list(group)
         notice = queries.notice_of(objections[0])
         permit(by, "objection.acknowledge", notice.place_id, notice.path)
-        subjects = _require_holds(by, objections, notice, "acknowledge")
-        due = places.due_after(now, handling.pack_of(notice).decide_days)
-        _set(objections, due_at=due)
-        journal.move_all(objections, rules.MACHINE, "acknowledge", by=by, at=now)
-        with _told_together(objections, subjects):
+        subjects = _require_impartial_handler(by, objections, notice, "acknowledge")
+        due = places.due_after(now, handling.ruleset_of(notice).decide_days)
+        _update_objections(objections, due_at=due)
+        journal.transition_all(objections, rules.MACHINE, "acknowledge", by=by, at=now)
+        with _batch_announcements(objections, subjects):
             for objection in objections:
                 row = subjects[objection.subject_id].row
                 handling.disclose_step(
                     objection, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due
                 )
-                notifications.about(
+                notifications.notify_about_objection(
                     [objection.person_id],
                     notifications.ACKNOWLEDGED,
                     objection.code,
@@ -113,16 +113,16 @@ def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer
     require(all(objection.notice_id == notice.id for objection in chosen), rules.NONE_CHOSEN)
     permit(by, "objection.decide", notice.place_id, notice.path)
     require(all(objection.office != "panel" for objection in chosen), rules.PANEL_VOTES)
-    subjects = _require_holds(by, chosen, notice, "uphold")
-    _close(by, chosen, notice, subjects, outcome, answer, now)
+    subjects = _require_impartial_handler(by, chosen, notice, "uphold")
+    _finalise_decision(by, chosen, notice, subjects, outcome, answer, now)
 
 
 def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
     """Record a panel member's vote on an objection. A majority decides it; a full split draws a new panel."""
     notice = queries.notice_of(objection)
     permit(by, "objection.vote", notice.place_id, notice.path)
-    subjects = _require_holds(by, [objection], notice, "uphold")
-    _require_sound(notice, outcome, answer)
+    subjects = _require_impartial_handler(by, [objection], notice, "uphold")
+    _require_valid_decision(notice, outcome, answer)
     panel = queries.panel(objection)
     own_seat = next(seat for seat in panel if seat.person_id == by.id)
     require(own_seat.voted_at is None, rules.VOTED)
@@ -132,7 +132,9 @@ def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: dateti
     votes = [seat for seat in panel if seat.voted_at is not None]
     agreed = rules.panel_outcome([seat.outcome or "" for seat in votes], len(panel))
     if agreed:
-        _close(by, [objection], notice, subjects, agreed, _joined(votes, agreed), now)
+        _finalise_decision(
+            by, [objection], notice, subjects, agreed, _join_majority_replies(votes, agreed), now
+        )
     elif len(votes) == len(panel):
         handling.disclose_step(objection, notice, "objection.undecided", SPLIT, now)
         handling.assign(by, objection, notice, now, after="panel")
@@ -142,7 +144,7 @@ def reveal(by: Actor, objection: Objection, now: datetime) -> tuple[str, str]:
     """Return a confidential objector's (name, phone) to the handler and record that in the audit trail."""
     notice = queries.notice_of(objection)
     permit(by, "objection.reveal", notice.place_id, notice.path)
-    _require_holds(by, [objection], notice, "withdraw")
+    _require_impartial_handler(by, [objection], notice, "withdraw")
     journal.write_audit_entry(
         by, "objection.reveal", Subject("objection", objection.id), now, objection=objection.code
     )
@@ -175,7 +177,7 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     )
     if msgid == OVERDUE[office]:
         msgid, due = notifications.ESCALATED, objection.due_at
-    notifications.about(
+    notifications.notify_about_objection(
         [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
     )
 
@@ -188,7 +190,7 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     notice, handler = queries.notice_of(objection), objection.handler_id
     permit(by, "objection.escalate", notice.place_id, notice.path)
     is_undecided = objection.state in ("received", "acknowledged") and handler is not None
-    has_left = handling.left_behind(now, Objection.id == objection.id)
+    has_left = handling.list_with_departed_handler(now, Objection.id == objection.id)
     require(
         is_undecided and (has_left or handler in handling.barred(objection, [handler or 0])), rules.NOT_DUE
     )
@@ -202,7 +204,7 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     to_others, to_nobody = (LEFT, NO_SUCCESSOR) if has_left else (STOOD_ASIDE, NOBODY_LEFT)
     msgid, due = to_others if assignment.handler or assignment.members else to_nobody, objection.due_at
     handling.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
-    notifications.about(
+    notifications.notify_about_objection(
         [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
     )
 
@@ -217,7 +219,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
     due = objection.due_at
     require(due is not None and due <= now, rules.NOT_DUE)
     since = objection.state_since
-    until = places.due_after(since, handling.pack_of(notice).appeal_days)
+    until = places.due_after(since, handling.ruleset_of(notice).appeal_days)
     if extended_due := making_up.later_appeal(since, until, now):
         objection.due_at = extended_due
         row = handling.subject_row(objection, notice)
@@ -233,7 +235,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
         handling.disclose_step(
             objection, notice, "objection.extended", log_msgid, now, row=row, due=extended_due
         )
-        notifications.about(
+        notifications.notify_about_objection(
             [objection.person_id],
             notification_msgid,
             objection.code,
@@ -247,7 +249,7 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
     handling.disclose_step(objection, notice, "objection.settled", LAPSED, now, due=due)
 
 
-def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
+def is_handler(by: Actor, objection: Objection, notice: Notice) -> bool:
     """Return whether the actor is the objection's handler or on its panel, and still has the required role."""
     if not by.holds(frozenset({rules.ROLES[objection.office]}), notice.path):
         return False
@@ -256,20 +258,22 @@ def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
     return objection.handler_id == by.person_id
 
 
-def _require_holds(by: Actor, objections: Sequence[Objection], notice: Notice, act: str) -> Abouts:
+def _require_impartial_handler(
+    by: Actor, objections: Sequence[Objection], notice: Notice, act: str
+) -> Abouts:
     """Check that `by` may apply the transition `act` to each objection; return each subject's row and interested
     people, by subject id.
 
     Raises `Refused` if they are not the handler, the state is wrong or they have a conflict of interest.
     """
-    require(all(holds(by, objection, notice) for objection in objections), rules.NOT_HANDLER)
+    require(all(is_handler(by, objection, notice) for objection in objections), rules.NOT_HANDLER)
     require(all(rules.MACHINE.can(objection.state, act) for objection in objections), WRONG_STATE)
-    subjects = handling.about_each(objections, notice)
-    require(not has_part(by, objections, subjects), rules.TOOK_PART)
+    subjects = handling.load_subjects(objections, notice)
+    require(not has_conflict(by, objections, subjects), rules.TOOK_PART)
     return subjects
 
 
-def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
+def has_conflict(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
     """Return whether the actor has a conflict of interest in any of these objections: they filed it, their
     household has an interest in its subject, or (unless a panel decides) they acted on the subject or decided it
     before.
@@ -284,18 +288,18 @@ def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
     return bool(interested or (without_panel and bearing.took_part(without_panel, [by.id])))
 
 
-def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
+def _require_valid_decision(notice: Notice, outcome: str, answer: str) -> None:
     """Raise `Refused` unless the outcome is allowed for this notice kind and the reply is not blank."""
     require(rules.may_uphold_as(notice.kind, outcome), rules.WRONG_OUTCOME)
     require(answer.strip(), rules.NO_ANSWER)
 
 
-def _joined(votes: list[ObjectionVote], outcome: str) -> str:
+def _join_majority_replies(votes: list[ObjectionVote], outcome: str) -> str:
     """Join the written replies of the objection panel members who voted for the `outcome` outcome."""
     return "\n\n".join(seat.answer or "" for seat in votes if seat.outcome == outcome)
 
 
-def _close(
+def _finalise_decision(
     by: Actor,
     objections: Sequence[Objection],
     notice: Notice,
@@ -305,9 +309,9 @@ def _close(
     now: datetime,
 ) -> None:
     """Record and publish the decision on objections, notify those involved and apply any consequences."""
-    _require_sound(notice, outcome, answer)
+    _require_valid_decision(notice, outcome, answer)
     for level in sorted({objection.level for objection in objections}):
-        _record(
+        _store_decisions(
             by,
             [objection for objection in objections if objection.level == level],
             notice,
@@ -315,29 +319,31 @@ def _close(
             answer,
             now,
         )
-    with _told_together(objections, subjects):
+    with _batch_announcements(objections, subjects):
         for objection in objections:
-            _tell(objection, notice, subjects[objection.subject_id], now)
+            _announce_decision(objection, notice, subjects[objection.subject_id], now)
     notifications.pass_on(objections, notice, now)
     if outcome != rules.REJECTED:
-        _carry_out(by, objections, notice, outcome, now)
+        _apply_consequences(by, objections, notice, outcome, now)
 
 
-def _record(
+def _store_decisions(
     by: Actor, objections: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
 ) -> None:
     """Store the decision on objections at the same level, with the state transition and any appeal deadline."""
     level, rejected = objections[0].level, outcome == rules.REJECTED
     act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
-    due = places.due_after(now, handling.pack_of(notice).appeal_days) if act == "reject" else None
-    _set(objections, outcome=outcome, answer=answer, decided_at=now, due_at=due)
-    journal.move_all(objections, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
+    due = places.due_after(now, handling.ruleset_of(notice).appeal_days) if act == "reject" else None
+    _update_objections(objections, outcome=outcome, answer=answer, decided_at=now, due_at=due)
+    journal.transition_all(objections, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
     decision_values = by.id, outcome, answer, bulk.encode_instant(now)
     rows = [(objection.id, level, objection.office, *decision_values) for objection in objections]
     bulk.insert_rows(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
 
 
-def _tell(objection: Objection, notice: Notice, subject: handling.About, now: datetime) -> None:
+def _announce_decision(
+    objection: Objection, notice: Notice, subject: handling.ObjectionSubject, now: datetime
+) -> None:
     """Publish the reply to an objection and notify the objector and the interested people."""
     final, rejected = objection.state == "settled", objection.outcome == rules.REJECTED
     msgid = FINAL if final else DECIDED[objection.outcome or ""]
@@ -355,7 +361,7 @@ def _tell(objection: Objection, notice: Notice, subject: handling.About, now: da
     notification_msgid = (
         final_msgid if final else notifications.REJECTED if rejected else notifications.UPHELD
     )
-    notifications.about(
+    notifications.notify_about_objection(
         [objection.person_id],
         notification_msgid,
         objection.code,
@@ -367,9 +373,11 @@ def _tell(objection: Objection, notice: Notice, subject: handling.About, now: da
     notifications.ended(others, objection.code, subject.row.code, objection.state, now)
 
 
-def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
+def _apply_consequences(
+    by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime
+) -> None:
     """Apply the consequences of upheld objections once per subject, skipping corrections already made."""
-    if bearing.overtaken(notice, now):
+    if bearing.is_moot(notice, now):
         return
     by_kind: dict[str, list[int]] = {}
     for subject in bearing.subjects(upheld):
@@ -380,7 +388,7 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
         corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
         subjects_by_notice: dict[Notice, list[int]] = {}
         for subject_id in ids:
-            if subject_id not in corrected or not corrections.said_before(
+            if subject_id not in corrected or not corrections.was_upheld_with_same_reply(
                 upheld[0], notice, subject_id, upheld
             ):
                 subjects_by_notice.setdefault(corrected.get(subject_id, notice), []).append(subject_id)
@@ -394,7 +402,7 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
                 disclosure_hooks.apply_upheld_objection(kind, subject_id, target_notice, outcome, by, now)
 
 
-def _set(objections: Sequence[Objection], **values: Any) -> None:
+def _update_objections(objections: Sequence[Objection], **values: Any) -> None:
     """Set columns on several objections with one UPDATE, and on the loaded objects too."""
     statement = update(Objection).where(Objection.id.in_([objection.id for objection in objections]))
     db.session.execute(statement.values(values), execution_options={"synchronize_session": False})
@@ -404,10 +412,14 @@ def _set(objections: Sequence[Objection], **values: Any) -> None:
 
 
 @contextmanager
-def _told_together(objections: Sequence[Objection], subjects: Abouts) -> Iterator[None]:
+def _batch_announcements(objections: Sequence[Objection], subjects: Abouts) -> Iterator[None]:
     """Batch the log entries and notifications written in the block if there are several objections."""
     if not objections[1:]:
         yield
         return
-    with many(), batch_notifications(), followers_of([subject.row.id for subject in subjects.values()]):
+    with (
+        batch_log_writes(),
+        batch_notifications(),
+        preload_followers([subject.row.id for subject in subjects.values()]),
+    ):
         yield

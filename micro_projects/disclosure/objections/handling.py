@@ -18,12 +18,12 @@ from micro_projects.community.people.queries import in_force
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db.expressions import starts_with
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import lots, notifications
 from micro_projects.disclosure.log.disclosing import disclose
-from micro_projects.disclosure.log.models import LogEntry, Lot, Notice
+from micro_projects.disclosure.log.models import LogEntry, Notice, RandomDraw
 from micro_projects.disclosure.objections import bearing, queries, rules
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.extensions import db
@@ -38,7 +38,7 @@ DRAW_HOUR = 22
 """The local hour by which the lottery number is published."""
 
 
-def pack_of(notice: Notice) -> Pack:
+def ruleset_of(notice: Notice) -> Ruleset:
     """Return the cycle rules that set the deadlines for a notice's objections."""
     return cycles.by_id(notice.cycle_id).pack
 
@@ -52,28 +52,30 @@ def barred(objection: Objection, people: Sequence[int]) -> set[int]:
 
 def interested(objection: Objection) -> set[int]:
     """Return the ids of the objector and of everyone with an interest in the subject, including their households."""
-    return {objection.person_id} | with_households(with_part(objection))
+    return {objection.person_id} | with_households(find_interested_people(objection))
 
 
-def with_part(objection: Objection) -> set[int]:
+def find_interested_people(objection: Objection) -> set[int]:
     """Return the ids of people with an interest in an objection's subjects: authors, contractors and relatives."""
     return parts.in_any(Subject(subject.kind, subject.id) for subject in queries.against(objection))
 
 
-class About(NamedTuple):
+class ObjectionSubject(NamedTuple):
     """The subject an objection is filed under, and the ids of the people with an interest in it."""
 
     row: SubjectRow
     with_part: set[int]
 
 
-def about_each(objections: Sequence[Objection], notice: Notice) -> dict[int | None, About]:
+def load_subjects(objections: Sequence[Objection], notice: Notice) -> dict[int | None, ObjectionSubject]:
     """Return the subject row and interested people for objections to one notice, keyed by `subject_id`."""
     rows = bearing.subjects(objections)
-    people = parts.of(Subject(row.kind, row.id) for row in rows)
-    subjects: dict[int | None, About] = {row.id: About(row, people.get(row.id, set())) for row in rows}
+    people = parts.find_by_subject(Subject(row.kind, row.id) for row in rows)
+    subjects: dict[int | None, ObjectionSubject] = {
+        row.id: ObjectionSubject(row, people.get(row.id, set())) for row in rows
+    }
     if any(objection.subject_id is None for objection in objections):
-        subjects[None] = About(queries.owner_row(notice), set().union(*people.values()))
+        subjects[None] = ObjectionSubject(queries.owner_row(notice), set().union(*people.values()))
     return subjects
 
 
@@ -90,14 +92,14 @@ def assign(
     hand_to(by, objection, notice, find(objection, notice, now, after, without), now)
 
 
-class Found(NamedTuple):
+class Assignment(NamedTuple):
     """Who should decide an objection: an (authority, person id), or else the candidates for a panel, or nobody."""
 
     handler: tuple[str, int] | None
     members: Sequence[int] = ()
 
 
-def left_behind(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection]:
+def list_with_departed_handler(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection]:
     """Return the undecided objections whose handler no longer has the role for the notice's area.
 
     `only` adds SQL conditions.
@@ -117,7 +119,9 @@ def left_behind(now: datetime, *only: ColumnElement[bool]) -> Sequence[Objection
     return db.session.scalars(query.where(~in_office, *only)).all()
 
 
-def find(objection: Objection, notice: Notice, now: datetime, after: str, without: AbstractSet[int]) -> Found:
+def find(
+    objection: Objection, notice: Notice, now: datetime, after: str, without: AbstractSet[int]
+) -> Assignment:
     """Choose an impartial handler for an objection at its level, or else the council members to draw a panel from.
 
     `after` is the authority that missed its deadline and `without` excludes people. An overdue objection goes from
@@ -128,34 +132,36 @@ def find(objection: Objection, notice: Notice, now: datetime, after: str, withou
     if after in ("district", "panel"):
         districts = []
     excluded = barred(objection, [*officers, *districts]) | without
-    related_handler = queries.handler_of_like(objection) if level == 0 else None
+    related_handler = queries.handler_of_related(objection) if level == 0 else None
     if related_handler in officers:  # related objections go to the same handler
         officers = [related_handler, *officers]
     chosen = rules.chosen_handler(level, officers, districts, excluded)
     if chosen or not disclosure_hooks.list_council_members.is_implemented():
-        return Found(chosen)
+        return Assignment(chosen)
     members = list(disclosure_hooks.list_council_members(notice.place_id))
     earlier_panelists = queries.earlier_panelists(objection.id)
-    return Found(None, queries.fresh(members, interested(objection), earlier_panelists, rules.PANEL))
+    return Assignment(
+        None, queries.pick_panel_candidates(members, interested(objection), earlier_panelists, rules.PANEL)
+    )
 
 
-def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: datetime) -> None:
+def hand_to(by: Actor, objection: Objection, notice: Notice, found: Assignment, now: datetime) -> None:
     """Assign an objection to `found` and set its deadline. If nobody was found, the district is responsible."""
-    objection.due_at = _due(objection, notice, now)
+    objection.due_at = _compute_deadline(objection, notice, now)
     if found.members:
         _prepare_panel(by, objection, notice, found.members, now)
         return
     objection.office, objection.handler_id = found.handler or ("district", None)
     objection.panel_lot_id = None
     if found.handler:
-        notifications.about(
+        notifications.notify_about_objection(
             [objection.handler_id], notifications.HANDLE, objection.code, now, due=objection.due_at
         )
 
 
-def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
+def _compute_deadline(objection: Objection, notice: Notice, now: datetime) -> datetime:
     """Return the deadline, counted from `now`, for acknowledging or deciding an objection."""
-    ruleset = pack_of(notice)
+    ruleset = ruleset_of(notice)
     received = objection.state == "received"
     return places.due_after(now, ruleset.acknowledge_days if received else ruleset.decide_days)
 
@@ -173,20 +179,20 @@ def _prepare_panel(
     db.session.flush()
 
 
-def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
+def seat_panel(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
     """Appoint the first three members of a completed draw as the objection's panel and notify them."""
-    objection = queries.of_lot(lot.id)
+    objection = queries.of_draw(lot.id)
     if objection is None or objection.state not in ("received", "acknowledged"):
         return  # withdrawn, or superseded by another draw
     seated = member_ids[: rules.PANEL]
     db.session.add_all(
         ObjectionVote(lot_id=lot.id, person_id=person, objection_id=objection.id) for person in seated
     )
-    objection.due_at = _due(objection, queries.notice_of(objection), now)
+    objection.due_at = _compute_deadline(objection, queries.notice_of(objection), now)
     ref = Subject("objection", objection.id)
     journal.write_audit_entry(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
     msgid = notifications.DRAWN if len(seated) == rules.PANEL else notifications.DRAWN_FEWER
-    notifications.about(seated, msgid, objection.code, now, due=objection.due_at)
+    notifications.notify_about_objection(seated, msgid, objection.code, now, due=objection.due_at)
 
 
 def subject_row(objection: Objection, notice: Notice) -> SubjectRow:

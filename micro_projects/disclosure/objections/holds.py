@@ -17,26 +17,26 @@ from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 
-class Held(NamedTuple):
+class SubjectHolds(NamedTuple):
     """A subject's notices, oldest first, and the open objections that hold it."""
 
     notices: Sequence[Notice]
     objections: Sequence[Objection]
 
 
-def of_subject(subject_id: int) -> Held:
+def of_subject(subject_id: int) -> SubjectHolds:
     """Return a subject's notices and the open objections that hold it, in one query."""
     notices: dict[int, Notice] = {}
     objections: list[Objection] = []
-    for notice, objection in db.session.execute(*_of_subject(subject_id)):
+    for notice, objection in db.session.execute(*_select_subject_holds(subject_id)):
         notices.setdefault(notice.id, notice)
         if objection is not None:
             objections.append(objection)
-    return Held(list(notices.values()), objections)
+    return SubjectHolds(list(notices.values()), objections)
 
 
 @built_once
-def _of_subject(subject_id: int) -> Executable:
+def _select_subject_holds(subject_id: int) -> Executable:
     """Build the query for a subject's notices, each joined to the open objections that hold it."""
     holds = and_(Objection.notice_id == Notice.id, Objection.holds(subject_id))
     return (
@@ -65,14 +65,14 @@ def select_at(subject_id: object, kind: object, then: object) -> Select[Objectio
     )
 
 
-def who(objection: Objection) -> Sentence:
+def describe_next_actor(objection: Objection) -> Sentence:
     """Return a message saying who must act next on an open objection, and by when."""
     office = build_message(objection_rules.OFFICES[objection.office])
     facts = {"due": objection.due_at} | ({} if objection.state == "rejected" else {"office": office})
     return build_message(objection_rules.WAITS_FOR[objection.state], **facts)
 
 
-def shown(objections: Sequence[Objection]) -> Markup:
+def render_holds(objections: Sequence[Objection]) -> Markup:
     """Render the list of objections holding a subject, for its page. Return empty markup if there are none."""
     if not objections:
         return Markup()

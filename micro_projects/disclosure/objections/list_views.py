@@ -11,7 +11,7 @@ from flask import current_app, redirect, render_template, request, url_for
 
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.forms import Decide
+from micro_projects.disclosure.forms import DecisionForm
 from micro_projects.disclosure.notices import showing
 from micro_projects.disclosure.objections import bearing, deciding, handling, queries, rules
 from micro_projects.disclosure.objections.models import Objection
@@ -48,16 +48,16 @@ def objections_of_place(place: str) -> Any:
 @allow("objection.decide")
 def together(code: str) -> Any:
     """Show the handler's undecided objections to one notice, to be handled together or separately."""
-    return _page(code, Decide())
+    return _render_bulk_page(code, DecisionForm())
 
 
 @bp.post("/objections/<code>/together/acknowledge")
 @allow("objection.acknowledge")
 def acknowledge_together(code: str) -> Any:
     """Acknowledge the selected objections."""
-    return _do(
+    return _apply_to_selected(
         code,
-        Decide(formdata=None),
+        DecisionForm(formdata=None),
         begin_write,
         lambda chosen, at: deciding.acknowledge_together(get_actor(), chosen, at),
     )
@@ -67,12 +67,12 @@ def acknowledge_together(code: str) -> Any:
 @allow("objection.decide")
 def decide_together(code: str) -> Any:
     """Decide the selected objections with one reply, after a preview of what will be published."""
-    form = Decide()
+    form = DecisionForm()
     form.outcome.choices = outcomes(queries.find(code).notice.kind)
     if not form.validate():
-        return _page(code, form), 422
+        return _render_bulk_page(code, form), 422
     outcome, answer = form.outcome.data, form.answer.data
-    return _do(
+    return _apply_to_selected(
         code,
         form,
         publish,
@@ -80,15 +80,15 @@ def decide_together(code: str) -> Any:
     )
 
 
-def _do(
+def _apply_to_selected(
     code: str,
-    form: Decide,
+    form: DecisionForm,
     within: Callable[[], AbstractContextManager[datetime]],
     action: Callable[[list[Objection], datetime], None],
 ) -> Any:
     """Apply `action` to the ticked objections in the transaction `within`, then redirect or show the error."""
     selected_codes = set(request.form.getlist("chosen"))
-    waiting = {related.objection.code for related in queries.beside(queries.find(code).objection)}
+    waiting = {related.objection.code for related in queries.list_related(queries.find(code).objection)}
     if selected_codes and not selected_codes & waiting:  # a double submission: all are already decided
         return redirect(url_for("notices.objection", code=code), 303)
 
@@ -100,7 +100,7 @@ def _do(
         action(
             [
                 related.objection
-                for related in queries.beside(case.objection)
+                for related in queries.list_related(case.objection)
                 if related.objection.code in selected_codes
             ],
             at,
@@ -109,19 +109,19 @@ def _do(
     return handle_form(
         None,
         apply_action,
-        lambda refused: _page(code, form, refused),
+        lambda refused: _render_bulk_page(code, form, refused),
         url_for("notices.objection", code=code),
         within=within,
     )
 
 
-def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
+def _render_bulk_page(code: str, form: DecisionForm, refused: Refused | None = None) -> str:
     """Render the page for handling several objections. Raises `Refused` unless the user is their sole handler."""
     case = queries.find(code)
-    require(deciding.holds(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
+    require(deciding.is_handler(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
-    form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.overtaken(case.notice, now()))
-    related_objections = queries.beside(case.objection)
+    form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.is_moot(case.notice, now()))
+    related_objections = queries.list_related(case.objection)
     return render_template(
         "disclosure/objections/together.html",
         **case._asdict(),
@@ -154,7 +154,7 @@ def slip(code: str) -> Any:
         **case._asdict(),
         title=showing.title(case.notice),
         words=rules,
-        limits=handling.pack_of(case.notice),
+        limits=handling.ruleset_of(case.notice),
         address=readable(
             current_app.extensions["settings"].base_url + url_for("notices.objection", code=code)
         ),

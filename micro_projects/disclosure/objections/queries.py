@@ -10,13 +10,13 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Executable, Select, and_, case, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.identity import Newcomer, match_people
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log.models import LogEntry, Lot, Notice, NoticeSubject
+from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, RandomDraw
 from micro_projects.disclosure.objections import bearing
 from micro_projects.disclosure.objections.filing_queries import by_code_in_notice as by_code_in_notice
 from micro_projects.disclosure.objections.filing_queries import filed_since as filed_since
@@ -112,7 +112,7 @@ def earlier_panelists(objection_id: int) -> set[int]:
     return set(db.session.scalars(query))
 
 
-def of_lot(lot_id: int) -> Objection | None:
+def of_draw(lot_id: int) -> Objection | None:
     """Return the objection whose current panel comes from this draw, or None."""
     return db.session.scalar(select(Objection).where(Objection.panel_lot_id == lot_id))
 
@@ -138,7 +138,7 @@ def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
     return and_(Objection.outcome == outcome, concerns_subject)
 
 
-def handler_of_like(objection: Objection) -> int | None:
+def handler_of_related(objection: Objection) -> int | None:
     """Return the handler of an undecided objection to the same notice with the same objector or subject, or None."""
     same_objector = Objection.person_id == objection.person_id
     same_subject = (
@@ -161,7 +161,7 @@ def handler_of_like(objection: Objection) -> int | None:
     return db.session.scalar(query.limit(1))
 
 
-class Beside(NamedTuple):
+class RelatedObjection(NamedTuple):
     """An undecided objection with the same notice and handler, its subject, and whether the objector is the same."""
 
     objection: Objection
@@ -169,7 +169,7 @@ class Beside(NamedTuple):
     same_person: bool
 
 
-def beside(objection: Objection) -> Sequence[Beside]:
+def list_related(objection: Objection) -> Sequence[RelatedObjection]:
     """Return this objection and the handler's other undecided ones to the notice, the same objector's first.
 
     A confidential objection is never linked to others by objector, as that would identify them without an audit
@@ -188,10 +188,10 @@ def beside(objection: Objection) -> Sequence[Beside]:
         )
         .order_by(case((same_objector, 0), else_=1), Objection.number)
     )
-    return [Beside(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
+    return [RelatedObjection(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
 
 
-class Line(NamedTuple):
+class ObjectionListRow(NamedTuple):
     """A row in an area's public list of objections."""
 
     objection: Objection
@@ -199,7 +199,7 @@ class Line(NamedTuple):
     about: SubjectRow | None
 
 
-def listed(path: str, before: int, limit: int) -> Sequence[Line]:
+def listed(path: str, before: int, limit: int) -> Sequence[ObjectionListRow]:
     """Return objections in an area and its subareas, newest first, with ids below `before` (0 for no bound)."""
     query = (
         select(Objection, Notice, SubjectRow)
@@ -211,7 +211,7 @@ def listed(path: str, before: int, limit: int) -> Sequence[Line]:
     )
     if before:
         query = query.where(Objection.id < before)
-    return [Line(row[0], row[1], row[2]) for row in db.session.execute(query)]
+    return [ObjectionListRow(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
 def counts(path: str) -> dict[str, int]:
@@ -248,20 +248,20 @@ def appeals(objection_id: int) -> Sequence[ObjectionAppeal]:
     return db.session.scalars(query.order_by(ObjectionAppeal.level)).all()
 
 
-def lots(objection: Objection) -> Sequence[Lot]:
+def panel_draws(objection: Objection) -> Sequence[RandomDraw]:
     """Return the random draws of an objection's current and earlier panels, oldest first."""
     earlier = select(ObjectionVote.lot_id).where(ObjectionVote.objection_id == objection.id)
-    query = select(Lot).where(or_(Lot.id == objection.panel_lot_id, Lot.id.in_(earlier)))
-    return db.session.scalars(query.order_by(Lot.id)).all()
+    query = select(RandomDraw).where(or_(RandomDraw.id == objection.panel_lot_id, RandomDraw.id.in_(earlier)))
+    return db.session.scalars(query.order_by(RandomDraw.id)).all()
 
 
 def of_notice(notice_id: int) -> Sequence[tuple[Objection, SubjectRow | None]]:
     """Return a notice's objections, each with its subject (None for the procedure), oldest first."""
-    return [(row[0], row[1]) for row in db.session.execute(*_of_notice(notice_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_notice_objections(notice_id))]
 
 
 @built_once
-def _of_notice(notice_id: int) -> Executable:
+def _select_notice_objections(notice_id: int) -> Executable:
     """Build the query for a notice's objections with their subjects, oldest first."""
     query = select(Objection, SubjectRow).outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
     return query.where(Objection.notice_id == notice_id).order_by(Objection.number)
@@ -274,12 +274,12 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
     Steps triggered by the release itself do not count, except for irreversible notices (E6–E8). A vote result (D3)
     has moved on once its cycle has ended.
     """
-    released_at = bearing.let_go()
+    released_at = bearing.effective_release_time()
     moved = exists().where(
-        JournalEntry.subject_id == NoticeSubject.subject_id,
-        JournalEntry.subject_kind == SubjectRow.kind,
-        JournalEntry.at > released_at,
-        JournalEntry.facts.contains('"to":"', autoescape=True),
+        AuditEntry.subject_id == NoticeSubject.subject_id,
+        AuditEntry.subject_kind == SubjectRow.kind,
+        AuditEntry.at > released_at,
+        AuditEntry.facts.contains('"to":"', autoescape=True),
     )
     query = (
         select(NoticeSubject.subject_id)
@@ -308,27 +308,27 @@ def unappealed(now: datetime) -> Sequence[Objection]:
     return db.session.scalars(query.order_by(Objection.due_at, Objection.id)).all()
 
 
-class Mine(NamedTuple):
+class ObjectionTask(NamedTuple):
     """An objection on a person's task list, with their part in it: `handler`, `panel` or `objector`."""
 
     objection: Objection
     part: str
 
 
-def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
+def list_tasks(person_id: int, actor: Actor | None = None) -> Sequence[ObjectionTask]:
     """Return the objections a person must handle or vote on, and their own open ones, in one query.
 
     If `actor` is given, omit those for which they no longer have the role.
     """
     return [
-        Mine(objection, role)
-        for objection, role, path in db.session.execute(*_on_desk(person_id))
+        ObjectionTask(objection, role)
+        for objection, role, path in db.session.execute(*_select_objection_tasks(person_id))
         if actor is None or role == "objector" or ROLES[objection.office] in actor.roles_in(path)
     ]
 
 
 @built_once
-def _on_desk(person_id: int) -> Executable:
+def _select_objection_tasks(person_id: int) -> Executable:
     """Build the query for the objections on a person's task list, as (objection, role, area path).
 
     The role is `handler`, `panel` or `objector`.
@@ -345,7 +345,7 @@ def _on_desk(person_id: int) -> Executable:
         select(Objection, role, Notice.path)
         .join(Notice, Notice.id == Objection.notice_id)
         .outerjoin(voter, vote_pending)
-        .where(or_(handles, votes, is_objector), or_(is_objector, ~bearing.has_part(person_id)))
+        .where(or_(handles, votes, is_objector), or_(is_objector, ~bearing.has_conflict(person_id)))
         .order_by(Objection.due_at, Objection.id)
         .limit(desk.MOST)
     )
@@ -371,7 +371,9 @@ def with_phone_and_name(phone: str, name: str) -> int | None:
     return match_people([Newcomer(name, phone=phone)])[0]
 
 
-def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int) -> list[int]:
+def pick_panel_candidates(
+    members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[int], size: int
+) -> list[int]:
     """Return the council members to draw an objection panel from: those not `barred`, also leaving out earlier
     panellists (`used`) if at least `size` remain.
     """

@@ -14,7 +14,7 @@ from wtforms import SelectChoice
 from micro_projects.community.people import rules
 from micro_projects.community.people.roll.helped import helped
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.forms import Appeal, Decide, Enter, Object
+from micro_projects.disclosure.forms import Appeal, AssistedObjectionForm, DecisionForm, ObjectionForm
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.notices import page_queries, showing
@@ -23,13 +23,13 @@ from micro_projects.disclosure.objections import bearing, filing_queries, handli
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
 from micro_projects.disclosure.objections import rules as objection_rules
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.queries import Case
-from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.periods.queries import awaits_extension
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines, translate_refusal
@@ -48,11 +48,11 @@ ONLY_ONE = 3
 @allow("objection.file")
 def object_form(code: str) -> Any:
     """Show the form for objecting to a notice."""
-    notice, form = queries.notice(code), Object()
+    notice, form = queries.notice(code), ObjectionForm()
     offer_subjects(form, notice)
     if len(form.about.choices) == ONLY_ONE:
         form.about.data = form.about.choices[-1].value
-    return _object_page(notice, form)
+    return _render_objection_form(notice, form)
 
 
 @bp.post("/notices/<code>/object")
@@ -60,11 +60,11 @@ def object_form(code: str) -> Any:
 def object_post(code: str) -> Any:
     """File an objection from the submitted form."""
     notice = queries.notice(code)
-    form = offer_subjects(Object(), notice)
+    form = offer_subjects(ObjectionForm(), notice)
     return handle_form(
         form,
         lambda at: objection_actions.file_objection(get_actor(), notice, read_objection(form, notice), at),
-        lambda refused: _object_page(notice, form, refused),
+        lambda refused: _render_objection_form(notice, form, refused),
         lambda created: url_for("notices.objection", code=created.code),
     )
 
@@ -74,8 +74,10 @@ def object_post(code: str) -> Any:
 def enter_form(code: str) -> Any:
     """Show the worker's form for an objection made at the service counter or by letter."""
     resident = helped(request.args.get("resident"))
-    form = Enter(resident=resident.entry.code if resident else "", channel="counter" if resident else None)
-    return _object_page(queries.notice(code), form)
+    form = AssistedObjectionForm(
+        resident=resident.entry.code if resident else "", channel="counter" if resident else None
+    )
+    return _render_objection_form(queries.notice(code), form)
 
 
 @bp.post("/notices/<code>/enter")
@@ -83,7 +85,7 @@ def enter_form(code: str) -> Any:
 def enter_post(code: str) -> Any:
     """Record an objection that a worker enters on someone's behalf."""
     notice = queries.notice(code)
-    form = offer_subjects(Enter(), notice)
+    form = offer_subjects(AssistedObjectionForm(), notice)
     valid = form.validate()
     if valid and form.channel.data == "letter" and not form.box_on.data:
         form.box_on.errors = [_("请填写信投进意见箱的日期。")]
@@ -93,7 +95,7 @@ def enter_post(code: str) -> Any:
         form.box_on.errors = [_("填了投信的日期，请在上面选“写信投进意见箱”；当面提出的，请清空日期。")]
         valid = False
     if not valid:
-        return _object_page(notice, form), 422
+        return _render_objection_form(notice, form), 422
     box_on = form.box_on.data if form.channel.data == "letter" else None
     content, name, phone = read_objection(form, notice), form.name.data or "", form.phone.data or ""
     resident = helped(form.resident.data)
@@ -112,42 +114,45 @@ def enter_post(code: str) -> Any:
     return handle_form(
         None,
         enter_objection,
-        lambda refused: _object_page(notice, form, refused),
+        lambda refused: _render_objection_form(notice, form, refused),
         lambda created: url_for("notices.objection", code=created.code),
         within=begin_create,
     )
 
 
-def offer_subjects(form: Object, one: Notice) -> Object:
+def offer_subjects(form: ObjectionForm, one: Notice) -> ObjectionForm:
     """Fill the form's choices with the procedure and the notice's subjects, and return it."""
     subjects = queries.subjects(one.id)
     titles = page_queries.described(item.subject for item in subjects)
     form.about.choices = [
         SelectChoice("", _("请选择")),
         SelectChoice(PROCEDURE, _("办理程序（各项都暂缓）")),
-        *(SelectChoice(item.code, _titled(item, titles.get(item.subject.id))) for item in subjects),
+        *(
+            SelectChoice(item.code, _format_subject_label(item, titles.get(item.subject.id)))
+            for item in subjects
+        ),
     ]
     return form
 
 
-def _titled(listed_subject: queries.InNotice, described: Described | None) -> str:
+def _format_subject_label(listed_subject: queries.ListedSubject, described: SubjectLink | None) -> str:
     """Return the label of a notice's subject in the objection form."""
     if listed_subject.subject.kind == objection_rules.WHOLE:
         return str(_("%(round)s的整个结果（按办理程序登记，各项都暂缓）", round=listed_subject.code))
     return f"{listed_subject.code} {described.title}" if described else listed_subject.code
 
 
-def read_objection(form: Object, one: Notice) -> Said:
+def read_objection(form: ObjectionForm, one: Notice) -> ObjectionInput:
     """Return the content of a new objection from the submitted form."""
     subject = None
     if form.about.data != PROCEDURE:
         subject = filing_queries.by_code_in_notice(one.id, form.about.data)
-    return Said(subject, form.text.data, form.shielded.data, form.affected.data or "")
+    return ObjectionInput(subject, form.text.data, form.shielded.data, form.affected.data or "")
 
 
-def _object_page(notice: Notice, form: Object, refused: Refused | None = None) -> str:
-    """Render the objection form for a notice: the worker's version if `form` is an `Enter`."""
-    is_assisted = isinstance(form, Enter)
+def _render_objection_form(notice: Notice, form: ObjectionForm, refused: Refused | None = None) -> str:
+    """Render the objection form for a notice: the worker's version if `form` is an `AssistedObjectionForm`."""
+    is_assisted = isinstance(form, AssistedObjectionForm)
     require(not is_assisted or may(get_actor(), "objection.enter", notice.place_id, notice.path), NOT_ALLOWED)
     if form.about.choices is None:
         offer_subjects(form, notice)
@@ -159,7 +164,7 @@ def _object_page(notice: Notice, form: Object, refused: Refused | None = None) -
         form=form,
         extra=format_refusal_lines(refused),
         running=objection_rules.running(notice.posted_at, notice.ends_at, at),
-        owed=seems_over(notice, at),
+        owed=awaits_extension(notice, at),
         entitled=bool(objection_actions.standing_of(get_actor(), notice)),
     )
 
@@ -171,10 +176,10 @@ def _object_page(notice: Notice, form: Object, refused: Refused | None = None) -
 @allow("objection.read")
 def objection(code: str) -> Any:
     """Show an objection's status, its replies and the actions available to the viewer."""
-    return _page(objection_queries.find(code))
+    return _render_objection_page(objection_queries.find(code))
 
 
-def _page(case: Case, status: int = 200, **context: Any) -> Any:
+def _render_objection_page(case: Case, status: int = 200, **context: Any) -> Any:
     """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
     objection_row, by = case.objection, get_actor_or_none()
     panel = objection_queries.panel(objection_row) if objection_row.panel_lot_id else []
@@ -182,16 +187,16 @@ def _page(case: Case, status: int = 200, **context: Any) -> Any:
     handles = objection_row.state in ("received", "acknowledged") and _is_handler(
         by, objection_row, case.notice
     )
-    has_conflict = handles and objection_deciding.has_part(
-        get_actor(), [objection_row], handling.about_each([objection_row], case.notice)
+    has_conflict = handles and objection_deciding.has_conflict(
+        get_actor(), [objection_row], handling.load_subjects([objection_row], case.notice)
     )
     handles = handles and not has_conflict
     is_objector = by is not None and by.person_id == objection_row.person_id
     is_helper = objection_row.channel != "web" and may(
         by, "objection.enter", case.notice.place_id, case.notice.path
     )
-    form = context.pop("decide_form", None) or Decide()
-    is_moot = (handles or objection_row.state == "upheld") and bearing.overtaken(
+    form = context.pop("decide_form", None) or DecisionForm()
+    is_moot = (handles or objection_row.state == "upheld") and bearing.is_moot(
         case.notice, objection_row.decided_at or now()
     )
     form.outcome.choices = outcomes(case.notice.kind, overtaken=is_moot)
@@ -202,18 +207,20 @@ def _page(case: Case, status: int = 200, **context: Any) -> Any:
         **case._asdict(),
         title=showing.title(case.notice),
         words=objection_rules,
-        effect=_effect(case.notice.kind, objection_row.outcome or "", is_moot),
+        effect=_describe_consequence(case.notice.kind, objection_row.outcome or "", is_moot),
         described=page_queries.described(subjects),
         decisions=objection_queries.decisions(objection_row.id),
         appeals=objection_queries.appeals(objection_row.id),
-        lots=objection_queries.lots(objection_row)
+        lots=objection_queries.panel_draws(objection_row)
         if objection_row.panel_lot_id or objection_row.level or panel
         else [],
         panel=panel,
         seat=seat,
         handles=handles,
         aside=translate_refusal(objection_rules.TOOK_PART, {}) if has_conflict else (),
-        others=len(objection_queries.beside(objection_row)) if handles and objection_row.handler_id else 0,
+        others=len(objection_queries.list_related(objection_row))
+        if handles and objection_row.handler_id
+        else 0,
         own=is_objector,
         acts_for=is_objector or is_helper,
         reads=is_objector or handles,
@@ -227,10 +234,10 @@ def _page(case: Case, status: int = 200, **context: Any) -> Any:
 
 def _is_handler(by: Actor | None, objection: Objection, notice: Notice) -> bool:
     """Return whether `by` is signed in and is the objection's handler or on its panel."""
-    return by is not None and objection_deciding.holds(by, objection, notice)
+    return by is not None and objection_deciding.is_handler(by, objection, notice)
 
 
-def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
+def _describe_consequence(kind: str, outcome: str, overtaken: bool) -> str | None:
     """Return the message describing an outcome's consequence for a notice kind, or None if it has none."""
     effect = objection_rules.EFFECTS.get((kind, outcome))
     return objection_rules.OVERTAKEN[kind] if effect and overtaken else effect
@@ -241,14 +248,14 @@ def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
     choices = []
     for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), objection_rules.REJECTED):
         label = _(objection_rules.OUTCOMES[outcome])
-        effect = _effect(kind, outcome, overtaken)
+        effect = _describe_consequence(kind, outcome, overtaken)
         if effect:
             label = _("%(outcome)s。后果：%(effect)s", outcome=label, effect=_(effect))
         choices.append(SelectChoice(outcome, label))
     return choices
 
 
-def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
+def _apply_step(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
     """Apply `step` to an objection in a write transaction and redirect to its page.
 
     Raises `Refused` if it was appealed since the form was loaded.
@@ -264,38 +271,38 @@ def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
 @allow("objection.acknowledge")
 def acknowledge(code: str) -> Any:
     """Acknowledge an objection as its handler."""
-    return _do(code, objection_deciding.acknowledge)
+    return _apply_step(code, objection_deciding.acknowledge)
 
 
 @bp.post("/objections/<code>/withdraw")
 @allow("objection.withdraw")
 def withdraw(code: str) -> Any:
     """Withdraw an objection for the objector."""
-    return _do(code, objection_actions.withdraw)
+    return _apply_step(code, objection_actions.withdraw)
 
 
 @bp.post("/objections/<code>/accept")
 @allow("objection.accept")
 def accept(code: str) -> Any:
     """Record that the objector accepts the rejection of their objection."""
-    return _do(code, objection_actions.accept)
+    return _apply_step(code, objection_actions.accept)
 
 
 @bp.post("/objections/<code>/decide")
 @allow("objection.decide")
 def decide(code: str) -> Any:
     """Decide an objection, after a preview of the reply and consequences that will be published."""
-    return _answer(code, objection_deciding.decide, publish)
+    return _handle_decision_form(code, objection_deciding.decide, publish)
 
 
 @bp.post("/objections/<code>/vote")
 @allow("objection.vote")
 def vote(code: str) -> Any:
     """Record a panel member's vote. There is no preview, because it would reveal how the others voted."""
-    return _answer(code, objection_deciding.vote, begin_write)
+    return _handle_decision_form(code, objection_deciding.vote, begin_write)
 
 
-def _answer(
+def _handle_decision_form(
     code: str,
     step: Callable[[Actor, Objection, str, str, datetime], None],
     within: Callable[[], AbstractContextManager[datetime]],
@@ -303,7 +310,7 @@ def _answer(
     """Handle an objection's decision form by passing its outcome and reply to `step` in the transaction `within`;
     redirect to the objection or show the errors.
     """
-    case, form = objection_queries.find(code), Decide()
+    case, form = objection_queries.find(code), DecisionForm()
     form.outcome.choices = outcomes(case.notice.kind)
 
     def apply_decision(at: datetime) -> None:
@@ -316,7 +323,7 @@ def _answer(
     return handle_form(
         form,
         apply_decision,
-        lambda refused: _page(
+        lambda refused: _render_objection_page(
             objection_queries.find(code), extra=format_refusal_lines(refused), decide_form=form
         ),
         url_for("notices.objection", code=code),
@@ -340,7 +347,7 @@ def appeal(code: str) -> Any:
     return handle_form(
         form,
         file_appeal,
-        lambda refused: _page(
+        lambda refused: _render_objection_page(
             objection_queries.find(code), extra=format_refusal_lines(refused), appeal_form=form
         ),
         url_for("notices.objection", code=code),
@@ -354,4 +361,4 @@ def identity(code: str) -> Any:
     case = objection_queries.find(code)
     with begin_write() as at:
         name, phone = objection_deciding.reveal(get_actor(), case.objection, at)
-    return _page(objection_queries.find(code), identity_name=name, identity_phone=phone)
+    return _render_objection_page(objection_queries.find(code), identity_name=name, identity_phone=phone)

@@ -28,7 +28,7 @@ TYPES = {
 }
 SECONDS = 60
 """How long clients may cache a file, in seconds."""
-_SAVED = ("csv", "pb", "zip")
+_DOWNLOAD_EXTENSIONS = ("csv", "pb", "zip")
 """Extensions served as downloads rather than displayed."""
 
 
@@ -45,18 +45,18 @@ class DataFile(Response):
         return headers
 
 
-def answer(body: bytes, sha256: str, at: datetime | None, name: str, saved_as: str = "") -> Response:
+def file_response(body: bytes, sha256: str, at: datetime | None, name: str, saved_as: str = "") -> Response:
     """Return a cacheable response for the data file `name`, or 304 if the client's ETag matches `sha256`."""
     digest = f"sha-256=:{base64.b64encode(bytes.fromhex(sha256)).decode()}:"
-    return _answer(body, sha256, at, name, saved_as, {"Repr-Digest": digest})
+    return _build_response(body, sha256, at, name, saved_as, {"Repr-Digest": digest})
 
 
-def growing(pieces: Iterable[bytes], tag: str, at: datetime, name: str, saved_as: str) -> Response:
+def streamed_response(pieces: Iterable[bytes], tag: str, at: datetime, name: str, saved_as: str) -> Response:
     """Return a streamed response for a data file, or 304. `tag` is an ETag derived from the source data."""
-    return _answer(pieces, tag, at, name, saved_as, {})
+    return _build_response(pieces, tag, at, name, saved_as, {})
 
 
-def _answer(
+def _build_response(
     body: bytes | Iterable[bytes],
     etag: str,
     at: datetime | None,
@@ -72,9 +72,9 @@ def _answer(
     response.cache_control.max_age = SECONDS
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
     response.headers["Link"] = f'<{LICENCE.url}>; rel="license"'
-    if extension in _SAVED:
+    if extension in _DOWNLOAD_EXTENSIONS:
         save_as(response, saved_as or name)
-    for_everybody(response)
+    add_cors_headers(response)
     response.make_conditional(request)
     # Set after the conditional check so that only the ETag counts: a redaction changes a feed but not its
     # date.
@@ -83,7 +83,7 @@ def _answer(
     return response
 
 
-def for_everybody(response: Response) -> Response:
+def add_cors_headers(response: Response) -> Response:
     """Add CORS headers that let any site read the response without credentials, and return it."""
     headers = response.headers
     headers["Access-Control-Allow-Origin"] = "*"

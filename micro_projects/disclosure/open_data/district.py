@@ -22,7 +22,7 @@ from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES, Column
 from micro_projects.kernel.batch import Slug
-from micro_projects.web.zipping import Growing
+from micro_projects.web.zipping import StreamingZip
 
 WHOSE = (
     Column("community", "code", "社区编号", "The community's code", ""),
@@ -46,17 +46,19 @@ def archive(
     district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
 ) -> Generator[bytes, None, None]:
     """Yield the district's ZIP archive in chunks. With `in_words`, tables also get Chinese headings."""
-    zip_stream = Growing()
+    zip_stream = StreamingZip()
     with ExitStack() as open_files:
         spools = {name: open_files.enter_context(SpooledTemporaryFile(IN_MEMORY)) for name in TABLES}
         for name, spool in spools.items():
-            _write(spool, [tables.headings((*WHOSE, *TABLES[name].columns, BATCH), in_words)], tables.BOM)
-        package_writer = _Package(zip_stream, district, newest)
+            _write_csv_rows(
+                spool, [tables.headings((*WHOSE, *TABLES[name].columns, BATCH), in_words)], tables.BOM
+            )
+        package_writer = _OcdsPackageWriter(zip_stream, district, newest)
         for place, year in cycles:
             data = producing.dataset(place, year)
             package_writer.add(data)
             for name, spool in spools.items():
-                _append(spool, name, data)
+                _append_table_rows(spool, name, data)
             yield zip_stream.emptied()
         package_writer.end()
         for name, spool in spools.items():
@@ -70,12 +72,12 @@ def archive(
     yield zip_stream.ended()
 
 
-def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
+def _append_table_rows(spool: IO[bytes], name: str, data: Dataset) -> None:
     """Append one cycle's rows of the open data table `name` to a temporary CSV file, prefixed with community code,
     name and year.
     """
     prefix_cells = [data.where.place, data.where.name, str(data.where.year)]
-    _write(
+    _write_csv_rows(
         spool,
         (
             [*prefix_cells, *tables.cells(TABLES[name], row), str(data.where.batch)]
@@ -84,24 +86,24 @@ def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
     )
 
 
-def _write(spool: IO[bytes], rows: Iterable[list[str]], prefix: str = "") -> None:
+def _write_csv_rows(spool: IO[bytes], rows: Iterable[list[str]], prefix: str = "") -> None:
     """Write `prefix` and then the rows as UTF-8 CSV to a spool file."""
     text = io.StringIO(newline="")
     csv.writer(text, lineterminator="\r\n").writerows(rows)
     spool.write((prefix + text.getvalue()).encode())
 
 
-class _Package:
+class _OcdsPackageWriter:
     """A streaming writer for one OCDS release package. It writes nothing if empty, as OCDS forbids empty packages."""
 
-    def __init__(self, growing: Growing, district: Place, newest: datetime) -> None:
+    def __init__(self, growing: StreamingZip, district: Place, newest: datetime) -> None:
         """Prepare to write a district's OCDS release package, dated `newest`, into the streamed ZIP `growing`."""
         self._growing, self._district, self._newest = growing, district, newest
         self._file: IO[bytes] | None = None
 
     def add(self, data: Dataset) -> None:
         """Append a cycle's OCDS releases to the package."""
-        for _ocid, process_releases in releases.every(data):
+        for _ocid, process_releases in releases.iter_by_project(data):
             for release in process_releases:
                 if self._file is None:
                     self._file = self._growing.begin("ocds-releases.json")

@@ -14,7 +14,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.open_data import catalogs, producing, queries
 from micro_projects.disclosure.open_data.feeds import atom, calendars
-from micro_projects.disclosure.open_data.queries import State
+from micro_projects.disclosure.open_data.queries import LogVersion
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.disclosure.open_data.tables import dictionary_file, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
@@ -34,11 +34,11 @@ class File(NamedTuple):
     """The time of the newest log entry in it, or None if there is none."""
 
 
-class _Key(NamedTuple):
+class _CacheKey(NamedTuple):
     database: str
     base: str
     place: str
-    state: State
+    state: LogVersion
 
 
 def file(place: Place, year: Slug, name: str) -> File:
@@ -46,30 +46,36 @@ def file(place: Place, year: Slug, name: str) -> File:
 
     Takes one query if cached, otherwise five.
     """
-    return require_found(_file(_key(place, queries.state(place, year)), _Where(place), name), NO_FILE)
+    return require_found(
+        _generate_file(_build_cache_key(place, queries.state(place, year)), _UnkeyedPlace(place), name),
+        NO_FILE,
+    )
 
 
-def sizes(place: Place, year: Slug, state: State | None = None) -> dict[str, int]:
+def sizes(place: Place, year: Slug, state: LogVersion | None = None) -> dict[str, int]:
     """Return the size in bytes of each of a cycle's data files, by name. Pass `state` if it is already loaded."""
-    key, place_ref = _key(place, state or queries.state(place, year)), _Where(place)
-    files = {name: _file(key, place_ref, name) for name in producing.names(_dataset(key, place_ref))}
+    key, place_ref = _build_cache_key(place, state or queries.state(place, year)), _UnkeyedPlace(place)
+    files = {
+        name: _generate_file(key, place_ref, name)
+        for name in producing.names(_load_cycle_dataset(key, place_ref))
+    }
     return {name: len(data_file.body) for name, data_file in files.items() if data_file is not None}
 
 
-def _key(place: Place, state: State) -> _Key:
+def _build_cache_key(place: Place, state: LogVersion) -> _CacheKey:
     """Return the cache key for a cycle's data files in this database and state."""
     base: str = current_app.extensions["settings"].base_url
-    return _Key(str(db.engine.url), base, place.code, state)
+    return _CacheKey(str(db.engine.url), base, place.code, state)
 
 
-class _Where(NamedTuple):
+class _UnkeyedPlace(NamedTuple):
     """A wrapper that passes a `Place` to cached functions without making it part of the cache key."""
 
     place: Place
 
     def __eq__(self, other: object) -> bool:
         """Treat all wrappers as equal, so that the wrapped `Place` does not affect an `lru_cache` key."""
-        return isinstance(other, _Where)
+        return isinstance(other, _UnkeyedPlace)
 
     def __hash__(self) -> int:
         """Return a constant, so that the wrapped `Place` does not affect an `lru_cache` key."""
@@ -77,17 +83,17 @@ class _Where(NamedTuple):
 
 
 @lru_cache(maxsize=8)
-def _dataset(key: _Key, place_ref: _Where) -> Dataset:
+def _load_cycle_dataset(key: _CacheKey, place_ref: _UnkeyedPlace) -> Dataset:
     """Load and cache the log entries from which the open data files of the cycle in `key` are generated."""
     with acquire_slot():
         return producing.dataset(place_ref.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
-def _file(key: _Key, place_ref: _Where, name: str) -> File | None:
+def _generate_file(key: _CacheKey, place_ref: _UnkeyedPlace, name: str) -> File | None:
     """Generate and cache a cycle's data file `name`; None if there is no such file."""
     with acquire_slot():
-        data = _dataset(key, place_ref)
+        data = _load_cycle_dataset(key, place_ref)
         body = producing.make(data, name)
     return None if body is None else File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
@@ -107,46 +113,51 @@ def feed(place: Place, name: str) -> File:
     """
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, place.code, queries.place_state(place.path))
-    return _feed(key, _Where(place), name)
+    return _generate_feed(key, _UnkeyedPlace(place), name)
 
 
 def meeting(place: Place, code: str) -> File:
     """Return the cached iCalendar file of a session or forum. Raises `Refused` (404) if it was never announced."""
     base: str = current_app.extensions["settings"].base_url
-    key, place_ref = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
-    data = _of_place(key, place_ref)
+    key, place_ref = (
+        (str(db.engine.url), base, place.code, queries.place_state(place.path)),
+        _UnkeyedPlace(place),
+    )
+    data = _load_place_dataset(key, place_ref)
     require_found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE
     )  # reject unknown codes before generating anything
-    return _feed(key, place_ref, code)
+    return _generate_feed(key, place_ref, code)
 
 
 @lru_cache(maxsize=8)
-def _of_place(key: tuple[object, ...], place_ref: _Where) -> Dataset | None:
+def _load_place_dataset(key: tuple[object, ...], place_ref: _UnkeyedPlace) -> Dataset | None:
     """Return the cached dataset shared by all of an area's feeds, or None if it has no entries."""
     with acquire_slot():
         return producing.of_place(place_ref.place)
 
 
 @lru_cache(maxsize=256)
-def _feed(key: tuple[object, ...], place_ref: _Where, name: str) -> File:
+def _generate_feed(key: tuple[object, ...], place_ref: _UnkeyedPlace, name: str) -> File:
     """Generate and cache an area's feed, or the calendar of the meeting `name`. Raises `Refused` (404) if none."""
     with acquire_slot():
-        place_data = _of_place(key, place_ref)
+        place_data = _load_place_dataset(key, place_ref)
         require(place_data is not None or name.endswith(".ics"), NO_FILE)
-        data = place_data or Dataset(producing.where(place_ref.place, 0), [])
+        data = place_data or Dataset(producing.build_scope(place_ref.place, 0), [])
         body = require_found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
     return File(body, hashlib.sha256(body).hexdigest(), place_data.newest if place_data else None)
 
 
-def firms(district: Place, ending: str) -> File:
+def contractor_payments(district: Place, ending: str) -> File:
     """Return the cached district-wide table of payments per contractor.
 
     Raises `Refused` (404) for an unknown format.
     """
     base: str = current_app.extensions["settings"].base_url
     key = (str(db.engine.url), base, district.code, queries.district_state())
-    return _firms(key, _Where(district), require_found(FIRMS.get(ending) and ending, NO_FILE))
+    return _generate_contractor_table(
+        key, _UnkeyedPlace(district), require_found(FIRMS.get(ending) and ending, NO_FILE)
+    )
 
 
 FIRMS: dict[str, Callable[[Dataset], bytes]] = {
@@ -157,7 +168,7 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 @lru_cache(maxsize=6)
-def _firms(key: tuple[object, ...], place_ref: _Where, extension: str) -> File:
+def _generate_contractor_table(key: tuple[object, ...], place_ref: _UnkeyedPlace, extension: str) -> File:
     """Generate and cache the district's table of payments per contractor in the format `extension`."""
     with acquire_slot():
         data = producing.of_district(place_ref.place)
@@ -170,11 +181,11 @@ def catalog() -> File:
     base: str = current_app.extensions["settings"].base_url
     areas = (require_found(places.district(), NO_FILE), *places.communities())
     names = tuple((place.code, place.name, place.name_en) for place in areas)
-    return _catalog((str(db.engine.url), base, names, queries.district_state()))
+    return _generate_catalog((str(db.engine.url), base, names, queries.district_state()))
 
 
 @lru_cache(maxsize=1)
-def _catalog(key: tuple[object, ...]) -> File:
+def _generate_catalog(key: tuple[object, ...]) -> File:
     """Generate the DCAT catalogue, cached under `key`."""
     with acquire_slot():
         body, at = catalogs.catalog()

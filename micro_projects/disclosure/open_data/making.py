@@ -16,7 +16,7 @@ from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 Make = Callable[[Dataset], bytes | None]
 
 
-def _makers() -> Iterator[tuple[str, Make]]:
+def _list_generators() -> Iterator[tuple[str, Make]]:
     """Yield (file name, generator function) for each of a cycle's standard data files."""
     for name in TABLES:
         yield f"{name}.csv", partial(tables.table_csv, name=name)
@@ -24,21 +24,21 @@ def _makers() -> Iterator[tuple[str, Make]]:
     yield "ocds-releases.json", ocds.releases
     yield "ocds-records.json", ocds.records
     yield "oc4ids.json", oc4ids.projects
-    yield "notices.atom", _feed
+    yield "notices.atom", _build_atom_feed
     yield "notices.ics", calendars.notices
     yield "sessions.ics", calendars.sessions
     yield "dictionary.csv", lambda _: dictionary_file.as_csv()
     yield "dictionary.json", lambda _: dictionary_file.as_object()
 
 
-def _feed(data: Dataset) -> bytes:
+def _build_atom_feed(data: Dataset) -> bytes:
     """Return the Atom feed of a cycle's notices."""
     return atom.feed(data, f"{data.where.folder}/notices.atom")
 
 
 IN_WORDS = ".zh.csv"
 """The suffix of a table with Chinese headings. These hold the same data and are not listed separately."""
-MAKERS: dict[str, Make] = dict(_makers())
+MAKERS: dict[str, Make] = dict(_list_generators())
 """The generator of each file, by its name under `/open-data/<place>/<year>/`."""
 
 

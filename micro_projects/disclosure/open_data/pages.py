@@ -46,7 +46,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
     states = {} if directory else queries.states(only.id if only else None, parts=False)
     lines = [
         {
-            "place": _named(place),
+            "place": _get_place_name(place),
             "years": [
                 (year, state, url_for("open_data.cycle", place=place.code, year=year))
                 for (place_id, year), state in reversed(states.items())
@@ -70,22 +70,22 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
 
     def describe_file(name: str) -> tuple[str, str, str]:
         """Return (file name, formatted size, URL) for one of the cycle's open data files."""
-        return name, _size(sizes[name]), _address(place, year, name)
+        return name, _format_size(sizes[name]), _build_file_url(place, year, name)
 
     return {
         "place": place,
-        "place_name": _named(place),
+        "place_name": _get_place_name(place),
         "year": year,
         "newest": state.newest,
         "entries": state.entries,
-        "whole": _size(sum(sizes.values())),
+        "whole": _format_size(sum(sizes.values())),
         "tables": [
             {
                 "title": table.en if language() == "en" else table.zh,
                 "about": table.about_en if language() == "en" else table.about_zh,
                 "name": table.name,
                 "files": [describe_file(f"{table.name}.{extension}") for extension in ("csv", "json")],
-                "in_words": _address(place, year, f"{table.name}{making.IN_WORDS}"),
+                "in_words": _build_file_url(place, year, f"{table.name}{making.IN_WORDS}"),
             }
             for table in TABLES.values()
         ],
@@ -103,18 +103,18 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
     }
 
 
-def _named(place: Place) -> str:
+def _get_place_name(place: Place) -> str:
     """Return an area's name in the reader's language."""
     return place.name_en if language() == "en" and place.name_en else place.name
 
 
-def _address(place: Place, year: Slug, name: str) -> str:
+def _build_file_url(place: Place, year: Slug, name: str) -> str:
     """Return the URL path of a cycle's data file."""
     folder, _slash, last = name.rpartition("/")
     endpoint = "open_data.round_file" if folder else "open_data.file"
     return url_for(endpoint, place=place.code, year=year, name=last)
 
 
-def _size(count: int) -> str:
+def _format_size(count: int) -> str:
     """Format a byte count, such as `12 kB`, with a minimum of 1 kB."""
     return f"{max(1, round(count / 1000)):,} kB" if count < 1_000_000 else f"{count / 1_000_000:.1f} MB"

@@ -14,11 +14,21 @@ from micro_projects.disclosure.open_data import queries
 from micro_projects.disclosure.open_data.feeds import calendars
 from micro_projects.disclosure.open_data.making import MAKERS, Make, make, names
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from micro_projects.kernel.batch import Slug, split_slug
 from micro_projects.kernel.refusal import require_found
 
-__all__ = ["MAKERS", "Make", "dataset", "files", "files_of_project", "make", "names", "of_place", "where"]
+__all__ = [
+    "MAKERS",
+    "Make",
+    "build_scope",
+    "dataset",
+    "files",
+    "files_of_project",
+    "make",
+    "names",
+    "of_place",
+]
 
 
 def files(
@@ -29,7 +39,7 @@ def files(
     `upto` limits the entries used to given log sizes, such as `{"QH": 234}`; `also` holds SQL conditions selecting
     additional entries.
     """
-    return _all(dataset(places.community(place), year, upto, also=also))
+    return _generate_all_files(dataset(places.community(place), year, upto, also=also))
 
 
 def files_of_project(
@@ -41,10 +51,10 @@ def files_of_project(
     `upto` limits the entries used to given log sizes; `also` holds SQL conditions selecting additional entries.
     """
     place, year = queries.cycle_of_project(code)
-    return _all(dataset(place, year, upto, only=code, also=also))
+    return _generate_all_files(dataset(place, year, upto, only=code, also=also))
 
 
-def _all(data: Dataset) -> dict[str, bytes]:
+def _generate_all_files(data: Dataset) -> dict[str, bytes]:
     """Generate every non-empty data file of the dataset, by name."""
     return {name: body for name in names(data) if (body := make(data, name)) is not None}
 
@@ -59,16 +69,16 @@ def dataset(
     state = queries.state(place, year)
     entries = queries.of_cycle(state.cycle_id, upto, also)
     if only:
-        entries = [entry for entry in entries if _bears_on(entry, only)]
+        entries = [entry for entry in entries if _is_relevant_to_project(entry, only)]
     require_found(entries or None, NO_CYCLE)
-    return Dataset(where(place, year), entries, only)
+    return Dataset(build_scope(place, year), entries, only)
 
 
 SHARED = ("money.", "redaction")
 """Prefixes of the entry kinds about other projects that one project's files and evidence bundle also include."""
 
 
-def _bears_on(entry: Disclosure, code: str) -> bool:
+def _is_relevant_to_project(entry: Disclosure, code: str) -> bool:
     """Return whether a log entry belongs in the open data of the project `code`: it is about that project, is not
     about any proposal or project, or concerns money or a redaction.
 
@@ -91,7 +101,7 @@ NEWEST = 600
 def of_place(place: Place) -> Dataset | None:
     """Load an area's latest notices, sessions and forums from all cycles as a `Dataset`; None if there are none."""
     entries = queries.of_place(place.path, (*NOTICES, *SESSIONS), NEWEST)
-    return Dataset(where(place, 0), entries) if entries else None
+    return Dataset(build_scope(place, 0), entries) if entries else None
 
 
 PAYING = (
@@ -104,12 +114,14 @@ PAYING = (
 
 def of_district(place: Place) -> Dataset:
     """Load the payment entries of an area and its subareas, for all years, as a `Dataset`."""
-    return Dataset(where(place, 0), queries.of_place(place.path, PAYING, MOST_PAID))
+    return Dataset(build_scope(place, 0), queries.of_place(place.path, PAYING, MOST_PAID))
 
 
-def where(place: Place, year: Slug) -> Where:
+def build_scope(place: Place, year: Slug) -> DatasetScope:
     """Return the metadata that a cycle's open data files need: community, sub-district office, year and base URL."""
     office = queries.offices(place.path).get("subdistrict", place)
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     budget_year, batch = split_slug(year)
-    return Where(place.code, place.name, place.name_en, office.code, office.name, budget_year, base, batch)
+    return DatasetScope(
+        place.code, place.name, place.name_en, office.code, office.name, budget_year, base, batch
+    )

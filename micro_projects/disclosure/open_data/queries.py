@@ -20,11 +20,11 @@ from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, make_slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
 
-_TOLD = ("text", "facts", "said-%", "person-%", *ATTACHED)
+_EXPORTED_PART_PATTERNS = ("text", "facts", "said-%", "person-%", *ATTACHED)
 """LIKE patterns for the parts that open data uses: summary, facts, user text, names and round files."""
 
 
-class State(NamedTuple):
+class LogVersion(NamedTuple):
     """A version stamp of a cycle's log entries. Equal states produce identical files."""
 
     cycle_id: int
@@ -38,7 +38,7 @@ class State(NamedTuple):
 
 def states(
     place_id: int | None = None, year: Slug | None = None, *, parts: bool = True
-) -> dict[tuple[int, Slug], State]:
+) -> dict[tuple[int, Slug], LogVersion]:
     """Return the version stamp of each cycle with log entries, by (area id, slug), in one query.
 
     Counting `parts` reads all published content, so listings that need no file version turn it off.
@@ -55,7 +55,7 @@ def states(
             func.count(ContentPart.body) if parts else literal(0),
         )
         .select_from(LogEntry)
-        .join(SubjectRow, _subject())
+        .join(SubjectRow, _build_subject_join())
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .group_by(SubjectRow.place_id, Cycle.id, Cycle.year, Cycle.batch)
         .order_by(SubjectRow.place_id, Cycle.year, Cycle.batch)
@@ -71,16 +71,16 @@ def states(
     versions = {}
     for row in db.session.execute(query):
         slug = make_slug(row[2], row[3])
-        versions[row[0], slug] = State(row[1], slug, *row[4:])
+        versions[row[0], slug] = LogVersion(row[1], slug, *row[4:])
     return versions
 
 
-def state(place: Place, year: Slug) -> State:
+def state(place: Place, year: Slug) -> LogVersion:
     """Return the version stamp of a cycle's log entries. Raises `Refused` (404) if it has none."""
     return require_found(states(place.id, year).get((place.id, year)), NO_CYCLE)
 
 
-def _subject() -> Any:
+def _build_subject_join() -> Any:
     """Return the join condition between `LogEntry` and its subject row."""
     return and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
 
@@ -92,13 +92,13 @@ Also = Sequence[ColumnElement[bool]]
 def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = ()) -> list[Disclosure]:
     """Return a cycle's log entries in log order, limited to the log sizes in `upto`, in two queries."""
     in_cycle = SubjectRow.cycle_id == cycle_id
-    query = _entries().where(or_(in_cycle, *also))
+    query = _select_entries().where(or_(in_cycle, *also))
     if also:  # filter by subject first: no index serves an OR across two tables
         others = (select(LogEntry.subject_id).where(condition).correlate(None) for condition in also)
         query = query.where(
             SubjectRow.id.in_(select(SubjectRow.id).where(in_cycle).correlate(None).union(*others))
         )
-    return _read(query, upto)
+    return _load_disclosures(query, upto)
 
 
 def cycle_of_project(code: str) -> tuple[Place, Slug]:
@@ -116,9 +116,9 @@ def cycle_of_project(code: str) -> tuple[Place, Slug]:
 
 def of_place(path: str, kinds: Sequence[str], limit: int) -> list[Disclosure]:
     """Return the latest `limit` entries of these kinds in an area and its subareas, in log order, in two queries."""
-    query = _entries().where(LogEntry.path.startswith(path, autoescape=True), LogEntry.kind.in_(kinds))
+    query = _select_entries().where(LogEntry.path.startswith(path, autoescape=True), LogEntry.kind.in_(kinds))
     newest = query.order_by(None).order_by(LogEntry.log_id.desc(), LogEntry.index.desc()).limit(limit)
-    return _read(newest, None)[::-1]
+    return _load_disclosures(newest, None)[::-1]
 
 
 def place_state(path: str) -> tuple[int | None, int | None, int]:
@@ -135,18 +135,18 @@ def district_state() -> tuple[int | None, int | None]:
     return row[0], row[1]
 
 
-def _entries() -> Select[*tuple[Any, ...]]:
+def _select_entries() -> Select[*tuple[Any, ...]]:
     """Return the base query for (log entry, log code, subject kind, subject code), in log order."""
     query: Select[*tuple[Any, ...]] = (
         select(LogEntry, Log.code, SubjectRow.kind, SubjectRow.code)
         .join(Log, Log.id == LogEntry.log_id)
-        .join(SubjectRow, _subject())
+        .join(SubjectRow, _build_subject_join())
         .order_by(LogEntry.log_id, LogEntry.index)
     )
     return query
 
 
-def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> list[Disclosure]:
+def _load_disclosures(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> list[Disclosure]:
     """Run a query for log entries and return them with their text and facts loaded, as open data input.
 
     `upto` maps log codes to sizes; if given, later entries and other logs are left out.
@@ -161,17 +161,22 @@ def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> li
     parts_query = (
         select(ContentPart.log_id, ContentPart.index, ContentPart.name, ContentPart.body)
         .join(keys, and_(keys.c.log_id == ContentPart.log_id, keys.c.index == ContentPart.index))
-        .where(or_(*(ContentPart.name.like(name) for name in _TOLD)), ContentPart.body.is_not(None))
+        .where(
+            or_(*(ContentPart.name.like(name) for name in _EXPORTED_PART_PATTERNS)),
+            ContentPart.body.is_not(None),
+        )
     )
     for log_id, index, name, body in db.session.execute(parts_query):
         parts.setdefault((log_id, index), {})[name] = body or b""
     return [
-        _disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}))
+        _build_disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}))
         for entry, log, kind, code in rows
     ]
 
 
-def _disclosure(entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]) -> Disclosure:
+def _build_disclosure(
+    entry: LogEntry, log: str, kind: str, code: str, parts: Mapping[str, bytes]
+) -> Disclosure:
     """Build a `Disclosure` from a log entry and its unredacted parts."""
     return Disclosure(
         log,

@@ -49,29 +49,29 @@ def cycle(place: str, year: Slug) -> Any:
 @allow("open_data.read")
 def file(place: str, year: Slug, name: str) -> Any:
     """Serve one of a cycle's data files."""
-    return _sent(place, year, name)
+    return _serve_file(place, year, name)
 
 
 @bp.get("/open-data/<place>/<cycle:year>/rounds/<name>")
 @allow("open_data.read")
 def round_file(place: str, year: Slug, name: str) -> Any:
     """Serve a voting round's anonymous ballots or result file, once published with the result notice (D3)."""
-    return _sent(place, year, f"rounds/{name}")
+    return _serve_file(place, year, f"rounds/{name}")
 
 
-def _sent(place: str, year: Slug, name: str) -> Response:
+def _serve_file(place: str, year: Slug, name: str) -> Response:
     """Return the response for a cycle's data file `name`."""
     data_file = kept.file(places.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"
-    return answering.answer(data_file.body, data_file.sha256, data_file.at, name, saved_as)
+    return answering.file_response(data_file.body, data_file.sha256, data_file.at, name, saved_as)
 
 
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
 def firms(ending: str) -> Any:
     """Serve the district-wide table of payments per contractor and year."""
-    data_file = kept.firms(require_found(places.district(), NO_FILE), ending)
-    return answering.answer(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
+    data_file = kept.contractor_payments(require_found(places.district(), NO_FILE), ending)
+    return answering.file_response(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
 
 
 @bp.get("/open-data/district.zip", defaults={"words": False})
@@ -79,7 +79,7 @@ def firms(ending: str) -> Any:
 @allow("open_data.read")
 def district(words: bool) -> Any:
     """Stream a ZIP archive of all communities and years. `words` selects Chinese headings."""
-    return wholes.sent(require_found(places.district(), NO_FILE), words)
+    return wholes.stream_archive(require_found(places.district(), NO_FILE), words)
 
 
 @bp.get("/open-data/catalog.jsonld")
@@ -87,7 +87,7 @@ def district(words: bool) -> Any:
 def catalog() -> Any:
     """Serve the district's DCAT catalogue for open data portals to harvest."""
     data_file = kept.catalog()
-    return answering.answer(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
+    return answering.file_response(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
 
 
 @bp.get("/open-data/dictionary")
@@ -102,12 +102,12 @@ def dictionary() -> Any:
 def dictionary_as(ending: str) -> Any:
     """Serve the data dictionary as CSV or JSON."""
     data_file = kept.dictionary(ending)
-    return answering.answer(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
+    return answering.file_response(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
 
 
 @bp.after_request
 def options(response: Response) -> Response:
     """Add CORS headers to preflight responses for the data file endpoints."""
     if request.method == "OPTIONS" and request.endpoint in FILES:
-        answering.for_everybody(response)
+        answering.add_cors_headers(response)
     return response

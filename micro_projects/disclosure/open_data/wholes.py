@@ -17,10 +17,10 @@ from micro_projects.disclosure.open_data.district import Cycle, archive
 from micro_projects.disclosure.open_data.refusals import NO_FILE
 from micro_projects.kernel.batch import make_slug, split_slug
 from micro_projects.kernel.refusal import require_found
-from micro_projects.web.concurrency_limit import Seated
+from micro_projects.web.concurrency_limit import SlotHoldingStream
 
 
-def sent(district: Place, in_words: bool) -> Response:
+def stream_archive(district: Place, in_words: bool) -> Response:
     """Return a streamed response with the district's ZIP archive, or 304.
 
     Raises `Refused` with 404 if nothing is published, or 503 if too many archives are being generated.
@@ -37,17 +37,19 @@ def sent(district: Place, in_words: bool) -> Response:
     cycles = [Cycle(states[key][0], make_slug(*key[1])) for key in sorted(states)]
     base: str = current_app.extensions["settings"].base_url
     etag_source = repr(
-        (_program(), base, in_words, sorted((key, state) for key, (_, state) in states.items()))
+        (_hash_package_source(), base, in_words, sorted((key, state) for key, (_, state) in states.items()))
     )
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    chunks = Seated(_made(app, district, cycles, newest, in_words))
+    chunks = SlotHoldingStream(_generate_chunks(app, district, cycles, newest, in_words))
     name = f"{district.code}{'.zh' if in_words else ''}.zip"
-    response = answering.growing(chunks, hashlib.sha256(etag_source.encode()).hexdigest(), newest, name, name)
+    response = answering.streamed_response(
+        chunks, hashlib.sha256(etag_source.encode()).hexdigest(), newest, name, name
+    )
     chunks.sit_for(response)
     return response
 
 
-def _made(
+def _generate_chunks(
     app: Flask, district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
 ) -> Generator[bytes, None, None]:
     """Yield the archive's chunks in a new application context, because streaming outlives the request."""
@@ -56,7 +58,7 @@ def _made(
 
 
 @cache
-def _program() -> str:
+def _hash_package_source() -> str:
     """Return a hash of this package's source for the ETag, because another version may write different files."""
     digest = hashlib.sha256()
     for path in sorted(Path(__file__).parent.rglob("*.*")):

@@ -15,7 +15,7 @@ from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.periods import queries, rules
 from micro_projects.disclosure.periods.models import NoticeExtension
-from micro_projects.disclosure.periods.rules import Lengthened
+from micro_projects.disclosure.periods.rules import ExtendedPeriod
 from micro_projects.disclosure.periods.uptime_models import Outage
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -46,8 +46,8 @@ def after_outage(by: Actor, notice: Notice, outage: Outage, now: datetime) -> No
     assert notice.ends_at is not None
     assert outage.ends_at is not None
     bounds = (outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
-    require(rules.counts(*bounds), rules.NOT_LONGER)
-    _lengthen(by, notice, "outage", rules.after_outage(*bounds, calendar), now, outage)
+    require(rules.outage_qualifies(*bounds), rules.NOT_LONGER)
+    _extend_period(by, notice, "outage", rules.after_outage(*bounds, calendar), now, outage)
 
 
 def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
@@ -58,7 +58,7 @@ def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
     period_args = (notice.posted_at, notice.ends_at, places.edition(notice.calendar_version), calendar)
     require(rules.days_off(*period_args), rules.NOT_LONGER)
     notice.calendar_version = calendar.version
-    _lengthen(by, notice, "calendar", rules.after_holidays(*period_args, now), now)
+    _extend_period(by, notice, "calendar", rules.after_holidays(*period_args, now), now)
 
 
 def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
@@ -69,13 +69,13 @@ def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
     permit(by, "notice.extend", notice.place_id, notice.path)
     assert notice.ends_at is not None
     require(notice.id in {unposted.id for unposted in queries.never_posted(now)}, rules.NOT_LONGER)
-    calendar, days = _measure(notice)
-    _lengthen(by, notice, "unposted", rules.by_days(notice.ends_at, days, calendar), now)
+    calendar, days = _get_calendar_and_days(notice)
+    _extend_period(by, notice, "unposted", rules.by_days(notice.ends_at, days, calendar), now)
 
 
 def posted(by: Actor, notice: Notice, now: datetime) -> None:
     """Handle a notice's first board posting: if it came after the first working day, restart the period from now."""
-    calendar, days = _measure(notice)
+    calendar, days = _get_calendar_and_days(notice)
     late = now >= rules.posting_deadline(notice.posted_at, calendar)
     if (
         notice.ends_at is None
@@ -85,7 +85,7 @@ def posted(by: Actor, notice: Notice, now: datetime) -> None:
         return
     new_period = rules.from_posting(now, days, calendar)
     if new_period.ends > notice.ends_at:
-        _lengthen(by, notice, "posted_late", new_period, now)
+        _extend_period(by, notice, "posted_late", new_period, now)
 
 
 def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> None:
@@ -93,7 +93,7 @@ def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> N
 
     This happens only once, so that repeatedly tearing it down cannot block a step forever.
     """
-    calendar, days = _measure(notice)
+    calendar, days = _get_calendar_and_days(notice)
     if notice.ends_at is None or all(subject.released_at for subject in notices.subjects(notice.id)):
         return
     was_down_full_day = down_rules.whole_day(since, min(now, notice.ends_at), calendar)
@@ -103,10 +103,10 @@ def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> N
         and new_period.ends > notice.ends_at
         and not queries.lengthened(notice.id, "taken_down")
     ):
-        _lengthen(by, notice, "taken_down", new_period, now)
+        _extend_period(by, notice, "taken_down", new_period, now)
 
 
-def _measure(notice: Notice) -> tuple[Calendar, int]:
+def _get_calendar_and_days(notice: Notice) -> tuple[Calendar, int]:
     """Return the calendar that a notice uses and the length of its period in working days."""
     days = (
         cycles.by_id(notice.cycle_id).pack.for_procedure(notice.simplified).notice_days.get(notice.kind) or 1
@@ -114,11 +114,11 @@ def _measure(notice: Notice) -> tuple[Calendar, int]:
     return places.edition(notice.calendar_version), days
 
 
-def _lengthen(
+def _extend_period(
     by: Actor,
     notice: Notice,
     reason: str,
-    new_period: Lengthened,
+    new_period: ExtendedPeriod,
     now: datetime,
     outage: Outage | None = None,
 ) -> None:
@@ -160,14 +160,14 @@ def _lengthen(
             "ends_at": new_period.ends.isoformat(),
             "extended_for": reason,
             "notice": notice.code,
-            "outage": _outage_facts(outage),
+            "outage": _build_outage_facts(outage),
         },
     )
     journal.write_audit_entry(by, "notice.extend", ref, now, notice=notice.code, reason=reason)
     notifications.extended(notice, reason, now)
 
 
-def _outage_facts(outage: Outage | None) -> dict[str, str | None] | None:
+def _build_outage_facts(outage: Outage | None) -> dict[str, str | None] | None:
     """Return a finished outage's start and end as log facts, or None."""
     if outage is None or outage.ends_at is None:
         return None

@@ -25,7 +25,7 @@ def later_end(
     ends = until
     for outage in db.session.scalars(query.order_by(Outage.starts_at)).all():
         bounds = (outage.starts_at, outage.ends_at or now, since, ends)
-        if rules.counts(*bounds):
+        if rules.outage_qualifies(*bounds):
             require(outage.ends_at is not None, rules.DAYS_OWED)
             ends = rules.after_outage(*bounds, calendar or places.calendar()).ends
     return ends if ends > max(until, now) else None

@@ -27,31 +27,31 @@ from micro_projects.extensions import db
 
 def of_notice(notice_id: int) -> Sequence[NoticeExtension]:
     """Return a notice's extensions, oldest first."""
-    return db.session.scalars(*_of_notice(notice_id)).all()
+    return db.session.scalars(*_select_extensions(notice_id)).all()
 
 
 @built_once
-def _of_notice(notice_id: int) -> Select[NoticeExtension]:
+def _select_extensions(notice_id: int) -> Select[NoticeExtension]:
     """Build the query for a notice's extensions, oldest first."""
     query = select(NoticeExtension).where(NoticeExtension.notice_id == notice_id)
     return query.order_by(NoticeExtension.id)
 
 
-class Owed(NamedTuple):
+class PendingExtension(NamedTuple):
     """A notice and an outage that it has not yet been extended for."""
 
     notice: Notice
     outage: Outage
 
 
-def owed(notice_id: int | None = None) -> Sequence[Owed]:
+def owed(notice_id: int | None = None) -> Sequence[PendingExtension]:
     """Return the (notice, outage) pairs still due an extension, optionally for one notice, in one query."""
-    rows = db.session.execute(*_owed(notice_id, of_one=notice_id is not None))
-    return [Owed(row[0], row[1]) for row in rows if _counts(row[0], row[1])]
+    rows = db.session.execute(*_select_pending_extensions(notice_id, of_one=notice_id is not None))
+    return [PendingExtension(row[0], row[1]) for row in rows if _is_significant_outage(row[0], row[1])]
 
 
 @built_once
-def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
+def _select_pending_extensions(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
     """Build the query for (notice, outage) pairs where a system outage overlapped the notice period and has not yet
     extended it, limited to `notice_id` if `of_one`.
     """
@@ -60,7 +60,7 @@ def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
         .join(Outage, (Outage.starts_at < Notice.ends_at) & (Outage.ends_at > Notice.posted_at))
         .where(
             Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds(),
-            _owed_days(),
+            _is_extendable(),
             ~exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id),
         )
         .order_by(Outage.id, Notice.id)
@@ -68,30 +68,30 @@ def _owed(notice_id: int | None, *, of_one: bool) -> Select[Notice, Outage]:
     return query.where(Notice.id == notice_id) if of_one else query
 
 
-def _counts(notice: Notice, outage: Outage) -> bool:
+def _is_significant_outage(notice: Notice, outage: Outage) -> bool:
     """Return whether a finished outage overlaps a notice's period enough to extend it."""
     assert notice.ends_at is not None
     assert outage.ends_at is not None
-    return rules.counts(outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
+    return rules.outage_qualifies(outage.starts_at, outage.ends_at, notice.posted_at, notice.ends_at)
 
 
-def unsettled(notice: Notice, now: datetime) -> bool:
+def has_uncompensated_outage(notice: Notice, now: datetime) -> bool:
     """Return whether an ongoing or not yet compensated outage affects the notice's period."""
     ongoing = current_outage()
     assert notice.ends_at is not None
-    if ongoing and rules.counts(ongoing.starts_at, now, notice.posted_at, notice.ends_at):
+    if ongoing and rules.outage_qualifies(ongoing.starts_at, now, notice.posted_at, notice.ends_at):
         return True
     return bool(owed(notice.id))
 
 
 def gains_days(notice: Notice, now: datetime) -> bool:
     """Return whether the notice is due an outage extension and still holds a subject or an appeal period."""
-    if not (notice.ends_at and unsettled(notice, now)):
+    if not (notice.ends_at and has_uncompensated_outage(notice, now)):
         return False
-    return bool(db.session.scalar(select(Notice.id).where(Notice.id == notice.id, _owed_days())))
+    return bool(db.session.scalar(select(Notice.id).where(Notice.id == notice.id, _is_extendable())))
 
 
-def seems_over(notice: Notice, now: datetime) -> bool:
+def awaits_extension(notice: Notice, now: datetime) -> bool:
     """Return whether the notice's end has passed but is about to be extended for an outage."""
     return notice.ends_at is not None and notice.ends_at <= now and gains_days(notice, now)
 
@@ -113,9 +113,9 @@ def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -
     """
     since, until = notice.posted_at, notice.ends_at
     lost = until and any(
-        rules.counts(outage.starts_at, outage.ends_at or now, since, until) for outage in outages
+        rules.outage_qualifies(outage.starts_at, outage.ends_at or now, since, until) for outage in outages
     )
-    return bool(lost) and seems_over(notice, now)
+    return bool(lost) and awaits_extension(notice, now)
 
 
 def select_counted_before() -> Select[Notice]:
@@ -127,7 +127,7 @@ def select_counted_before() -> Select[Notice]:
     return select(Notice).where(
         few_after(Notice.gate_unconfirmed_at, adopted_at),
         Notice.calendar_version != cast(newest.with_only_columns(CalendarVersion.id).scalar_subquery(), Text),
-        _owed_days(),
+        _is_extendable(),
     )
 
 
@@ -146,17 +146,19 @@ def over_holidays() -> Sequence[Notice]:
 
 def never_posted(now: datetime) -> Sequence[Notice]:
     """Return the ended notices that were on no board for their last working day and are due an extension for it."""
-    return [row[0] for row in db.session.execute(select_never_posted(now)) if _whole(row[0], row[1])]
+    return [
+        row[0] for row in db.session.execute(select_never_posted(now)) if _was_down_full_day(row[0], row[1])
+    ]
 
 
 def runs_again(notice: Notice, now: datetime) -> bool:
     """Return whether an ended notice is due an extension for having been on no board."""
-    row = db.session.execute(*_never_posted(notice.id, now)).first()
-    return row is not None and _whole(row[0], row[1])
+    row = db.session.execute(*_select_unposted_notice(notice.id, now)).first()
+    return row is not None and _was_down_full_day(row[0], row[1])
 
 
 @built_once
-def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
+def _select_unposted_notice(notice_id: int, now: datetime) -> Select[Notice, datetime]:
     """Build the query that returns (notice, unposted since) if this notice ended while on no notice board and has
     not been extended for that.
     """
@@ -165,21 +167,21 @@ def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
 
 def select_never_posted(now: Moment) -> Select[Notice, datetime]:
     """Return a query for (notice, unposted since) of ended notices on no board and not yet extended for that."""
-    down_times = down_queries.last_fell()
+    down_times = down_queries.select_last_down_times()
     return (
         select(Notice, func.coalesce(down_times.c.at, Notice.posted_at, type_=UtcDateTime()))
         .outerjoin(down_times, down_times.c.notice_id == Notice.id)
         .where(
             Notice.ends_at <= now,
-            _waiting(),
-            ~down_queries.hangs(),
+            _is_holding_subject(),
+            ~down_queries.is_posted(),
             ~exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.reason == "unposted"),
         )
         .order_by(Notice.ends_at, Notice.id)
     )
 
 
-def _whole(notice: Notice, since: datetime) -> bool:
+def _was_down_full_day(notice: Notice, since: datetime) -> bool:
     """Return whether a full working day lies between `since` and the notice's end."""
     assert notice.ends_at is not None
     return down_rules.whole_day(since, notice.ends_at, places.edition(notice.calendar_version))
@@ -198,17 +200,17 @@ def reported(notice_id: int) -> bool:
     return db.session.scalar(select(PostingReport.id).where(PostingReport.notice_id == notice_id)) is not None
 
 
-def _waiting() -> ColumnElement[bool]:
+def _is_holding_subject() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` still holds a subject."""
-    return Notice.id.in_(_holding())
+    return Notice.id.in_(_select_holding_notice_ids())
 
 
-def _owed_days() -> ColumnElement[bool]:
+def _is_extendable() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` can be extended: it holds a subject or sets an appeal deadline."""
     appealable: Select[int] = disclosure_hooks.select_appealable_notices()
-    return Notice.id.in_(union_all(_holding(), appealable.correlate(None)))
+    return Notice.id.in_(union_all(_select_holding_notice_ids(), appealable.correlate(None)))
 
 
-def _holding() -> Select[int]:
+def _select_holding_notice_ids() -> Select[int]:
     """Return a query for the ids of notices that still hold a subject."""
     return select(NoticeSubject.notice_id).where(NoticeSubject.waits())

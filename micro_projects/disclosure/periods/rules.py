@@ -37,7 +37,7 @@ NOT_LONGER = Refusal("not_longer", N_("公示期不会因此变长。"), N_("公
 
 
 @dataclass(frozen=True, slots=True)
-class Lengthened:
+class ExtendedPeriod:
     """An extended period's new end and release times."""
 
     ends: datetime
@@ -51,7 +51,7 @@ def taken(starts: datetime, ends: datetime, posted_at: datetime, ends_at: dateti
     return max(min(ends, ends_at) - max(starts, posted_at), timedelta(0))
 
 
-def counts(starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime) -> bool:
+def outage_qualifies(starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime) -> bool:
     """Return whether an outage (`starts` to `ends`) overlaps a period enough to extend it."""
     last_day = max(ends_at - timedelta(days=1), posted_at)
     return (
@@ -64,15 +64,15 @@ def lost_days(
     starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
 ) -> int:
     """Return how many of a period's working days an outage touched, with a minimum of 1."""
-    first = _day(max(starts, posted_at), calendar)
-    last = _day(min(ends, ends_at) - timedelta.resolution, calendar)
+    first = _to_local_date(max(starts, posted_at), calendar)
+    last = _to_local_date(min(ends, ends_at) - timedelta.resolution, calendar)
     touched = (first + timedelta(days=n) for n in range((last - first).days + 1))
     return max(sum(calendar.is_working_day(day) for day in touched), 1)
 
 
 def after_outage(
     starts: datetime, ends: datetime, posted_at: datetime, ends_at: datetime, calendar: Calendar
-) -> Lengthened:
+) -> ExtendedPeriod:
     """Return the period extended by the working days lost to an outage.
 
     The days are added after service resumes; the day it resumes counts if that is by noon.
@@ -83,7 +83,7 @@ def after_outage(
 
 def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar) -> int:
     """Return how many of a period's working days in calendar `counted_by` are holidays in the newer `calendar`."""
-    first, last = _day(posted_at, calendar), _day(_within(ends_at), calendar)
+    first, last = _to_local_date(posted_at, calendar), _to_local_date(_get_last_instant(ends_at), calendar)
     return sum(
         first < day <= last and counted_by.is_working_day(day) and not calendar.is_working_day(day)
         for day in {*counted_by.days, *calendar.days}
@@ -92,16 +92,18 @@ def days_off(posted_at: datetime, ends_at: datetime, counted_by: Calendar, calen
 
 def after_holidays(
     posted_at: datetime, ends_at: datetime, counted_by: Calendar, calendar: Calendar, now: datetime
-) -> Lengthened:
+) -> ExtendedPeriod:
     """Return the period extended by each working day that became a holiday. New working weekends offset nothing."""
     days = days_off(posted_at, ends_at, counted_by, calendar)
     announced_at = now.replace(microsecond=0)  # match the log's precision
     return by_days(max(ends_at, announced_at - timedelta(hours=12)), days, replace(calendar, replaced=None))
 
 
-def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
+def by_days(ends_at: datetime, days: int, calendar: Calendar) -> ExtendedPeriod:
     """Return the period ending at `ends_at` (24:00 on its last day) extended by `days` working days."""
-    return _until(calendar_rules.add_working_days(_within(ends_at), days, calendar), calendar)
+    return _build_period(
+        calendar_rules.add_working_days(_get_last_instant(ends_at), days, calendar), calendar
+    )
 
 
 def posting_deadline(published_at: datetime, calendar: Calendar) -> datetime:
@@ -109,9 +111,9 @@ def posting_deadline(published_at: datetime, calendar: Calendar) -> datetime:
     return calendar_rules.add_working_days(published_at, 1, calendar)
 
 
-def from_posting(reported_at: datetime, days: int, calendar: Calendar) -> Lengthened:
+def from_posting(reported_at: datetime, days: int, calendar: Calendar) -> ExtendedPeriod:
     """Return a full new period of `days` working days, starting the day after the notice was posted on a board."""
-    return _until(calendar_rules.notice_period(reported_at, days, calendar).ends, calendar)
+    return _build_period(calendar_rules.notice_period(reported_at, days, calendar).ends, calendar)
 
 
 def no_sooner(gate: datetime, before: datetime | None) -> datetime:
@@ -119,25 +121,25 @@ def no_sooner(gate: datetime, before: datetime | None) -> datetime:
     return max(gate, before or gate)
 
 
-def _until(ends: datetime, calendar: Calendar) -> Lengthened:
+def _build_period(ends: datetime, calendar: Calendar) -> ExtendedPeriod:
     """Return a notice period ending at `ends`, with the times its hold is released with and without a letter box
     check.
     """
 
     def get_noon_after(days: int) -> datetime:
         """Return noon on the `days`th working day after the notice period's last day."""
-        return calendar_rules.add_working_days(_within(ends), days, calendar) - timedelta(hours=12)
+        return calendar_rules.add_working_days(_get_last_instant(ends), days, calendar) - timedelta(hours=12)
 
     unconfirmed = get_noon_after(calendar_rules.UNCONFIRMED_AFTER)
-    provisional = calendar.provisional_between(_within(ends), unconfirmed)
-    return Lengthened(ends, get_noon_after(calendar_rules.CONFIRMED_AFTER), unconfirmed, provisional)
+    provisional = calendar.provisional_between(_get_last_instant(ends), unconfirmed)
+    return ExtendedPeriod(ends, get_noon_after(calendar_rules.CONFIRMED_AFTER), unconfirmed, provisional)
 
 
-def _within(ends: datetime) -> datetime:
+def _get_last_instant(ends: datetime) -> datetime:
     """Return the last instant before an exclusive end time."""
     return ends - timedelta.resolution
 
 
-def _day(at: datetime, calendar: Calendar) -> date:
+def _to_local_date(at: datetime, calendar: Calendar) -> date:
     """Return the date of `at` in the calendar's time zone."""
     return at.astimezone(calendar.zone).date()

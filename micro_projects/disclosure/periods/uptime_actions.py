@@ -29,11 +29,11 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
     """
     permit(by, "uptime.beat", 0, "")
     clock = queries.heartbeat("clock")
-    scheduler_was_down, last_beat_at = _gone(clock, now), clock.seen_at if clock else now
-    _seen("clock", now)
+    scheduler_was_down, last_beat_at = _is_stale(clock, now), clock.seen_at if clock else now
+    _record_heartbeat("clock", now)
     pages = queries.heartbeat("pages")
     outage = queries.current_outage()
-    if outage is None and pages is not None and _gone(pages, now):
+    if outage is None and pages is not None and _is_stale(pages, now):
         outage = Outage(
             starts_at=pages.seen_at,
             ends_at=None,
@@ -44,9 +44,9 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         db.session.add(outage)
         db.session.flush()
     if served:
-        _seen("pages", now)
+        _record_heartbeat("pages", now)
         if outage is not None:
-            _end(outage, now)
+            _end_outage(outage, now)
     # alert once, and not during startup
     elif outage is not None and last_beat_at < outage.found_at + NOTICED_AFTER <= now:
         admins = {holder.person_id for holder in holders(queries.district().path, now, ("admin",))}
@@ -59,29 +59,29 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         )
 
 
-def in_doubt(now: datetime) -> bool:
+def may_be_down(now: datetime) -> bool:
     """Return whether the site may be down: the uptime probe has succeeded before, but not in the last five minutes."""
-    return _gone(queries.heartbeat("pages"), now)
+    return _is_stale(queries.heartbeat("pages"), now)
 
 
-def glance(by: Actor, served: bool, now: datetime) -> None:
+def record_probe(by: Actor, served: bool, now: datetime) -> None:
     """Record an occasional uptime probe made without the scheduler; `served` is whether the home page loaded.
 
     A successful probe does not count the time since the last one as an outage.
     """
     permit(by, "uptime.beat", 0, "")
     if served and queries.current_outage() is None:
-        _seen("pages", now)
+        _record_heartbeat("pages", now)
     else:
         beat(by, served, now)
 
 
-def _gone(heartbeat: Heartbeat | None, now: datetime) -> bool:
+def _is_stale(heartbeat: Heartbeat | None, now: datetime) -> bool:
     """Return whether an uptime heartbeat exists and is at least five minutes old, which counts as an outage."""
     return heartbeat is not None and now - heartbeat.seen_at >= NOTICED_AFTER
 
 
-def _seen(part: str, now: datetime) -> None:
+def _record_heartbeat(part: str, now: datetime) -> None:
     """Record an uptime heartbeat at `now` for `part`: `clock` (the scheduler) or `pages` (the web server)."""
     row = queries.heartbeat(part)
     if row is None:
@@ -91,7 +91,7 @@ def _seen(part: str, now: datetime) -> None:
     db.session.flush()
 
 
-def _end(outage: Outage, now: datetime) -> None:
+def _end_outage(outage: Outage, now: datetime) -> None:
     """Mark an outage as ended at `now` and publish it."""
     outage.ends_at, outage.seconds = now, int((now - outage.starts_at).total_seconds())
     db.session.flush()

@@ -28,12 +28,12 @@ def heartbeat(part: str) -> Heartbeat | None:
 
 def current_outage() -> Outage | None:
     """Return the ongoing outage, or None."""
-    outage: Outage | None = db.session.scalar(*_current_outage())
+    outage: Outage | None = db.session.scalar(*_select_current_outage())
     return outage
 
 
 @built_once
-def _current_outage() -> Select[Outage]:
+def _select_current_outage() -> Select[Outage]:
     """Build the query for the ongoing outage."""
     return select(Outage).where(Outage.ends_at.is_(None))
 
@@ -45,20 +45,20 @@ def district() -> Place:
     )
 
 
-class Gap(NamedTuple):
+class OutageRow(NamedTuple):
     """An outage and the number of notices extended because of it."""
 
     outage: Outage
     notices: int
 
 
-def outages(limit: int = MOST_OUTAGES) -> Sequence[Gap]:
+def outages(limit: int = MOST_OUTAGES) -> Sequence[OutageRow]:
     """Return the latest outages with their counts of extended notices, newest first."""
     extension_count = (
         select(func.count()).where(NoticeExtension.outage_id == Outage.id).correlate(Outage).scalar_subquery()
     )
     rows = db.session.execute(select(Outage, extension_count).order_by(Outage.starts_at.desc()).limit(limit))
-    return [Gap(row[0], row[1]) for row in rows]
+    return [OutageRow(row[0], row[1]) for row in rows]
 
 
 def times_down() -> int:
@@ -66,7 +66,7 @@ def times_down() -> int:
     return db.session.scalar(select(func.count(Outage.id))) or 0
 
 
-class Sum(NamedTuple):
+class UptimeTotals(NamedTuple):
     """Uptime totals: when monitoring began, the last successful probe, and the seconds of downtime."""
 
     since: datetime | None
@@ -74,22 +74,22 @@ class Sum(NamedTuple):
     seconds: int
 
 
-def total() -> Sum:
+def total() -> UptimeTotals:
     """Return the uptime totals since monitoring began."""
     lost = select(func.coalesce(func.sum(Outage.seconds), 0)).scalar_subquery()
     query = select(Heartbeat.since, Heartbeat.seen_at, lost).where(Heartbeat.part == "pages")
     row = db.session.execute(query).first()
-    return Sum(row[0], row[1], row[2]) if row else Sum(None, None, 0)
+    return UptimeTotals(row[0], row[1], row[2]) if row else UptimeTotals(None, None, 0)
 
 
-class Extended(NamedTuple):
+class ExtensionRow(NamedTuple):
     """A notice extension with the notice's code."""
 
     extension: NoticeExtension
     code: str
 
 
-def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[Extended]:
+def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[ExtensionRow]:
     """Return the latest notice extensions, newest first."""
     query = (
         select(NoticeExtension, Notice.code)
@@ -97,4 +97,4 @@ def extensions(limit: int = MOST_EXTENSIONS) -> Sequence[Extended]:
         .order_by(NoticeExtension.id.desc())
         .limit(limit)
     )
-    return [Extended(row[0], row[1]) for row in db.session.execute(query)]
+    return [ExtensionRow(row[0], row[1]) for row in db.session.execute(query)]

@@ -24,7 +24,7 @@ def uptime() -> Any:
     return render_template(
         "disclosure/uptime.html",
         total=total,
-        share=_share(total),
+        share=_format_uptime_percent(total),
         gaps=outages,
         times=len(outages) if len(outages) < uptime_queries.MOST_OUTAGES else uptime_queries.times_down(),
         extensions=extensions[: uptime_queries.MOST_EXTENSIONS],
@@ -35,7 +35,7 @@ def uptime() -> Any:
     )
 
 
-def _share(total: uptime_queries.Sum) -> str:
+def _format_uptime_percent(total: uptime_queries.UptimeTotals) -> str:
     """Format the uptime as a percentage rounded down to two decimals; empty if nothing was measured."""
     if total.since is None or total.seen_at is None or total.seen_at <= total.since:
         return ""

@@ -64,7 +64,7 @@ def request(
         all(requested in content and content[requested].body is not None for requested in parts),
         rules.NOT_THERE,
     )
-    require({file.token for file in queries.files_beside(entry, tokens)} >= set(tokens), rules.NOT_THERE)
+    require({file.token for file in queries.redactable_files(entry, tokens)} >= set(tokens), rules.NOT_THERE)
     row = Redaction(
         code=f"{log.code}-{entry.index}-R{queries.next_number(entry.log_id, entry.index)}",
         log_id=entry.log_id,
@@ -89,12 +89,14 @@ def request(
     db.session.add(row)
     db.session.flush()
     for name in parts:
-        db.session.add(named(row, name))
-    journal.write_audit_entry(by, "redaction.request", _ref(row), now, code=row.code, parts=parts)
+        db.session.add(build_redaction_part(row, name))
+    journal.write_audit_entry(
+        by, "redaction.request", _get_audit_subject(row), now, code=row.code, parts=parts
+    )
     return row
 
 
-def named(row: Redaction, name: str) -> RedactionPart:
+def build_redaction_part(row: Redaction, name: str) -> RedactionPart:
     """Return an unsaved row recording that a redaction covers its log entry's content part `name`; it holds no copy
     of the content yet.
     """
@@ -143,7 +145,7 @@ def hide(row: Redaction) -> None:
         if sealed.name == TEXT:
             entry = db.session.get_one(LogEntry, (row.log_id, row.index))
             sealed.sentence_facts = entry.sentence_facts
-            _set_sentence(row, "")
+            _set_message_arguments(row, "")
     for file in queries.files(row):
         file_actions.seal(file)
     db.session.flush()
@@ -162,7 +164,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
         reference=row.reference,
         until=row.appeal_until,
     )
-    return _disclose(
+    return _disclose_about_redaction(
         row,
         "redaction",
         message,
@@ -185,7 +187,7 @@ def decline(by: Actor, row: Redaction, now: datetime) -> None:
     """Decline a redaction request, leaving the content public, and notify the requester."""
     permit(by, "redaction.decline", row.place_id, row.path)
     journal.apply_transition(row, rules.MACHINE, "decline", by=by, at=now, code=row.code)
-    _tell({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
+    _notify_people({row.requested_by} - {by.id}, row, build_message(DECLINED, code=row.code), now)
 
 
 def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
@@ -214,9 +216,11 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
             upheld=None,
         )
     )
-    journal.write_audit_entry(by, "redaction.appeal", _ref(row), now, code=row.code)
-    _disclose(row, "redaction.appealed", build_message(APPEALED, code=row.code), now, {"redaction": row.code})
-    _tell([by.id], row, build_message(APPEAL_RECEIVED, code=row.code), now)
+    journal.write_audit_entry(by, "redaction.appeal", _get_audit_subject(row), now, code=row.code)
+    _disclose_about_redaction(
+        row, "redaction.appealed", build_message(APPEALED, code=row.code), now, {"redaction": row.code}
+    )
+    _notify_people([by.id], row, build_message(APPEAL_RECEIVED, code=row.code), now)
     if not overdue.deciders(row, now):
         overdue.ask_for_another(row, overdue.due_of(queries.open_appeals(row.id)[0]), now)
 
@@ -226,7 +230,7 @@ def reveal(by: Actor, row: Redaction, now: datetime) -> None:
     permit(by, "redaction.reveal", row.place_id, row.path)
     require(queries.open_appeals(row.id) and row.state == "hidden", rules.NO_APPEAL)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
-    journal.write_audit_entry(by, "redaction.reveal", _ref(row), now, code=row.code)
+    journal.write_audit_entry(by, "redaction.reveal", _get_audit_subject(row), now, code=row.code)
 
 
 def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> None:
@@ -240,13 +244,17 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     require(appeals and row.state == "hidden", rules.NO_APPEAL)
     for open_appeal in appeals:
         open_appeal.decided_by, open_appeal.decided_at, open_appeal.upheld = by.id, now, upheld
-    journal.write_audit_entry(by, "redaction.decide_appeal", _ref(row), now, code=row.code, upheld=upheld)
+    journal.write_audit_entry(
+        by, "redaction.decide_appeal", _get_audit_subject(row), now, code=row.code, upheld=upheld
+    )
     message = build_message(UPHELD if upheld else REJECTED, code=row.code)
     if upheld:
         restore(by, row, now)
     else:
-        _disclose(row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": False})
-    _tell({open_appeal.person_id for open_appeal in appeals}, row, message, now)
+        _disclose_about_redaction(
+            row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": False}
+        )
+    _notify_people({open_appeal.person_id for open_appeal in appeals}, row, message, now)
 
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:
@@ -255,14 +263,16 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
     content = queries.content(row.log_id, row.index)
     for sealed in queries.parts(row.id):
         if sealed.name == TEXT:
-            _set_sentence(row, sealed.sentence_facts)
+            _set_message_arguments(row, sealed.sentence_facts)
         content[sealed.name].salt, content[sealed.name].body = sealed.salt, sealed.body
     for file in queries.files(row):
         file_actions.unseal(file)
     db.session.flush()
     disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
     message = build_message(UPHELD, code=row.code)
-    _disclose(row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": True})
+    _disclose_about_redaction(
+        row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": True}
+    )
 
 
 def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
@@ -275,7 +285,7 @@ def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
     if later:
         row.appeal_until = row.due_at = later
         journal.write_audit_entry(
-            by, "redaction.extend", _ref(row), now, code=row.code, until=later.isoformat()
+            by, "redaction.extend", _get_audit_subject(row), now, code=row.code, until=later.isoformat()
         )
     return later is not None
 
@@ -303,10 +313,12 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
         message = build_message(
             FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files)
         )
-        _disclose(row, "redaction.destroyed", message, now, {"parts": names, "redaction": row.code})
+        _disclose_about_redaction(
+            row, "redaction.destroyed", message, now, {"parts": names, "redaction": row.code}
+        )
 
 
-def _set_sentence(row: Redaction, facts: str) -> None:
+def _set_message_arguments(row: Redaction, facts: str) -> None:
     """Overwrite the message arguments of a redaction's log entry; an empty string clears them."""
     db.session.execute(
         update(LogEntry)
@@ -315,7 +327,7 @@ def _set_sentence(row: Redaction, facts: str) -> None:
     )
 
 
-def _disclose(
+def _disclose_about_redaction(
     row: Redaction, kind: str, message: Sentence, now: datetime, facts: dict[str, object]
 ) -> LogEntry:
     """Publish and return a log entry about a redaction, under the redacted entry's subject."""
@@ -336,12 +348,12 @@ def _disclose(
     )
 
 
-def _tell(people: Iterable[int | None], row: Redaction, message: Sentence, now: datetime) -> None:
+def _notify_people(people: Iterable[int | None], row: Redaction, message: Sentence, now: datetime) -> None:
     """Send `people` a notification that links to the redaction's page."""
     send_notification(people, message, f"/redactions/{row.code}", now)
 
 
-def _ref(row: Redaction) -> Subject:
+def _get_audit_subject(row: Redaction) -> Subject:
     """Return a redaction's reference for the audit trail."""
     return Subject("redaction", row.id)
 

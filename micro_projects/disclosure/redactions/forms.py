@@ -9,7 +9,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 from micro_projects.web.forms import Form, at_most, reject_personal_numbers, require_choice, required
 
 
-class Withhold(Form):
+class RequestRedaction(Form):
     """The form for requesting a redaction: the parts, the ground and the legal reference."""
 
     parts = SelectMultipleField(

@@ -20,7 +20,7 @@ from micro_projects.kernel.jobs import Due, Job
 LENGTHEN = "redaction.lengthen"
 
 
-def over(now: datetime) -> Iterator[Due]:
+def find_due_for_destruction(now: datetime) -> Iterator[Due]:
     """Yield a job item for each redaction whose appeal period has ended with no open appeal."""
     for row in queries.to_destroy(now):
         assert row.due_at is not None
@@ -29,8 +29,8 @@ def over(now: datetime) -> Iterator[Due]:
 
 def destroy(due: Due, now: datetime) -> None:
     """Destroy a redaction's sealed content, unless its appeal period must be extended first."""
-    row = _row(due.key.partition(":")[0])
-    if keeping.was_destroyed(_home(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
+    row = _load_redaction(due.key.partition(":")[0])
+    if keeping.was_destroyed(_get_record_folder(), row) or not actions.lengthen(CLOCK_ACTOR, row, now):
         actions.destroy(CLOCK_ACTOR, row, now)
 
 
@@ -47,51 +47,51 @@ def over_but_appealed(now: datetime) -> Iterator[Due]:
 
 def lengthen(due: Due, now: datetime) -> None:
     """Extend a redaction's appeal period by any days lost to outages or new holidays."""
-    row = _row(due.key.partition(":")[0])
-    if not keeping.was_destroyed(_home(), row):
+    row = _load_redaction(due.key.partition(":")[0])
+    if not keeping.was_destroyed(_get_record_folder(), row):
         actions.lengthen(CLOCK_ACTOR, row, now)
 
 
-def unlisted(now: datetime) -> Iterator[Due]:
+def find_unrecorded(now: datetime) -> Iterator[Due]:
     """Yield a scheduler job item for each redaction whose current state is not yet in `withheld.jsonl`, the record
     that survives database restores.
     """
-    for row in keeping.unlisted(_home()):
+    for row in keeping.unlisted(_get_record_folder()):
         yield Due(f"{row.code}:{row.state}", row.state_since)
 
 
-def keep(due: Due, now: datetime) -> None:
+def record_externally(due: Due, now: datetime) -> None:
     """Append the current state of a job item's redaction to `withheld.jsonl`, the record that survives database
     restores.
     """
-    keeping.keep(_home(), _row(due.key.rpartition(":")[0]))
+    keeping.append_state(_get_record_folder(), _load_redaction(due.key.rpartition(":")[0]))
 
 
-def undone(now: datetime) -> Iterator[Due]:
+def find_lost_in_restore(now: datetime) -> Iterator[Due]:
     """Yield a job item for each recorded redaction or restoration that a restored database lacks.
 
     Restorations are backdated so that they run before any destruction.
     """
-    for line in keeping.undone(_home()):
+    for line in keeping.list_lost_in_restore(_get_record_folder()):
         if line["state"] == "restored":
             yield Due(f"{line['code']}:restored", datetime.fromisoformat(line["requested_at"]))
         else:
             yield Due(line["code"], now)
 
 
-def again(due: Due, now: datetime) -> None:
+def reapply_redaction(due: Due, now: datetime) -> None:
     """Reapply a redaction or restoration that was lost by restoring a backup."""
-    for line in keeping.undone(_home()):
+    for line in keeping.list_lost_in_restore(_get_record_folder()):
         if line["code"] == due.key.partition(":")[0]:
-            keeping.again(line, now)
+            keeping.reapply(line, now)
 
 
-def _row(code: str) -> Redaction:
+def _load_redaction(code: str) -> Redaction:
     """Load the redaction with this code."""
     return db.session.scalars(select(Redaction).where(Redaction.code == code)).one()
 
 
-def _home() -> Path:
+def _get_record_folder() -> Path:
     """Return the folder that holds `withheld.jsonl`, the record of redactions kept outside the database."""
     home: Path = current_app.extensions["settings"].common
     return home
@@ -105,13 +105,13 @@ def late(now: datetime) -> Iterator[Due]:
 
 def note_late(due: Due, now: datetime) -> None:
     """Publish that a redaction appeal is overdue and notify the officers."""
-    redaction_overdue.note(CLOCK_ACTOR, db.session.get_one(RedactionAppeal, int(due.key)), now)
+    redaction_overdue.publish_overdue(CLOCK_ACTOR, db.session.get_one(RedactionAppeal, int(due.key)), now)
 
 
 JOBS = (
     Job(redaction_overdue.JOB, late, note_late, among=RedactionAppeal.decided_at.is_(None)),
-    Job("redaction.again", undone, again),
+    Job("redaction.again", find_lost_in_restore, reapply_redaction),
     Job(LENGTHEN, over_but_appealed, lengthen, among=RedactionAppeal.decided_at.is_(None)),
-    Job("redaction.destroy", over, destroy, among=Redaction.state == "hidden"),
-    Job("redaction.list", unlisted, keep, among=Redaction.state.in_(rules.SHOWN_STATES)),
+    Job("redaction.destroy", find_due_for_destruction, destroy, among=Redaction.state == "hidden"),
+    Job("redaction.list", find_unrecorded, record_externally, among=Redaction.state.in_(rules.SHOWN_STATES)),
 )

@@ -40,7 +40,7 @@ def due_of(appeal: RedactionAppeal) -> datetime:
     return places.due_after(appeal.at, rules.DECIDE_DAYS)
 
 
-class Late(NamedTuple):
+class OverdueAppeal(NamedTuple):
     """An overdue appeal with its redaction and deadline."""
 
     appeal: RedactionAppeal
@@ -48,7 +48,7 @@ class Late(NamedTuple):
     due_at: datetime
 
 
-def late(now: datetime) -> Sequence[Late]:
+def late(now: datetime) -> Sequence[OverdueAppeal]:
     """Return the overdue redaction appeals not yet published as overdue, in two queries."""
     query = (
         select(RedactionAppeal, Redaction)
@@ -61,7 +61,9 @@ def late(now: datetime) -> Sequence[Late]:
         return []
     published_keys = set(db.session.scalars(select(DueWork.key).where(DueWork.job == JOB)))
     candidates = (
-        Late(appeal, row, due_of(appeal)) for appeal, row in rows if str(appeal.id) not in published_keys
+        OverdueAppeal(appeal, row, due_of(appeal))
+        for appeal, row in rows
+        if str(appeal.id) not in published_keys
     )
     return [candidate for candidate in candidates if candidate.due_at <= now]
 
@@ -88,7 +90,7 @@ def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
     )
 
 
-def note(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
+def publish_overdue(by: Actor, appeal: RedactionAppeal, now: datetime) -> None:
     """Publish that a redaction appeal is overdue and notify everyone who may decide it."""
     row = db.session.get_one(Redaction, appeal.redaction_id)
     permit(by, "redaction.escalate", row.place_id, row.path)

@@ -71,7 +71,7 @@ def archived(row: Redaction) -> set[int]:
     return set(db.session.scalars(query)) if row.files else set()
 
 
-def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
+def redactable_files(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
     """Return the public files that can be redacted with an entry: its subject's, plus those in `tokens` in its
     area.
     """
@@ -82,7 +82,7 @@ def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
     return open_to_all(condition, File.place_id == one.place_id)
 
 
-def entry_beside(file: File) -> tuple[str, int]:
+def find_entry_for_file(file: File) -> tuple[str, int]:
     """Return (log code, entry index) of the public log entry to which a request to redact an upload is attached.
 
     Entries about the record that the file belongs to (such as a project) come first, then those about its annual
@@ -131,20 +131,22 @@ def next_number(log_id: int, index: int) -> int:
     return max((int(code.rpartition("-R")[2]) for code in db.session.scalars(query)), default=0) + 1
 
 
-class OfEntry(NamedTuple):
+class RedactedPart(NamedTuple):
     """A redaction and the name of one part it covers."""
 
     redaction: Redaction
     part: str
 
 
-def of_entry(log_id: int, index: int) -> Sequence[OfEntry]:
+def of_entry(log_id: int, index: int) -> Sequence[RedactedPart]:
     """Return an entry's confirmed redactions, one row per part, in one query."""
-    return [OfEntry(row[0], row[1]) for row in db.session.execute(*_of_entry(log_id, index))]
+    return [
+        RedactedPart(row[0], row[1]) for row in db.session.execute(*_select_entry_redactions(log_id, index))
+    ]
 
 
 @built_once
-def _of_entry(log_id: int, index: int) -> Select[Redaction, str]:
+def _select_entry_redactions(log_id: int, index: int) -> Select[Redaction, str]:
     """Build the query for an entry's confirmed redactions and their part names."""
     return (
         select(Redaction, RedactionPart.name)
@@ -195,7 +197,7 @@ def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
     return db.session.scalars(query).all()
 
 
-def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
+def load_user_texts(log_id: int, index: int) -> tuple[set[int], list[str]]:
     """Return the byte sizes of an entry's redacted user texts, and its remaining user texts."""
     manifest_parts = json.loads(db.session.get_one(LogEntry, (log_id, index)).manifest)["parts"]
     user_texts = {
@@ -288,15 +290,15 @@ def may_confirm(row: Redaction, actor: Actor) -> bool:
 
 def to_destroy(now: datetime) -> Sequence[Redaction]:
     """Return the hidden redactions whose appeal period has ended with no open appeal."""
-    return _over(now, appealed=False)
+    return _list_past_appeal_period(now, appealed=False)
 
 
 def kept_for_appeal(now: datetime) -> Sequence[Redaction]:
     """Return the hidden redactions whose appeal period has ended but that have an open appeal."""
-    return _over(now, appealed=True)
+    return _list_past_appeal_period(now, appealed=True)
 
 
-def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
+def _list_past_appeal_period(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
     """Return the hidden redactions past their appeal period, with or without an open appeal."""
     still_open = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
@@ -306,7 +308,7 @@ def _over(now: datetime, *, appealed: bool) -> Sequence[Redaction]:
     return db.session.scalars(query.order_by(Redaction.due_at)).all()
 
 
-def on_desk(actor: Actor) -> Sequence[Redaction]:
+def list_pending_for(actor: Actor) -> Sequence[Redaction]:
     """Return the redactions in an officer's areas that await confirmation or an appeal decision, in one query."""
     appealed = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)

@@ -29,16 +29,16 @@ from micro_projects.disclosure.redactions.rules import IN_FORCE
 WITHHELD = "（已遮盖）"  # zh only
 
 
-class _Encoded(FunctionElement[bytes]):
+class _Utf8Bytes(FunctionElement[bytes]):
     """A SQL function that encodes text as UTF-8 bytes, for comparison with a part's content."""
 
     type = LargeBinary()
     inherit_cache = True
 
 
-@compiles(_Encoded)
-def _encoded(element: _Encoded, compiler: SQLCompiler, **options: Any) -> str:
-    """Compile `_Encoded` to SQLite's or PostgreSQL's text-to-bytes conversion."""
+@compiles(_Utf8Bytes)
+def _compile_utf8_bytes(element: _Utf8Bytes, compiler: SQLCompiler, **options: Any) -> str:
+    """Compile `_Utf8Bytes` to SQLite's or PostgreSQL's text-to-bytes conversion."""
     text = compiler.process(element.clauses, **options)
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
@@ -54,7 +54,9 @@ def redact_column(
     the `facts` or `text` part of that time.
     """
     time_conditions = () if at is None else (LogEntry.issued_at == at,)
-    return _told(text, _about(subject_kind, subject_id, kind, part), *conditions, *time_conditions)
+    return _mask_if_redacted(
+        text, _select_subject_parts(subject_kind, subject_id, kind, part), *conditions, *time_conditions
+    )
 
 
 def redact_column_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
@@ -63,7 +65,9 @@ def redact_column_among(text: Any, kind: str, *entries: Any) -> ColumnElement[st
     Use this when the row has no subject: `entries` are conditions that select among the entries of `kind`.
     """
     redacted = tuple_(LogEntry.log_id, LogEntry.index).in_(select(Redaction.log_id, Redaction.index))
-    return _told(text, _parts("said", LogEntry.kind == _fixed(kind), *entries), redacted)
+    return _mask_if_redacted(
+        text, _select_content_parts("said", LogEntry.kind == _inline_literal(kind), *entries), redacted
+    )
 
 
 def or_blank(told_: str) -> str:
@@ -73,7 +77,7 @@ def or_blank(told_: str) -> str:
 
 def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> ColumnElement[bool]:
     """Return the SQL condition that a part is redacted in a subject's entries; `kind` and `part` are prefixes."""
-    return _about(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
+    return _select_subject_parts(subject_kind, subject_id, kind, part).where(ContentPart.body.is_(None))
 
 
 def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
@@ -82,53 +86,53 @@ def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
         LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index
     )
     has_redaction = exists().where(
-        Redaction.state.in_([*map(_fixed, IN_FORCE)]),
+        Redaction.state.in_([*map(_inline_literal, IN_FORCE)]),
         Redaction.place_id == place_id,
-        entry_kind.correlate_except(LogEntry).scalar_subquery().in_([*map(_fixed, kinds)]),
+        entry_kind.correlate_except(LogEntry).scalar_subquery().in_([*map(_inline_literal, kinds)]),
     )
     return has_redaction.correlate_except(Redaction)
 
 
-def through(column: Any, key: Any) -> ScalarSelect[Any]:
+def select_by_id(column: Any, key: Any) -> ScalarSelect[Any]:
     """Return a correlated subquery for `column` of the row whose id equals `key`."""
     return select(column).where(column.class_.id == key).correlate_except(column.class_).scalar_subquery()
 
 
-def _about(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
+def _select_subject_parts(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
     """Return an EXISTS clause for the content parts of a subject's log entries whose entry kind starts with `kind`
     and whose name starts with `part`.
     """
-    kind_expression = _fixed(subject_kind) if isinstance(subject_kind, str) else subject_kind
+    kind_expression = _inline_literal(subject_kind) if isinstance(subject_kind, str) else subject_kind
     of_subject = (LogEntry.subject_kind == kind_expression, LogEntry.subject_id == subject_id)
-    return _parts(part, *of_subject, LogEntry.kind.startswith(_fixed(kind)))
+    return _select_content_parts(part, *of_subject, LogEntry.kind.startswith(_inline_literal(kind)))
 
 
-def _parts(name: str, *conditions: Any) -> Exists:
+def _select_content_parts(name: str, *conditions: Any) -> Exists:
     """Return an EXISTS clause for content parts whose name starts with `name`, in log entries matching the SQL
     conditions `entries`.
     """
     return (
         exists()
         .where(*conditions, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
-        .where(ContentPart.name.startswith(_fixed(name)))
+        .where(ContentPart.name.startswith(_inline_literal(name)))
         .correlate_except(LogEntry, ContentPart)
     )
 
 
-def _told(text: Any, parts: Exists, *conditions: Any) -> ColumnElement[str]:
+def _mask_if_redacted(text: Any, parts: Exists, *conditions: Any) -> ColumnElement[str]:
     """Return SQL for the column `text`, or a "redacted" placeholder if one of the log content parts in `parts` is
     redacted and none still equals `text`.
 
     `own` adds conditions on the redacted part.
     """
     is_redacted = and_(
-        text != _fixed(""),
+        text != _inline_literal(""),
         parts.where(ContentPart.body.is_(None), *conditions),
-        ~parts.where(ContentPart.body == _Encoded(text)),
+        ~parts.where(ContentPart.body == _Utf8Bytes(text)),
     )
-    return case((is_redacted, _fixed(WITHHELD)), else_=text)
+    return case((is_redacted, _inline_literal(WITHHELD)), else_=text)
 
 
-def _fixed(value: str) -> ColumnElement[str]:
+def _inline_literal(value: str) -> ColumnElement[str]:
     """Inline a trusted constant as a SQL literal. Binding the dozens on a page would take longer than the query."""
     return literal_column(f"'{value}'", String)

@@ -12,13 +12,13 @@ from wtforms import SelectChoice
 from micro_projects.community.files import queries as files
 from micro_projects.community.files.models import File
 from micro_projects.disclosure.blueprint import bp
-from micro_projects.disclosure.facts.part_words import in_order, part_name
+from micro_projects.disclosure.facts.part_words import part_name, part_sort_key
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.notices import showing
 from micro_projects.disclosure.periods import making_up
 from micro_projects.disclosure.redactions import actions, queries, rules
 from micro_projects.disclosure.redactions import overdue as redaction_overdue
-from micro_projects.disclosure.redactions.forms import AppealRedaction, DecideRedaction, Withhold
+from micro_projects.disclosure.redactions.forms import AppealRedaction, DecideRedaction, RequestRedaction
 from micro_projects.disclosure.redactions.models import Redaction
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web import paging
@@ -48,10 +48,12 @@ def redactions() -> Any:
 @allow("redaction.read")
 def redaction(code: str) -> Any:
     """Show a redaction: what it covers, its ground, the two authorities and the appeal deadline."""
-    return _page(code)
+    return _render_redaction_page(code)
 
 
-def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: bool = False) -> str:
+def _render_redaction_page(
+    code: str, form: Any = None, refused: Refused | None = None, sealed: bool = False
+) -> str:
     """Render a redaction's page, including the sealed content if `sealed`. Only officers see unconfirmed requests."""
     case = queries.case(code)
     row, actor = case.redaction, get_actor_or_none()
@@ -67,7 +69,7 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         named=queries.parts(row.id),
         files=queries.files(row),
         archived=queries.archived(row),
-        within_page=files.within_page,
+        within_page=files.to_data_url,
         content=queries.content(row.log_id, row.index) if is_officer and row.state == "requested" else {},
         sentence=showing.sentence(case.entry),
         appeals=appeals,
@@ -107,7 +109,7 @@ def withhold_file(token: str) -> Any:
     """Redirect from a file to the redaction form of its nearest log entry, with the file selected."""
     file = files.openable(token, get_actor())
     require(may(get_actor(), "redaction.request", file.place_id, file.path), NOT_ALLOWED)
-    log, index = queries.entry_beside(file)
+    log, index = queries.find_entry_for_file(file)
     return redirect(url_for("notices.withhold_form", log=log, index=index, part=rules.FILE + token))
 
 
@@ -115,7 +117,7 @@ def withhold_file(token: str) -> Any:
 @allow("redaction.request")
 def withhold_form(log: str, index: int) -> Any:
     """Show the redaction request form for a log entry. `?part=` preselects parts."""
-    return _withhold_page(log, index, Withhold(parts=request.args.getlist("part")))
+    return _render_request_form(log, index, RequestRedaction(parts=request.args.getlist("part")))
 
 
 @bp.post("/disclosures/<log>/<int:index>/withhold")
@@ -123,33 +125,33 @@ def withhold_form(log: str, index: int) -> Any:
 def withhold(log: str, index: int) -> Any:
     """Create a redaction request from the submitted form."""
     entry, log_row = queries.entry(log, index)
-    form = _offered(Withhold(), entry)
+    form = _fill_part_choices(RequestRedaction(), entry)
     return handle_form(
         form,
         lambda at: actions.request(
             get_actor(), entry, log_row, form.parts.data, form.ground.data, form.reference.data, at
         ),
-        lambda refused: _withhold_page(log, index, form, refused),
+        lambda refused: _render_request_form(log, index, form, refused),
         lambda created: url_for("notices.redaction", code=created.code),
     )
 
 
-def _offered(form: Withhold, entry: LogEntry) -> Withhold:
+def _fill_part_choices(form: RequestRedaction, entry: LogEntry) -> RequestRedaction:
     """Fill the form's choices with the entry's redactable parts and files, and return it."""
     content = queries.content(entry.log_id, entry.index)
     form.parts.choices = [
-        SelectChoice(name, _("：").join((part_name(name), _excerpt(name, part.media, part.body))))
-        for name, part in sorted(content.items(), key=lambda item: in_order(item[0]))
+        SelectChoice(name, _("：").join((part_name(name), _build_excerpt(name, part.media, part.body))))
+        for name, part in sorted(content.items(), key=lambda item: part_sort_key(item[0]))
         if part.body is not None
     ]
-    for file in queries.files_beside(entry, rules.tokens(form.parts.data or ())):
+    for file in queries.redactable_files(entry, rules.tokens(form.parts.data or ())):
         file_type = _("照片") if file.is_photo else file.suffix.upper()
         label = _("%(what)s：%(alt)s（%(at)s）", what=file_type, alt=file.alt, at=moment(file.uploaded_at))
         form.parts.choices.append(SelectChoice(rules.FILE + file.token, label))
     return form
 
 
-def _excerpt(name: str, media: str, body: bytes) -> str:
+def _build_excerpt(name: str, media: str, body: bytes) -> str:
     """Return a short preview of a part's content for the redaction form."""
     if name == "facts":
         return str(_("数字、编号和日期，不含单列的姓名和原话"))
@@ -159,12 +161,12 @@ def _excerpt(name: str, media: str, body: bytes) -> str:
     return text if len(text) <= EXCERPT else text[:EXCERPT] + "…"
 
 
-def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None = None) -> str:
+def _render_request_form(log: str, index: int, form: RequestRedaction, refused: Refused | None = None) -> str:
     """Render the redaction request form for a log entry. Raises `Refused` without permission."""
     entry, log_row = queries.entry(log, index)
     require(may(get_actor(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
     if form.parts.choices is None:
-        _offered(form, entry)
+        _fill_part_choices(form, entry)
     return render_template(
         "disclosure/withhold.html",
         entry=entry,
@@ -178,7 +180,7 @@ def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None
 # Confirmation and appeals
 
 
-def _one(code: str) -> Redaction:
+def _load_redaction(code: str) -> Redaction:
     """Return the redaction with this code. Raises `Refused` (404) if there is none."""
     return queries.case(code).redaction
 
@@ -198,7 +200,7 @@ def confirm_redaction(code: str) -> Any:
 def decline_redaction(code: str) -> Any:
     """Decline a redaction request, leaving the content public."""
     with begin_form_write() as at:
-        actions.decline(get_actor(), _one(code), at)
+        actions.decline(get_actor(), _load_redaction(code), at)
     return redirect(url_for("notices.redaction", code=code), 303)
 
 
@@ -209,8 +211,8 @@ def appeal_redaction(code: str) -> Any:
     form = AppealRedaction()
     return handle_form(
         form,
-        lambda at: actions.appeal(get_actor(), _one(code), form.text.data, at),
-        lambda refused: _page(code, form, refused),
+        lambda at: actions.appeal(get_actor(), _load_redaction(code), form.text.data, at),
+        lambda refused: _render_redaction_page(code, form, refused),
         url_for("notices.redaction", code=code),
     )
 
@@ -220,8 +222,8 @@ def appeal_redaction(code: str) -> Any:
 def reveal_redaction(code: str) -> Any:
     """Show a redaction's sealed content to an officer deciding an appeal."""
     with begin_write() as at:
-        actions.reveal(get_actor(), _one(code), at)
-    return _page(code, sealed=True)
+        actions.reveal(get_actor(), _load_redaction(code), at)
+    return _render_redaction_page(code, sealed=True)
 
 
 @bp.post("/redactions/<code>/decide")
@@ -232,7 +234,7 @@ def decide_redaction(code: str) -> Any:
 
     def decide_appeals(at: datetime) -> None:
         """Decide the redaction's open appeals, unless another was filed since the page was loaded."""
-        row = _one(code)
+        row = _load_redaction(code)
         if open_appeals := queries.open_appeals(row.id):
             require_unchanged(max(appeal.id for appeal in open_appeals))
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", at)
@@ -240,6 +242,6 @@ def decide_redaction(code: str) -> Any:
     return handle_form(
         form,
         decide_appeals,
-        lambda refused: _page(code, form, refused),
+        lambda refused: _render_redaction_page(code, form, refused),
         url_for("notices.redaction", code=code),
     )

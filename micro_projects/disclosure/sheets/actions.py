@@ -11,15 +11,15 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.sheets.models import NoticeSheet
-from micro_projects.disclosure.sheets.queries import Signed
+from micro_projects.disclosure.sheets.queries import SignedHead
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.access import permit
 
 
-def keep(
-    by: Actor, notice: Notice, forms: dict[str, bytes], head: Signed, now: datetime, edition: int = 0
+def store_pdfs(
+    by: Actor, notice: Notice, forms: dict[str, bytes], head: SignedHead, now: datetime, edition: int = 0
 ) -> None:
     """Store a notice's PDFs, given by format, for checkpoint `head`. Formats already stored are left unchanged."""
     permit(by, "notice.make_sheet", notice.place_id, notice.path)

@@ -14,32 +14,34 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.disclosure.facts import view as facts_view
 from micro_projects.disclosure.log.models import LogEntry, Notice
 from micro_projects.disclosure.notices import page_queries, showing
-from micro_projects.disclosure.notices.page_queries import Posted
+from micro_projects.disclosure.notices.page_queries import NoticePage
 from micro_projects.disclosure.periods import queries as period_queries
 from micro_projects.disclosure.sheets import printing
 from micro_projects.disclosure.sheets.printing import Proof
-from micro_projects.disclosure.sheets.queries import Signed
+from micro_projects.disclosure.sheets.queries import SignedHead
 from micro_projects.web.formatting import day, last_minute, moment
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.pdf.documents import Data, frame
 from micro_projects.web.pdf.render import unprintable
 
 
-def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
+def notice(posted: NoticePage, head: SignedHead, form: str, base_url: str) -> Data:
     """Return the template data for a notice's PDF in the format `form`, with proof under checkpoint `head`."""
     notice_row, place = posted.notice, posted.place
     parts = page_queries.parts(posted.entry)
     facts = page_queries.facts_of(parts)
-    content = _shown(posted.entry, facts)
-    proof = _proof(posted.log.code, posted.entry, head, base_url)
+    content = _build_print_content(posted.entry, facts)
+    proof = _build_proof(posted.log.code, posted.entry, head, base_url)
     has_period = notice_row.ends_at is not None
     return frame(showing.title(notice_row), place.name, notice_row.code) | dict(
         paper=form,
         lead=showing.sentence(posted.entry),
-        note=_notes(notice_row),
+        note=_build_deadline_notes(notice_row),
         **content,
-        period=_period(notice_row) if has_period else None,
-        object=printing.ways(base_url, notice_row.code, place, cycles.by_id(notice_row.cycle_id).pack)
+        period=_build_period_data(notice_row) if has_period else None,
+        object=printing.objection_instructions(
+            base_url, notice_row.code, place, cycles.by_id(notice_row.cycle_id).pack
+        )
         if has_period
         else None,
         contact=printing.contact(base_url, notice_row.code, place),
@@ -51,26 +53,30 @@ def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
                 ground=pack_table.notice_ground(cycles.by_id(notice_row.cycle_id).pack, notice_row.kind),
             )
         ),
-        issuer=_office(place),
+        issuer=_get_issuer_name(place),
         issued_on=day(notice_row.posted_at).rpartition(" ")[0],
         qr=printing.qr(proof),
         evidence=printing.evidence(proof, notice_row.code),
     )
 
 
-def lacking(posted: Posted) -> list[str]:
+def find_unprintable_chars(posted: NoticePage) -> list[str]:
     """Return the characters in a notice that the PDF fonts lack, which must be written in by hand."""
     facts = page_queries.facts_of(page_queries.parts(posted.entry))
     with force_chinese():
-        content = [showing.title(posted.notice), showing.sentence(posted.entry), _shown(posted.entry, facts)]
+        content = [
+            showing.title(posted.notice),
+            showing.sentence(posted.entry),
+            _build_print_content(posted.entry, facts),
+        ]
     return unprintable(content)
 
 
-def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
+def disclosure(leaf: page_queries.EntryPage, head: SignedHead, base_url: str) -> Data:
     """Return the template data for a log entry's PDF, with proof under checkpoint `head`."""
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
-    proof = _proof(leaf.log.code, leaf.entry, head, base_url)
+    proof = _build_proof(leaf.log.code, leaf.entry, head, base_url)
     title = str(
         _("%(kind)s（公开日志第 %(n)s 条）", kind=showing.kind_name(leaf.entry.kind), n=leaf.entry.index)
     )
@@ -80,23 +86,27 @@ def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
         lead=showing.sentence(leaf.entry),
         note=str(_("公开时间：%(at)s。", at=moment(leaf.entry.issued_at))),
         answer=answer.body.decode() if answer is not None and answer.body is not None else "",
-        **_shown(leaf.entry, facts, in_full=True),
+        **_build_print_content(leaf.entry, facts, in_full=True),
         qr=printing.qr(proof),
         evidence=printing.evidence(proof),
     )
 
 
-def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, in_full: bool = False) -> Data:
+def _build_print_content(entry: LogEntry, facts: dict[str, Any] | None, *, in_full: bool = False) -> Data:
     """Return an entry's facts as print data: the cycle rules, plus a summary table or else all the facts.
 
     `in_full` includes all facts and hashes even if there is a summary.
     """
     if facts is None:
         return {"tables": [], "block": None, "more": str(_("这部分内容已依法遮盖。"))}
-    ruleset = showing.pack_shown(facts)
+    ruleset = showing.format_ruleset(facts)
     overview = facts_view.overview(facts)
     content = showing.content(entry.kind, facts)
-    tables = printing.packs(ruleset.parts, ruleset.before.year if ruleset.before else None) if ruleset else []
+    tables = (
+        printing.ruleset_tables(ruleset.parts, ruleset.before.year if ruleset.before else None)
+        if ruleset
+        else []
+    )
     tables += [printing.table(overview)] if overview else []
     brief = overview is not None and not in_full
     return {
@@ -106,7 +116,7 @@ def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, in_full: bool = Fal
     }
 
 
-def _notes(notice_row: Notice) -> str:
+def _build_deadline_notes(notice_row: Notice) -> str:
     """Return the printed notes saying that a notice was extended or that its deadline is provisional."""
     extensions = period_queries.of_notice(notice_row.id)
     notes = []
@@ -122,7 +132,7 @@ def _notes(notice_row: Notice) -> str:
     return "".join(notes)
 
 
-def _office(place: Place) -> str:
+def _get_issuer_name(place: Place) -> str:
     """Return the name of the area's issuing body, for the seal line."""
     if place.level == "community":
         return str(_("%(place)s居民委员会（盖章）", place=place.name))
@@ -131,7 +141,7 @@ def _office(place: Place) -> str:
     return str(_("%(place)s（盖章）", place=place.name))
 
 
-def _period(notice_row: Notice) -> Data:
+def _build_period_data(notice_row: Notice) -> Data:
     """Return the print data for a notice's deadline, its length and its legal basis."""
     assert notice_row.ends_at is not None
     ruleset = cycles.by_id(notice_row.cycle_id).pack
@@ -150,7 +160,7 @@ def _period(notice_row: Notice) -> Data:
     }
 
 
-def _proof(log: str, entry: LogEntry, head: Signed, base_url: str) -> Proof:
+def _build_proof(log: str, entry: LogEntry, head: SignedHead, base_url: str) -> Proof:
     """Return the verification data to print for a log entry under checkpoint `head`."""
     return Proof(
         base_url=base_url,

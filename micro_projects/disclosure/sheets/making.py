@@ -17,11 +17,11 @@ from micro_projects.disclosure.sheets import actions as sheet_actions
 from micro_projects.disclosure.sheets import data as sheet_data
 from micro_projects.disclosure.sheets import queries as sheet_queries
 from micro_projects.disclosure.sheets.models import FORMS
-from micro_projects.disclosure.sheets.queries import Signed
+from micro_projects.disclosure.sheets.queries import SignedHead
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.web.context import now
-from micro_projects.web.pdf.render import on_one_side, typeset
+from micro_projects.web.pdf.render import typeset, typeset_on_one_page
 from micro_projects.web.transactions import begin_write
 
 log = logging.getLogger(__name__)
@@ -57,7 +57,7 @@ def make_due(app: Flask) -> int:
         due = [(row[0], row[1]) for row in missing if row[2] and row[0] not in progress.failed]
         generated = 0
         for notice_id, code in due[:MOST]:
-            if _made(code):
+            if _generate_pdfs(code):
                 generated += 1
             else:
                 progress.failed.add(notice_id)
@@ -66,18 +66,18 @@ def make_due(app: Flask) -> int:
         return generated
 
 
-def _made(code: str) -> bool:
+def _generate_pdfs(code: str) -> bool:
     """Generate and store one notice's PDFs; on any error, log it and return False so that other notices proceed."""
     try:
         edition = sheet_queries.edition(
             queries.notice(code).id
         )  # read first, so that a concurrent extension triggers another edition
-        notice_page = page_queries.posted(code)
+        notice_page = page_queries.load_notice_page(code)
         head = sheet_queries.newest_head(notice_page.notice.log_id, notice_page.notice.log_index)
         pdfs = {form: typeset_notice(notice_page, head, form) for form in FORMS}
         db.session.rollback()
         with begin_write() as at:
-            sheet_actions.keep(CLOCK_ACTOR, notice_page.notice, pdfs, head, at, edition)
+            sheet_actions.store_pdfs(CLOCK_ACTOR, notice_page.notice, pdfs, head, at, edition)
     except Exception:
         log.exception("no sheet of %s", code)
         db.session.rollback()
@@ -85,11 +85,11 @@ def _made(code: str) -> bool:
     return True
 
 
-def typeset_notice(posted: page_queries.Posted, head: Signed, form: str) -> bytes:
+def typeset_notice(posted: page_queries.NoticePage, head: SignedHead, form: str) -> bytes:
     """Typeset a notice's PDF in the format `form`, fitted to one page unless it is large print."""
     base_url: str = current_app.extensions["settings"].base_url
     data = sheet_data.notice(posted, head, form, base_url)
-    made = typeset if form == "large" else on_one_side
+    made = typeset if form == "large" else typeset_on_one_page
     pdf = made("notice", data, dated=posted.notice.posted_at)
     rewrite: Callable[[bytes], bytes] | None = current_app.config.get(
         "REWRITE_NOTICE_PDF"

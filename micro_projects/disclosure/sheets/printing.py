@@ -8,11 +8,11 @@ from typing import Any
 
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import Pack
-from micro_projects.cycles.pack_table import DEFAULT, PackLine, PackPart
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.cycles.pack_table import DEFAULT, RuleRow, RuleSection
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.disclosure.facts.values import FormattedFact
-from micro_projects.disclosure.facts.view import Block, Table
+from micro_projects.disclosure.facts.view import FactBlock, Table
 from micro_projects.kernel.hostnames import readable
 from micro_projects.web.pdf.documents import Data, listing
 from micro_projects.web.pdf.render import draw_qr_code
@@ -51,10 +51,10 @@ class Proof:
         )
 
 
-_USUAL = Pack()
+_DEFAULT_RULESET = Ruleset()
 
 
-def grouped(digest: str) -> str:
+def group_hex_digits(digest: str) -> str:
     """Split a hex digest into groups of eight for comparison by eye."""
     return " ".join(digest[n : n + 8] for n in range(0, len(digest), 8))
 
@@ -80,14 +80,14 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
     lines = [(_("公示编号"), code)] if code else []
     lines += [
         (_("公开日志"), _("%(log)s 第 %(n)s 条", log=proof.log, n=proof.index)),
-        (_("内容校验值"), grouped(proof.content.hex())),
+        (_("内容校验值"), group_hex_digits(proof.content.hex())),
     ]
     if proof.key:
         lines += [
             (_("检查点"), _("日志前 %(n)s 条，根值如下", n=proof.size)),
-            (_("日志根值"), grouped(proof.root.hex())),
-            (_("公钥指纹"), grouped(checking.fingerprint(proof.key))),
-            (_("核对页校验值"), grouped(checking.page_hash())),
+            (_("日志根值"), group_hex_digits(proof.root.hex())),
+            (_("公钥指纹"), group_hex_digits(checking.fingerprint(proof.key))),
+            (_("核对页校验值"), group_hex_digits(checking.page_hash())),
         ]
     lines.append((_("核对网址"), proof.short_address))
     return [[str(label), str(value)] for label, value in lines]
@@ -96,7 +96,7 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
 # Published facts
 
 
-def block(shown: Block, *, hashes: bool = True) -> Data:
+def block(shown: FactBlock, *, hashes: bool = True) -> Data:
     """Convert a block of facts to print template data, omitting hash values unless `hashes` is set."""
     lines = [(label, fact) for label, fact in shown.lines if hashes or fact.kind != "hash"]
     return {
@@ -113,43 +113,46 @@ def table(shown: Table, *, hashes: bool = True) -> Data:
     columns = [
         column
         for column in range(len(shown.columns))
-        if hashes or not _hashes(row[column] for row in shown.rows)
+        if hashes or not _has_hash(row[column] for row in shown.rows)
     ]
-    rows = [[_text(row[column]) for column in columns] for row in shown.rows]
+    rows = [[_get_cell_text(row[column]) for column in columns] for row in shown.rows]
     return listing(shown.title, [shown.columns[column] for column in columns], rows)
 
 
-def _hashes(cells: Iterable[FormattedFact | None]) -> bool:
+def _has_hash(cells: Iterable[FormattedFact | None]) -> bool:
     """Return whether any of the cells holds a hash."""
     return any(cell is not None and cell.kind == "hash" for cell in cells)
 
 
-def packs(parts: Sequence[PackPart], before: int | None) -> list[Data]:
+def ruleset_tables(parts: Sequence[RuleSection], before: int | None) -> list[Data]:
     """Return the cycle rules as print tables, one per group. `before` is the year they are compared with."""
     columns = [(_("规则"), "text"), (_("内容（没有注明来源的，是系统默认）"), "text")]
     return [
         listing(
             part.title,
             [("", "text"), ("", "text")] if n else columns,  # headings only once, to save space
-            [[line.label, _with(line, before) + _from(line)] for line in part.lines],
+            [
+                [line.label, _format_rule_value(line, before) + _format_rule_source(line)]
+                for line in part.lines
+            ],
         )
         for n, part in enumerate(parts)
     ]
 
 
-def _from(line: PackLine) -> str:
+def _format_rule_source(line: RuleRow) -> str:
     """Return a rule's source in brackets, or an empty string if it is the default."""
     return "" if line.source == _(DEFAULT) else str(_("（%(source)s）", source=line.source))
 
 
-def _with(line: PackLine, previous_year: int | None) -> str:
+def _format_rule_value(line: RuleRow, previous_year: int | None) -> str:
     """Return a rule's value, followed by its value in the year `previous_year` if the line has one."""
     if not line.before or previous_year is None:
         return line.value
     return str(_("%(now)s（%(year)d年：%(value)s）", now=line.value, year=previous_year, value=line.before))
 
 
-def _text(cell: FormattedFact | None) -> str:
+def _get_cell_text(cell: FormattedFact | None) -> str:
     """Return a cell's text, or an empty string for an empty cell."""
     return cell.text if cell else ""
 
@@ -157,7 +160,7 @@ def _text(cell: FormattedFact | None) -> str:
 # Objection and contact details
 
 
-def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
+def objection_instructions(base_url: str, code: str, place: Any, pack: Ruleset = _DEFAULT_RULESET) -> Data:
     """Return the print data explaining how to object to a notice and when to expect a reply."""
     address = place.address or str(_("社区服务窗口"))
     channels = [

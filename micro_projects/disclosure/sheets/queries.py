@@ -21,7 +21,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.tlog import merkle
 
 
-class Signed(NamedTuple):
+class SignedHead(NamedTuple):
     """A checkpoint's size and root, with the newest key that signed it."""
 
     size: int
@@ -29,7 +29,7 @@ class Signed(NamedTuple):
     key: bytes
 
 
-NEVER_SIGNED = Signed(0, merkle.EMPTY_ROOT, b"")
+NEVER_SIGNED = SignedHead(0, merkle.EMPTY_ROOT, b"")
 """The placeholder for a log that ended without a checkpoint."""
 
 
@@ -73,8 +73,8 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .scalar_subquery()
     )
     # an appeal may restore the content
-    is_blocked = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)
-    ready = ((head > Notice.log_index) | (Notice.log_id < _current())) & ~is_blocked
+    is_blocked = _is_notice_redacted() & exists().where(NoticeSheet.notice_id == Notice.id)
+    ready = ((head > Notice.log_index) | (Notice.log_id < _select_current_log_id())) & ~is_blocked
     query = (
         select(Notice.id, Notice.code, func.coalesce(ready, False))
         .where(Notice.id > after, pdf_count < len(FORMS))
@@ -83,28 +83,28 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
     return [(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
 
 
-def _current() -> ColumnElement[int]:
+def _select_current_log_id() -> ColumnElement[int]:
     """Return a subquery for the current log's id. Earlier logs are never signed again."""
     return select(func.max(Log.id)).scalar_subquery()
 
 
-def newest_head(log_id: int, index: int) -> Signed:
+def newest_head(log_id: int, index: int) -> SignedHead:
     """Return the log's newest checkpoint.
 
     Raises `Refused` if it does not cover `index` and the log is still active.
     """
-    return _head(log_id, index, newest=True)
+    return _find_covering_checkpoint(log_id, index, newest=True)
 
 
-def first_head(log_id: int, index: int) -> Signed:
+def first_head(log_id: int, index: int) -> SignedHead:
     """Return the first checkpoint covering `index`, or the last one of a log that ended without covering it.
 
     Raises `Refused` if the entry is still waiting to be signed.
     """
-    return _head(log_id, index, newest=False)
+    return _find_covering_checkpoint(log_id, index, newest=False)
 
 
-def _head(log_id: int, index: int, *, newest: bool) -> Signed:
+def _find_covering_checkpoint(log_id: int, index: int, *, newest: bool) -> SignedHead:
     """Return the size, root and signing key of the newest or first log checkpoint covering entry `index`.
 
     Raises `Refused` while the entry awaits signing. If the log ended without covering it, return its last
@@ -123,28 +123,31 @@ def _head(log_id: int, index: int, *, newest: bool) -> Signed:
         .limit(1)
     )
     if row := db.session.execute(query).first():
-        return Signed(*row)
+        return SignedHead(*row)
     require(log_queries.has_ended(log_id), NOT_SIGNED_YET)
-    return _head(log_id, 0, newest=True) if index else NEVER_SIGNED
+    return _find_covering_checkpoint(log_id, 0, newest=True) if index else NEVER_SIGNED
 
 
 def forms_made(notice_id: int) -> dict[str, int]:
     """Return the size in bytes of each of a notice's PDFs by format; 0 if it is unavailable due to redaction."""
-    return {row[0]: row[1] for row in db.session.execute(*_select_forms_made(notice_id))}
+    return {row[0]: row[1] for row in db.session.execute(*_select_pdf_sizes(notice_id))}
 
 
 @built_once
-def _select_forms_made(notice_id: int) -> Select[*tuple[Any, ...]]:
+def _select_pdf_sizes(notice_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for (format, size) of a notice's PDFs, oldest edition first."""
     return (
-        select(NoticeSheet.form, case((_withheld(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)))
+        select(
+            NoticeSheet.form,
+            case((_is_notice_redacted(), 0), else_=func.coalesce(func.length(NoticeSheet.pdf), 0)),
+        )
         .join(Notice, Notice.id == NoticeSheet.notice_id)
         .where(NoticeSheet.notice_id == notice_id)
         .order_by(NoticeSheet.edition)  # the newest edition of each format wins
     )
 
 
-def _withheld() -> ColumnElement[bool]:
+def _is_notice_redacted() -> ColumnElement[bool]:
     """Return the SQL condition that a part of a `Notice` is redacted."""
     return (
         exists()
@@ -163,7 +166,7 @@ class Sheet(NamedTuple):
 def sheet(code: str, form: str) -> Sheet | None:
     """Return the newest PDF of the notice `code` in this format, or None if it has not been generated."""
     query = (
-        select(case((_withheld(), None), else_=NoticeSheet.pdf), NoticeSheet.sha256)
+        select(case((_is_notice_redacted(), None), else_=NoticeSheet.pdf), NoticeSheet.sha256)
         .join(Notice, Notice.id == NoticeSheet.notice_id)
         .where(Notice.code == code, NoticeSheet.form == form)
         .order_by(NoticeSheet.edition.desc())

@@ -26,21 +26,21 @@ from micro_projects.web.pdf.render import typeset
 @allow("notice.read")
 def sheet(code: str) -> Any:
     """Serve a notice's A4 PDF for the notice board."""
-    return _sheet(code, "a4", code)
+    return _serve_notice_pdf(code, "a4", code)
 
 
 @bp.get("/notices/<code>/poster.pdf")
 @allow("notice.read")
 def poster(code: str) -> Any:
     """Serve a notice's A3 poster PDF."""
-    return _sheet(code, "a3", f"{code}-A3")
+    return _serve_notice_pdf(code, "a3", f"{code}-A3")
 
 
 @bp.get("/notices/<code>/large.pdf")
 @allow("notice.read")
 def large(code: str) -> Any:
     """Serve a notice's large-print PDF."""
-    return _sheet(code, "large", f"{code}-large")
+    return _serve_notice_pdf(code, "large", f"{code}-large")
 
 
 @bp.get("/notices/<code>/print")
@@ -50,7 +50,7 @@ def sheet_before(code: str) -> Any:
     return redirect(url_for("notices.sheet", code=code), 301)
 
 
-def _sheet(code: str, form: str, name: str) -> Response:
+def _serve_notice_pdf(code: str, form: str, name: str) -> Response:
     """Return a notice's PDF as the download `name`. Raises `Refused` if it is not generated yet or is redacted."""
     row = sheet_queries.sheet(code, form)
     if row is None:
@@ -62,7 +62,7 @@ def _sheet(code: str, form: str, name: str) -> Response:
     settings = current_app.extensions["settings"]
     if settings.demo:
         # The demo's sheets were printed where its snapshot was made; their links must lead to this server.
-        posted = page_queries.posted(code)
+        posted = page_queries.load_notice_page(code)
         if posted.log.origin.partition("/")[0] != urlsplit(settings.base_url).netloc:
             head = sheet_queries.first_head(posted.log.id, posted.entry.index)
             with acquire_slot(), force_chinese():
@@ -74,7 +74,7 @@ def _sheet(code: str, form: str, name: str) -> Response:
 @allow("disclosure.read")
 def disclosure_pdf(log: str, index: int) -> Any:
     """Generate a log entry's PDF. It cites the first checkpoint covering the entry, so the bytes are reproducible."""
-    entry_page = page_queries.leaf(log, index)
+    entry_page = page_queries.load_entry_page(log, index)
     head = sheet_queries.first_head(entry_page.log.id, index)
     with acquire_slot(), force_chinese():
         data = sheet_data.disclosure(entry_page, head, current_app.extensions["settings"].base_url)

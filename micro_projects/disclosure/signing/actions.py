@@ -60,7 +60,7 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
     `make(number)` must store the private key durably and return the public key; a key left by a rollback is reused.
     Raises `Refused` if the log was never signed or a rotation is under way.
     """
-    place = _district()
+    place = _require_district()
     permit(by, "log.rotate", place.id, place.path)
     all_keys = queries.keys(log.id)
     active = [key for key in all_keys if key.until_size is None]
@@ -68,11 +68,13 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
     require(len(active) == 1, refusals.ROTATING)
     number = len(all_keys) + 1
     public = make(number)
-    key = LogKey(log_id=log.id, number=number, public=public, from_size=_size(log), from_at=now)
+    key = LogKey(log_id=log.id, number=number, public=public, from_size=_get_log_size(log), from_at=now)
     db.session.add(key)
     digits = note.fingerprint(public)
     facts = {"log": log.code, "key": number, "key_line": note.Verifier(log.origin, public).line}
-    _tell("log.key_added", build_message(KEY_ADDED, log=log.code, n=number, digits=digits), facts, place, now)
+    _publish_entry(
+        "log.key_added", build_message(KEY_ADDED, log=log.code, n=number, digits=digits), facts, place, now
+    )
     journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, key=number)
     return key
 
@@ -82,37 +84,45 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
 
     Raises `Refused` until the new key has signed a checkpoint and, if there are witnesses, one has cosigned it.
     """
-    place = _district()
+    place = _require_district()
     permit(by, "log.rotate", place.id, place.path)
     active = [key for key in queries.keys(log.id) if key.until_size is None]
     require(len(active) == 2, refusals.NOT_ROTATING)
     old, new = active
     require(queries.signed_size(log.id) > new.from_size, refusals.KEY_NOT_USED)
-    require(not queries.named() or queries.cosigned_size(log.id) > new.from_size, refusals.KEY_NOT_WITNESSED)
-    old.until_size, old.until_at = _size(log), now
+    require(
+        not queries.registered_witnesses() or queries.cosigned_size(log.id) > new.from_size,
+        refusals.KEY_NOT_WITNESSED,
+    )
+    old.until_size, old.until_at = _get_log_size(log), now
     facts = {"log": log.code, "key": old.number, "signed_size": old.until_size}
     message = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
-    _tell("log.key_ended", message, facts, place, now)
+    _publish_entry("log.key_ended", message, facts, place, now)
     journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, ended=old.number)
     return old
 
 
 def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
     """Register, publish and return a witness from its key line. Raises `Refused` if invalid or already registered."""
-    place = _district()
+    place = _require_district()
     permit(by, "log.witness", place.id, place.path)
     try:
         key = cosignature.parse_key(line)
     except note.BadNote as error:
         raise Refused(refusals.BAD_WITNESS, why=str(error)) from None
     require(
-        all(key.name != existing.name and key.public != existing.public for existing in queries.named()),
+        all(
+            key.name != existing.name and key.public != existing.public
+            for existing in queries.registered_witnesses()
+        ),
         refusals.WITNESS_KNOWN,
     )
     witness = LogWitness(name=key.name, title=title, public=key.public, named_at=now)
     db.session.add(witness)
     facts = {"witness": key.name, "title": title, "key_line": key.line}
-    _tell("log.witness_named", build_message(WITNESS_NAMED, title=title, name=key.name), facts, place, now)
+    _publish_entry(
+        "log.witness_named", build_message(WITNESS_NAMED, title=title, name=key.name), facts, place, now
+    )
     journal.write_audit_entry(by, "log.witness", None, now, witness=key.name)
     return witness
 
@@ -161,14 +171,14 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """Create and return a successor to `log`, whose first entry records what was signed and what is lost.
 
     That entry lists the old log's unsigned leaves so that they can still be proven. The current state follows
-    (`standing.begin`), so that the new log can be verified on its own. `why` is a key of `BEGUN`; `last` is the old
+    (`standing.publish_opening_entries`), so that the new log can be verified on its own. `why` is a key of `BEGUN`; `last` is the old
     log's last checkpoint, if any.
     """
-    place = _district()
+    place = _require_district()
     permit(by, "log.succeed", place.id, place.path)
-    current_size, signed_size = _size(log), last.size if last else 0
+    current_size, signed_size = _get_log_size(log), last.size if last else 0
     end_alarms(by, log.id, now)
-    successor = begin_log(_next_code(log), host, now)
+    successor = begin_log(_choose_successor_code(log), host, now)
     lost = why == "restored" and signed_size > current_size
     stored_signed_size = queries.signed_size(
         log.id
@@ -197,7 +207,7 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     disclose(
         "log.begun", message, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned
     )
-    standing.begin(place, now)
+    standing.publish_opening_entries(place, now)
     journal.write_audit_entry(by, "log.succeed", None, now, log=successor.code, predecessor=log.code, why=why)
     return successor
 
@@ -229,11 +239,11 @@ def end_alarms(by: Actor, log_id: int, now: datetime) -> None:
 
 def _permit_signer(by: Actor) -> None:
     """Raise `Refused` unless the actor has the `log.sign` permission."""
-    place = _district()
+    place = _require_district()
     permit(by, "log.sign", place.id, place.path)
 
 
-def _next_code(log: Log) -> str:
+def _choose_successor_code(log: Log) -> str:
     """Return the code for a successor log: `QH` is followed by `QH-2`, then `QH-3`."""
     codes = set(db.session.scalars(select(Log.code)))
     stem = require_found(db.session.scalar(select(Log.code).order_by(Log.id).limit(1)), refusals.NO_LOG_YET)
@@ -243,17 +253,19 @@ def _next_code(log: Log) -> str:
     return f"{stem}-{number}"
 
 
-def _size(log: Log) -> int:
+def _get_log_size(log: Log) -> int:
     """Return a log's current size from the database."""
     return db.session.scalar(select(Log.size).where(Log.id == log.id)) or 0
 
 
-def _district() -> Place:
+def _require_district() -> Place:
     """Return the top-level area. Raises `Refused` before initial setup."""
     query = select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     return require_found(db.session.scalar(query), refusals.NO_LOG_YET)
 
 
-def _tell(kind: str, message: Sentence, facts: Mapping[str, Any], place: Place, now: datetime) -> None:
+def _publish_entry(
+    kind: str, message: Sentence, facts: Mapping[str, Any], place: Place, now: datetime
+) -> None:
     """Publish a log entry of `kind` for an area, with no subject."""
     disclose(kind, message, place_id=place.id, path=place.path, at=now, facts=facts)

@@ -22,7 +22,7 @@ NO_ANSWER = Refusal(
 )
 
 
-def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
+def request_cosignature(code: str, address: str, client: httpx.Client | None = None) -> int:
     """Send a log's newest checkpoint to the witness at `address`; store its cosignatures and return how many are
     new.
 
@@ -34,7 +34,7 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
     cosigned_size = log_queries.cosigned_size(head.log_id)
     url = address.rstrip("/") + "/add-checkpoint"
     with client or httpx.Client(timeout=SECONDS, follow_redirects=False) as http:
-        response = _send(http, url, head, cosigned_size)
+        response = _post_checkpoint(http, url, head, cosigned_size)
         if response.status_code == 409:  # the witness last saw a different size
             witness_size = response.text.strip()
             require(
@@ -45,13 +45,13 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
                 NO_ANSWER,
                 why=f"409 {witness_size[:80]}",
             )
-            response = _send(http, url, head, int(witness_size))
+            response = _post_checkpoint(http, url, head, int(witness_size))
     require(response.status_code == 200, NO_ANSWER, why=f"{response.status_code} {response.text[:200]}")
     with begin_write() as now:
         return log_actions.cosign(head, text, response.text.removesuffix("\n").split("\n"), now, real_now())
 
 
-def _send(http: httpx.Client, url: str, head: LogCheckpoint, old_size: int) -> httpx.Response:
+def _post_checkpoint(http: httpx.Client, url: str, head: LogCheckpoint, old_size: int) -> httpx.Response:
     """POST a checkpoint and its consistency proof from size `old_size` to a witness.
 
     Raises `Refused` on a network error.

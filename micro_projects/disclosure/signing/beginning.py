@@ -13,33 +13,33 @@ from sqlalchemy import select
 
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys as log_keys
-from micro_projects.disclosure.signing.queries import Head
+from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
 from micro_projects.kernel.tlog import note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 
 
-def why_not(head: Head, folder: Path) -> str:
+def find_refusal_reason(head: LogStatus, folder: Path) -> str:
     """Return why the signer must not sign the new log `head`, given the checkpoints saved in `folder`.
 
     Return an empty string if it continues them or none are saved.
     """
-    signed_codes = [code for code in log_keys.remembered(folder) if code != head.code]
+    signed_codes = [code for code in log_keys.list_checkpointed_logs(folder) if code != head.code]
     if not signed_codes:
         return ""
     predecessor = db.session.scalar(select(Log.code).where(Log.id < head.id).order_by(Log.id.desc()).limit(1))
     if predecessor is None:
         return f"{head.code} stands alone, and {', '.join(signed_codes)} was signed from here"
-    facts = _begun(head.id)
+    facts = _load_opening_facts(head.id)
     if facts.get("predecessor") != predecessor:
         return f"{head.code} does not begin by naming {predecessor}"
-    last = _last(folder, predecessor)
+    last = _read_saved_checkpoint(folder, predecessor)
     if last and (facts.get("signed_size"), facts.get("signed_root")) != (last.size, last.root.hex()):
         return f"{head.code} names another head of {predecessor} than was signed from here"
     return ""
 
 
-def _begun(log_id: int) -> dict[str, Any]:
+def _load_opening_facts(log_id: int) -> dict[str, Any]:
     """Return the facts of a log's opening `log.begun` entry, or an empty dict if it has none."""
     entry, part = db.session.get(LogEntry, (log_id, 0)), db.session.get(ContentPart, (log_id, 0, "facts"))
     if entry is None or entry.kind != "log.begun" or part is None or part.body is None:
@@ -48,9 +48,9 @@ def _begun(log_id: int) -> dict[str, Any]:
     return facts
 
 
-def _last(folder: Path, code: str) -> Checkpoint | None:
+def _read_saved_checkpoint(folder: Path, code: str) -> Checkpoint | None:
     """Return the signer's saved checkpoint for a log, or None if it is missing or unreadable."""
     try:
-        return parse(note.split(log_keys.kept(folder, code) or "")[0])
+        return parse(note.split(log_keys.read_checkpoint(folder, code) or "")[0])
     except note.BadNote:
         return None

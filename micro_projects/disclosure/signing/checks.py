@@ -11,7 +11,7 @@ from typing import Any
 from flask import current_app
 from sqlalchemy import func, select
 
-from micro_projects.db.transactions import read_one_moment
+from micro_projects.db.transactions import begin_snapshot
 from micro_projects.disclosure.log.models import ContentPart, Log, LogEntry
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
@@ -28,14 +28,14 @@ SIGNED = "10 signed"
 
 def heads() -> Iterator[Finding]:
     """Yield a finding for each checkpoint with a wrong root, body or signature."""
-    for log in _logs():
-        roots = dict(_roots(log))
+    for log in _list_logs():
+        roots = dict(_recompute_roots(log))
         all_keys = log_queries.keys(log.id)
         for head in log_queries.checkpoints(log.id):
             where = f"log {log.code} at {head.size}"
             if roots.get(head.size) != head.root:
                 yield Finding(SIGNED, f"{where}: the entries make another root than was signed")
-            keys = log_queries.verifiers(log.origin, log_queries.signing(all_keys, head.size))
+            keys = log_queries.verifiers(log.origin, log_queries.keys_valid_at(all_keys, head.size))
             try:
                 opened = note.open_note(head.note, keys)
                 signed = len(opened.verified) == len(keys)
@@ -45,7 +45,7 @@ def heads() -> Iterator[Finding]:
                 yield Finding(SIGNED, f"{where}: {error}")
 
 
-def _roots(log: Log) -> Iterator[tuple[int, bytes]]:
+def _recompute_roots(log: Log) -> Iterator[tuple[int, bytes]]:
     """Yield (size, root) at each checkpoint size, recomputed from the entries in one pass."""
     sizes = iter(
         db.session.scalars(
@@ -68,7 +68,8 @@ def _roots(log: Log) -> Iterator[tuple[int, bytes]]:
 def cosignatures() -> Iterator[Finding]:
     """Yield a finding for each stored cosignature that does not match its witness, checkpoint or time."""
     witnesses = {
-        witness.id: cosignature.Verifier(witness.name, witness.public) for witness in log_queries.named()
+        witness.id: cosignature.Verifier(witness.name, witness.public)
+        for witness in log_queries.registered_witnesses()
     }
     query = select(LogCosignature, LogCheckpoint.note).join(
         LogCheckpoint,
@@ -99,53 +100,56 @@ def signer() -> Iterator[Finding]:
             SIGNED, f"log {head.code}: {head.size - head.signed} entries wait to be signed since {since}"
         )
     if current_app.extensions["settings"].signer:
-        yield from _memory(head, current_app.extensions["settings"].keys)
+        yield from _check_key_folder(head, current_app.extensions["settings"].keys)
 
 
-def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
+def _check_key_folder(head: log_queries.LogStatus, folder: Path) -> Iterator[Finding]:
     """Yield integrity findings if the log signer's key directory is readable by others, lacks an active key, or has
     saved checkpoints that disagree with the database.
     """
     if line := log_keys.exposed(folder):
         yield Finding(SIGNED, line)
-    codes = {log.code for log in _logs()}
-    for code in log_keys.remembered(folder):
+    codes = {log.code for log in _list_logs()}
+    for code in log_keys.list_checkpointed_logs(folder):
         if code not in codes:
             yield Finding(SIGNED, f"the signer remembers log {code}, which the database does not have")
     if not head.signed:
         return
-    if not _is_remembered(head, folder) and not _was_being_signed(head, folder):
+    if not _is_saved_checkpoint_current(head, folder) and not _was_being_signed(head, folder):
         yield Finding(
             SIGNED, f"log {head.code}: the signer does not remember the head signed at {head.signed}"
         )
     available_keys = {signer.verifier.public for signer in log_keys.signers(folder, head.code)}
-    for key in log_queries.signing(log_queries.keys(head.id), head.size + 1):
+    for key in log_queries.keys_valid_at(log_queries.keys(head.id), head.size + 1):
         if key.public not in available_keys:
             yield Finding(SIGNED, f"log {head.code}: private key {key.number} is not in {folder}")
 
 
-def _is_remembered(head: log_queries.Head, folder: Path) -> bool:
+def _is_saved_checkpoint_current(head: log_queries.LogStatus, folder: Path) -> bool:
     """Return whether the signer's saved checkpoint equals the newest one in the database."""
-    return log_keys.kept(folder, head.code) == db.session.get_one(LogCheckpoint, (head.id, head.signed)).note
+    return (
+        log_keys.read_checkpoint(folder, head.code)
+        == db.session.get_one(LogCheckpoint, (head.id, head.signed)).note
+    )
 
 
-def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
+def _was_being_signed(head: log_queries.LogStatus, folder: Path) -> bool:
     """Return whether the saved checkpoint is ahead of `head` only because the signer is working concurrently.
 
     State is read in the order the signer writes it and without waiting for its lock, as it may be stalled.
     """
-    last = signing.memory(head, folder)
+    last = signing.saved_checkpoint(head, folder)
     if last is None or last.size <= head.signed:
         return False
     at_work = log_keys.is_taken(folder)
-    read_one_moment()
+    begin_snapshot()
     later = log_queries.head() or head
-    return (at_work or later.signed >= last.size) and signing.lost(later, last) is None
+    return (at_work or later.signed >= last.size) and signing.diagnose_divergence(later, last) is None
 
 
 def succession() -> Iterator[Finding]:
     """Yield a finding if a log grew after being succeeded, or its successor does not open by citing it."""
-    logs = _logs()
+    logs = _list_logs()
     for predecessor, log in pairwise(logs):
         last = db.session.scalar(
             select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == predecessor.id)
@@ -164,7 +168,7 @@ def succession() -> Iterator[Finding]:
             yield Finding(SIGNED, f"log {log.code} names another log, or less than was signed of it")
 
 
-def _logs() -> list[Log]:
+def _list_logs() -> list[Log]:
     """Return all logs, oldest first."""
     return list(db.session.scalars(select(Log).order_by(Log.id)))
 

@@ -29,15 +29,18 @@ def within(log: Log, size: int) -> list[dict[str, Any]]:
             {
                 "checkpoint": head.note,
                 "keys": [
-                    key.line for key in queries.verifiers(log.origin, queries.signing(all_keys, head.size))
+                    key.line
+                    for key in queries.verifiers(log.origin, queries.keys_valid_at(all_keys, head.size))
                 ],
-                "disclosure": json.loads(machine_form.form(log.code, entry, page_queries.parts(entry))),
+                "disclosure": json.loads(
+                    machine_form.serialise_entry(log.code, entry, page_queries.parts(entry))
+                ),
                 "proof": [node.hex() for node in proof],
             }
         )
     return proofs
 
 
-def written(handovers: Sequence[dict[str, Any]]) -> bytes:
+def serialise(handovers: Sequence[dict[str, Any]]) -> bytes:
     """Serialise key rotation proofs as JSON, as served by the API and stored in evidence bundles."""
     return json.dumps({"handovers": handovers}, ensure_ascii=False, separators=(",", ":")).encode()

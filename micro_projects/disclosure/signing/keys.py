@@ -54,7 +54,7 @@ def files(folder: Path) -> list[Path]:
 
 
 @contextmanager
-def alone(folder: Path) -> Iterator[None]:
+def lock_folder(folder: Path) -> Iterator[None]:
     """Hold an exclusive lock on the key directory, so that no other process signs or changes keys."""
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
     with os.fdopen(os.open(folder / _LOCK, os.O_RDWR | os.O_CREAT, 0o600)) as lock_file:
@@ -81,14 +81,16 @@ def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
     if existing is not None and existing.name == name:
         return existing
     signer = note.Signer(name, os.urandom(note.KEY_BYTES))
-    atomic_file.write_atomically(_key(folder, code, number), f"{signer.secret_line}\n".encode())
+    atomic_file.write_atomically(_get_key_path(folder, code, number), f"{signer.secret_line}\n".encode())
     return signer
 
 
 def read(folder: Path, code: str, number: int) -> note.Signer | None:
     """Return a log's private key `number`, or None if it is missing, unreadable or invalid."""
     try:
-        return note.parse_secret(_key(folder, code, number).read_text(encoding="utf-8").removesuffix("\n"))
+        return note.parse_secret(
+            _get_key_path(folder, code, number).read_text(encoding="utf-8").removesuffix("\n")
+        )
     except (FileNotFoundError, PermissionError, ValueError):
         return None
 
@@ -106,7 +108,7 @@ def signers(folder: Path, code: str) -> list[note.Signer]:
 
 def destroy(folder: Path, code: str, number: int) -> None:
     """Overwrite and delete a retired private key."""
-    path = _key(folder, code, number)
+    path = _get_key_path(folder, code, number)
     if path.exists():
         with path.open("r+b") as file:
             file.write(os.urandom(path.stat().st_size))
@@ -115,26 +117,26 @@ def destroy(folder: Path, code: str, number: int) -> None:
         path.unlink()
 
 
-def keep(folder: Path, code: str, signed: str) -> None:
+def save_checkpoint(folder: Path, code: str, signed: str) -> None:
     """Durably save `signed` as the log's last signed checkpoint."""
-    atomic_file.write_atomically(_kept(folder, code), signed.encode())
+    atomic_file.write_atomically(_get_checkpoint_path(folder, code), signed.encode())
 
 
-def kept(folder: Path, code: str) -> str | None:
+def read_checkpoint(folder: Path, code: str) -> str | None:
     """Return the text of the log's last saved checkpoint, or None if it is missing or unreadable."""
     try:
-        return _kept(folder, code).read_text("utf-8", "replace")
+        return _get_checkpoint_path(folder, code).read_text("utf-8", "replace")
     except (FileNotFoundError, PermissionError):
         return None
 
 
 def forget(folder: Path, code: str) -> None:
     """Rename a log's stale saved checkpoint to `*.old`, so that it counts as lost."""
-    path = _kept(folder, code)
+    path = _get_checkpoint_path(folder, code)
     path.replace(path.with_name(f"{path.name}.old"))
 
 
-def remembered(folder: Path) -> list[str]:
+def list_checkpointed_logs(folder: Path) -> list[str]:
     """Return the codes of the logs that have a saved checkpoint in the directory."""
     names = (path.name for path in files(folder))
     return [
@@ -155,17 +157,17 @@ def set_aside(folder: Path) -> None:
         path.rename(aside / path.name)
 
 
-def _key(folder: Path, code: str, number: int) -> Path:
+def _get_key_path(folder: Path, code: str, number: int) -> Path:
     """Return the path of a log's private key file `number`."""
-    return _named(folder, f"log-{code}-{number}.key")
+    return _get_validated_path(folder, f"log-{code}-{number}.key")
 
 
-def _kept(folder: Path, code: str) -> Path:
+def _get_checkpoint_path(folder: Path, code: str) -> Path:
     """Return the path of a log's saved checkpoint file."""
-    return _named(folder, f"log-{code}.checkpoint")
+    return _get_validated_path(folder, f"log-{code}.checkpoint")
 
 
-def _named(folder: Path, name: str) -> Path:
+def _get_validated_path(folder: Path, name: str) -> Path:
     """Return the path of `name` in the key directory. Raises `ValueError` unless it is a key or checkpoint name."""
     if not _NAME.fullmatch(name):
         raise ValueError(f"{name} is no name of a key")

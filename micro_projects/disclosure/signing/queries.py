@@ -32,7 +32,7 @@ MOST_SHOWN = 20
 """The maximum number of unsigned entries listed on a log's page."""
 
 
-class Head(NamedTuple):
+class LogStatus(NamedTuple):
     """The current log's status: its size, signed size and any alarm."""
 
     id: int
@@ -44,14 +44,14 @@ class Head(NamedTuple):
     """The id of the open alarm, if any."""
 
 
-def head() -> Head | None:
+def head() -> LogStatus | None:
     """Return the current log's size and signing status in one query, or None if there is no log."""
-    row = db.session.execute(*_head()).first()
-    return Head(*row) if row else None
+    row = db.session.execute(*_select_log_status()).first()
+    return LogStatus(*row) if row else None
 
 
 @built_once
-def _head() -> Select[Any]:
+def _select_log_status() -> Select[Any]:
     """Build the query for the current log's id, code, origin, size, signed size and open signing alarm id."""
     signed = select(func.max(LogCheckpoint.size)).where(LogCheckpoint.log_id == Log.id).scalar_subquery()
     alarm = (
@@ -63,7 +63,7 @@ def _head() -> Select[Any]:
     return query.order_by(Log.id.desc()).limit(1)
 
 
-def waiting_since(head: Head) -> datetime | None:
+def waiting_since(head: LogStatus) -> datetime | None:
     """Return when the oldest unsigned entry was published, or None if all are signed."""
     query = select(LogEntry.issued_at).where(LogEntry.log_id == head.id, LogEntry.index == head.signed)
     return db.session.scalar(query) if head.size > head.signed else None
@@ -78,7 +78,7 @@ def signing_failed(now: datetime) -> bool:
     return newest.alarm is not None or (since is not None and now - since > PATIENCE)
 
 
-class Signed(NamedTuple):
+class SignedLog(NamedTuple):
     """A log with its newest checkpoint, which is None until it is first signed."""
 
     log: Log
@@ -90,19 +90,24 @@ class Signed(NamedTuple):
         return self.checkpoint.size if self.checkpoint else 0
 
 
-def signed(code: str) -> Signed:
+def signed(code: str) -> SignedLog:
     """Return the log `code` with its newest checkpoint. Raises `Refused` (404) if there is no such log."""
-    row = require_found(db.session.execute(_newest().where(Log.code == code)).first(), NO_LOG)
-    return Signed(row[0], row[1])
+    row = require_found(
+        db.session.execute(_select_logs_with_checkpoint().where(Log.code == code)).first(), NO_LOG
+    )
+    return SignedLog(row[0], row[1])
 
 
-def all_signed() -> Sequence[Signed]:
+def all_signed() -> Sequence[SignedLog]:
     """Return every log with its newest checkpoint, oldest first."""
-    return [Signed(row[0], row[1]) for row in db.session.execute(_newest().order_by(Log.id))]
+    return [
+        SignedLog(row[0], row[1])
+        for row in db.session.execute(_select_logs_with_checkpoint().order_by(Log.id))
+    ]
 
 
 @cache
-def _newest() -> Select[Log, LogCheckpoint]:
+def _select_logs_with_checkpoint() -> Select[Log, LogCheckpoint]:
     """Return a query for each log joined to its newest checkpoint, if any."""
     any_checkpoint = aliased(LogCheckpoint)
     newest = select(func.max(any_checkpoint.size)).where(any_checkpoint.log_id == Log.id).scalar_subquery()
@@ -110,7 +115,7 @@ def _newest() -> Select[Log, LogCheckpoint]:
     return select(Log, LogCheckpoint).outerjoin(LogCheckpoint, is_newest)
 
 
-def waiting(row: Signed) -> Sequence[LogEntry]:
+def unsigned_entries(row: SignedLog) -> Sequence[LogEntry]:
     """Return the newest 20 of a log's entries that no checkpoint covers yet."""
     if row.log.size == row.size:
         return []
@@ -140,7 +145,7 @@ def has_ended(log_id: int) -> bool:
     return db.session.scalar(select(Log.id).where(Log.id > log_id).limit(1)) is not None
 
 
-def last_signed(head: Head) -> Checkpoint | None:
+def last_signed(head: LogStatus) -> Checkpoint | None:
     """Return the log's newest checkpoint in the database, or None if it was never signed."""
     if not head.signed:
         return None
@@ -177,7 +182,7 @@ def keys(log_id: int) -> Sequence[LogKey]:
     return db.session.scalars(query.order_by(LogKey.number)).all()
 
 
-def signing(every: Sequence[LogKey], size: int) -> list[LogKey]:
+def keys_valid_at(every: Sequence[LogKey], size: int) -> list[LogKey]:
     """Return those of a log's keys that sign a checkpoint of this size."""
     return [
         key for key in every if key.from_size < size and (key.until_size is None or size <= key.until_size)
@@ -189,20 +194,20 @@ def verifiers(origin: str, every: Sequence[LogKey]) -> list[note.Verifier]:
     return [note.Verifier(origin, key.public) for key in every]
 
 
-class Seen(NamedTuple):
+class WitnessStatus(NamedTuple):
     """A registered witness and its latest cosignature, if any."""
 
     witness: LogWitness
     cosignature: LogCosignature | None
 
 
-def witnesses(log_id: int) -> Sequence[Seen]:
+def witnesses(log_id: int) -> Sequence[WitnessStatus]:
     """Return every registered witness with its latest cosignature on a log, in one query."""
-    return [Seen(row[0], row[1]) for row in db.session.execute(*_witnesses(log_id))]
+    return [WitnessStatus(row[0], row[1]) for row in db.session.execute(*_select_witness_statuses(log_id))]
 
 
 @built_once
-def _witnesses(log_id: int) -> Executable:
+def _select_witness_statuses(log_id: int) -> Executable:
     """Build the query for each witness with its latest cosignature on a log."""
     rank = func.row_number().over(
         partition_by=LogCosignature.witness_id,
@@ -229,14 +234,14 @@ def _witnesses(log_id: int) -> Executable:
     )
 
 
-def named() -> Sequence[LogWitness]:
+def registered_witnesses() -> Sequence[LogWitness]:
     """Return all registered witnesses."""
     return db.session.scalars(select(LogWitness).order_by(LogWitness.id)).all()
 
 
 def witness_keys() -> dict[cosignature.Verifier, LogWitness]:
     """Return the registered witnesses, keyed by their cosignature verifiers."""
-    return {cosignature.Verifier(witness.name, witness.public): witness for witness in named()}
+    return {cosignature.Verifier(witness.name, witness.public): witness for witness in registered_witnesses()}
 
 
 def cosignatures(log_id: int, size: int) -> Sequence[LogCosignature]:
@@ -263,7 +268,7 @@ def tile(log_id: int, wanted: tiles.Tile) -> bytes:
     """Return the bytes of a hash tile or entry bundle, in one query. It must lie within the signed size."""
     level, nodes = wanted.nodes()
     if wanted.is_bundle:
-        return tiles.bundle(db.session.scalars(_entries(log_id, nodes.start, nodes.stop)))
+        return tiles.bundle(db.session.scalars(_select_entry_bytes(log_id, nodes.start, nodes.stop)))
     query = select(LogNode.hash).where(
         LogNode.log_id == log_id,
         LogNode.level == level,
@@ -281,11 +286,11 @@ def leaves(log_id: int, start: int) -> bytes:
 
 def entry_bytes(log_id: int, start: int, end: int) -> Iterator[bytes]:
     """Yield the canonical bytes of a log's entries from `start` up to but excluding `end`."""
-    query = _entries(log_id, start, end).execution_options(yield_per=2000)
+    query = _select_entry_bytes(log_id, start, end).execution_options(yield_per=2000)
     yield from db.session.scalars(query)
 
 
-def _entries(log_id: int, start: int, end: int) -> Select[bytes]:
+def _select_entry_bytes(log_id: int, start: int, end: int) -> Select[bytes]:
     """Return a query for the canonical bytes of a log's entries from `start` up to but excluding `end`."""
     within: ColumnElement[bool] = and_(LogEntry.index >= start, LogEntry.index < end)
     return select(LogEntry.entry).where(LogEntry.log_id == log_id, within).order_by(LogEntry.index)

@@ -14,14 +14,14 @@ from typing import NamedTuple
 
 from flask import Flask
 
-from micro_projects.db.advisory_locks import SIGNER, turn
+from micro_projects.db.advisory_locks import SIGNER, hold_lock
 from micro_projects.disclosure.notices import page_queries
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.disclosure.signing import beginning as log_beginning
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.models import LogKey
-from micro_projects.disclosure.signing.queries import Head
+from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
@@ -44,7 +44,7 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
         self.what, self.why = what, why
 
 
-class Kept(NamedTuple):
+class SavedCheckpoint(NamedTuple):
     """The signer's saved checkpoint, as a signed note and in parsed form."""
 
     signed: str
@@ -68,11 +68,11 @@ def sign_due(app: Flask) -> int:
         if head is None or not (head.size or head.signed) or app.extensions.get(_AT_REST) == head:
             return 0
         try:
-            with log_keys.alone(folder), turn(db.engine, SIGNER):
+            with log_keys.lock_folder(folder), hold_lock(db.engine, SIGNER):
                 db.session.rollback()
                 # another process may have signed while we waited for the lock
                 head = log_queries.head() or head
-                stored_count = _pass(head, folder)
+                stored_count = _verify_and_sign(head, folder)
         except (NotSigned, log_keys.Exposed) as refusal:
             _raise_alarm(head, refusal)
             return 0
@@ -112,109 +112,109 @@ def run_signer(app: Flask, stop: threading.Event) -> None:
         stop.wait(POLL_SECONDS)
 
 
-def _pass(head: Head, folder: Path) -> int:
+def _verify_and_sign(head: LogStatus, folder: Path) -> int:
     """Verify the tree, then sign, save and store a checkpoint; return how many were stored.
 
     The caller holds the key directory's lock. Reads happen outside a write transaction. Raises `NotSigned` on a
     mismatch.
     """
     log_keys.check(folder)
-    ring = _keyring(head, folder)
-    saved = _memory(head, folder, ring)
+    ring = _load_keyring(head, folder)
+    saved = _read_saved_checkpoint(head, folder, ring)
     if saved is None and head.signed:
         raise NotSigned("memory", f"{head.code} is signed to {head.signed}, and nothing here remembers it")
     if saved is not None:
-        _compare(head, saved)
-    root = extended(head, saved.checkpoint if saved else None)
+        _require_matches_saved(head, saved)
+    root = verify_extension(head, saved.checkpoint if saved else None)
     db.session.rollback()
     if saved is not None and head.signed < saved.checkpoint.size:
-        return _store(head, saved, ring)  # a crash occurred between saving and storing
+        return _store_checkpoint(head, saved, ring)  # a crash occurred between saving and storing
     if head.size == head.signed:
         return 0
     checkpoint = Checkpoint(head.origin, head.size, root)
-    signed = note.sign(checkpoint.text(), _signers(head, ring, head.size, folder))
-    log_keys.keep(folder, head.code, signed)
-    return _store(head, Kept(signed, checkpoint), ring)
+    signed = note.sign(checkpoint.text(), _load_private_keys(head, ring, head.size, folder))
+    log_keys.save_checkpoint(folder, head.code, signed)
+    return _store_checkpoint(head, SavedCheckpoint(signed, checkpoint), ring)
 
 
-def _keyring(head: Head, folder: Path) -> Keyring:
+def _load_keyring(head: LogStatus, folder: Path) -> Keyring:
     """Return the log's keys, generating the first if it was never signed. Raises `NotSigned` if that is unsafe."""
     stored = list(log_queries.keys(head.id))
     if stored:
         return Keyring(stored, None)
     if head.signed:
         raise NotSigned("key", f"{head.code} is signed, but its keys are not in the database")
-    if why := log_beginning.why_not(head, folder):
+    if why := log_beginning.find_refusal_reason(head, folder):
         raise NotSigned("fork", why)
     return Keyring([], log_keys.make(folder, head.code, 1, head.origin))
 
 
-def _memory(head: Head, folder: Path, ring: Keyring) -> Kept | None:
+def _read_saved_checkpoint(head: LogStatus, folder: Path, ring: Keyring) -> SavedCheckpoint | None:
     """Return the last checkpoint that the log signer saved in its key directory, or None if there is none.
 
     Raises `NotSigned` if its signature is invalid.
     """
-    text = log_keys.kept(folder, head.code)
+    text = log_keys.read_checkpoint(folder, head.code)
     if text is None:
         return None
     verifiers = log_queries.verifiers(head.origin, ring.stored)
     verifiers += [signer.verifier for signer in log_keys.signers(folder, head.code)]
     try:
         opened = note.open_note(text, verifiers)
-        return Kept(text, parse(opened.text))
+        return SavedCheckpoint(text, parse(opened.text))
     except note.BadNote as error:
         raise NotSigned("memory", f"what was signed last of {head.code} is not readable: {error}") from None
 
 
-def memory(head: Head, folder: Path) -> Checkpoint | None:
+def saved_checkpoint(head: LogStatus, folder: Path) -> Checkpoint | None:
     """Return the last checkpoint saved in the signer's directory, or None if it is missing or invalid."""
     try:
-        saved = _memory(head, folder, Keyring(list(log_queries.keys(head.id)), None))
+        saved = _read_saved_checkpoint(head, folder, Keyring(list(log_queries.keys(head.id)), None))
     except NotSigned:
         return None
     return saved.checkpoint if saved else None
 
 
-def lost(head: Head, last: Checkpoint) -> str | None:
+def diagnose_divergence(head: LogStatus, last: Checkpoint) -> str | None:
     """Return why the log in the database does not extend the signed checkpoint `last`: `restored` if it is shorter,
     `differs` if it diverges. None if it extends it.
     """
     if head.size < last.size:
         return "restored"
     try:
-        _compare(head, Kept("", last))
-        extended(head, last)
+        _require_matches_saved(head, SavedCheckpoint("", last))
+        verify_extension(head, last)
     except NotSigned as refusal:
         return None if refusal.what == "memory" else "differs"
     return None
 
 
-def has_old_copy(head: Head, folder: Path) -> bool:
+def has_old_copy(head: LogStatus, folder: Path) -> bool:
     """Return whether the key directory is a stale copy: the database has a valid, consistent, newer checkpoint."""
-    last = memory(head, folder)
+    last = saved_checkpoint(head, folder)
     if last is None or last.origin != head.origin or last.size >= head.signed:
         return False
     verifiers = log_queries.verifiers(head.origin, log_queries.keys(head.id))
     try:
         newest = parse(note.open_note(log_queries.checkpoint(head.id, head.signed).note, verifiers).text)
-        extended(head, last)
-        extended(head, newest)
+        verify_extension(head, last)
+        verify_extension(head, newest)
     except (NotSigned, note.BadNote):
         return False
     return newest == log_queries.last_signed(head)
 
 
-def can_sign(head: Head, folder: Path) -> bool:
+def can_sign(head: LogStatus, folder: Path) -> bool:
     """Return whether the directory has all active private keys and, if the log is signed, a saved checkpoint."""
     ring = Keyring(list(log_queries.keys(head.id)), None)
     try:
-        _signers(head, ring, head.size + 1, folder)
-        return _memory(head, folder, ring) is not None or not head.signed
+        _load_private_keys(head, ring, head.size + 1, folder)
+        return _read_saved_checkpoint(head, folder, ring) is not None or not head.signed
     except NotSigned:
         return False
 
 
-def _compare(head: Head, saved: Kept) -> None:
+def _require_matches_saved(head: LogStatus, saved: SavedCheckpoint) -> None:
     """Raise `NotSigned` if the log's origin, size or signed size contradicts the signer's saved checkpoint."""
     checkpoint = saved.checkpoint
     if checkpoint.origin != head.origin:
@@ -227,7 +227,7 @@ def _compare(head: Head, saved: Kept) -> None:
         )
 
 
-def extended(head: Head, kept: Checkpoint | None) -> bytes:
+def verify_extension(head: LogStatus, kept: Checkpoint | None) -> bytes:
     """Return the log's current Merkle root after verifying that its stored tree extends the checkpoint `kept` and
     matches the new entries.
 
@@ -253,10 +253,10 @@ def extended(head: Head, kept: Checkpoint | None) -> bytes:
     return new_root
 
 
-def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Signer]:
+def _load_private_keys(head: LogStatus, ring: Keyring, size: int, folder: Path) -> list[note.Signer]:
     """Return the private keys that must sign a checkpoint of `size`. Raises `NotSigned` if one is missing."""
     signers = [ring.first] if ring.first else []
-    for key in log_queries.signing(ring.stored, size):
+    for key in log_queries.keys_valid_at(ring.stored, size):
         signer = log_keys.read(folder, head.code, key.number)
         if signer is None or signer.verifier != note.Verifier(head.origin, key.public):
             raise NotSigned("key", f"private key {key.number} of {head.code} is not here")
@@ -266,7 +266,7 @@ def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Si
     return signers
 
 
-def _store(head: Head, saved: Kept, ring: Keyring) -> int:
+def _store_checkpoint(head: LogStatus, saved: SavedCheckpoint, ring: Keyring) -> int:
     """Store a signed checkpoint in the database, making it public, and return 1."""
     first = ring.first.verifier.public if ring.first else None
     with begin_write() as now:
@@ -274,7 +274,7 @@ def _store(head: Head, saved: Kept, ring: Keyring) -> int:
     return 1
 
 
-def _raise_alarm(head: Head, refusal: Exception) -> None:
+def _raise_alarm(head: LogStatus, refusal: Exception) -> None:
     """Record and log a signing alarm unless already open. `doctor`, `/readyz` and the log's page report it."""
     db.session.rollback()
     what = refusal.what if isinstance(refusal, NotSigned) else "key"
@@ -286,7 +286,7 @@ def _raise_alarm(head: Head, refusal: Exception) -> None:
             log_actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
 
 
-def _end_alarms(head: Head) -> None:
+def _end_alarms(head: LogStatus) -> None:
     """Resolve the log's open signing alarm, if any, in its own transaction."""
     open_alarm = log_queries.alarm(head.id)
     db.session.rollback()

@@ -10,7 +10,7 @@ from micro_projects.disclosure.signing import actions, beginning, refusals
 from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing import signer as signing
-from micro_projects.disclosure.signing.queries import Head
+from micro_projects.disclosure.signing.queries import LogStatus
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import require, require_found
@@ -30,32 +30,32 @@ def is_own(settings: Settings) -> bool:
     if not settings.signer:
         return head.signed > 0 and head.alarm is None
     folder = settings.keys
-    if head.code not in log_keys.remembered(folder):
-        return not head.signed and not beginning.why_not(head, folder)
-    last = signing.memory(head, folder)
+    if head.code not in log_keys.list_checkpointed_logs(folder):
+        return not head.signed and not beginning.find_refusal_reason(head, folder)
+    last = signing.saved_checkpoint(head, folder)
     db.session.rollback()  # start a new snapshot, which includes everything signed meanwhile
-    return last is not None and signing.lost(log_queries.head() or head, last) is None
+    return last is not None and signing.diagnose_divergence(log_queries.head() or head, last) is None
 
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
     """Start and return a successor log if a restore lost or changed signed entries; otherwise return None."""
     successor = None
-    while later := _after_one_restore(folder, base_url):
+    while later := _start_successor_if_diverged(folder, base_url):
         successor = later  # the signer may know this log too, from an earlier restore
     return successor
 
 
-def _after_one_restore(folder: Path, base_url: str) -> Log | None:
+def _start_successor_if_diverged(folder: Path, base_url: str) -> Log | None:
     """Start and return a successor log if, after a database restore, the current log no longer extends the signer's
     saved checkpoint; otherwise None.
     """
-    with log_keys.alone(folder):
+    with log_keys.lock_folder(folder):
         head = log_queries.head()
-        last = signing.memory(head, folder) if head else None
-        why = signing.lost(head, last) if head and last else None
+        last = signing.saved_checkpoint(head, folder) if head else None
+        why = signing.diagnose_divergence(head, last) if head and last else None
         if head is None or last is None or why is None:
             return None
-        return _begin(head, why, last, base_url)
+        return _start_successor_log(head, why, last, base_url)
 
 
 def after_loss(folder: Path, base_url: str) -> Log:
@@ -63,18 +63,20 @@ def after_loss(folder: Path, base_url: str) -> Log:
 
     Raises `Refused` if its keys are still usable or have not been created yet.
     """
-    with log_keys.alone(folder):
+    with log_keys.lock_folder(folder):
         head = require_found(log_queries.head(), refusals.NO_LOG_YET)
         if signing.has_old_copy(head, folder):
-            return _begin(head, "lost_key", log_queries.last_signed(head), base_url, old_copy_in=folder)
+            return _start_successor_log(
+                head, "lost_key", log_queries.last_signed(head), base_url, old_copy_in=folder
+            )
         require(not signing.can_sign(head, folder), refusals.KEY_IS_HERE)
         require(head.signed or head.alarm is not None, refusals.NO_KEY_YET)
-        last = signing.memory(head, folder) or log_queries.last_signed(head)
-        return _begin(head, "lost_key", last, base_url)
+        last = signing.saved_checkpoint(head, folder) or log_queries.last_signed(head)
+        return _start_successor_log(head, "lost_key", last, base_url)
 
 
-def _begin(
-    head: Head, why: str, last: Checkpoint | None, base_url: str, old_copy_in: Path | None = None
+def _start_successor_log(
+    head: LogStatus, why: str, last: Checkpoint | None, base_url: str, old_copy_in: Path | None = None
 ) -> Log:
     """Create and return a successor log in a write transaction, discarding the stale checkpoint in `old_copy_in`."""
     log = log_queries.by_id(head.id)

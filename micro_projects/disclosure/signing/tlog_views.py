@@ -36,9 +36,9 @@ MOST_SENT = 16 * 1024
 def checkpoint(log: str) -> Any:
     """Serve the newest checkpoint, or the one at `?size=`, with its witness cosignatures."""
     row = log_queries.signed(log)
-    head = _asked(row)
+    head = _get_requested_checkpoint(row)
     lines = "".join(cosigned.line for cosigned in log_queries.cosignatures(head.log_id, head.size))
-    return _readable((head.note + lines).encode(), PLAIN, FRESH)
+    return _build_public_response((head.note + lines).encode(), PLAIN, FRESH)
 
 
 @bp.post("/log/<log>/cosignatures")
@@ -52,7 +52,7 @@ def cosign(log: str) -> Any:
     require(len(body) <= MOST_SENT, log_refusals.BAD_COSIGNATURE, why="too long")
     lines = body.decode(errors="replace").removesuffix("\n").split("\n")
     row = log_queries.signed(log)
-    head = _asked(row)
+    head = _get_requested_checkpoint(row)
     text, _signatures = note.split(head.note)
     with begin_write() as now:
         new_count = log_actions.cosign(head, text, lines, now, real_now())
@@ -68,9 +68,9 @@ bp.record_once(lambda setup: setup.app.extensions["csrf"].exempt(f"{__name__}.{c
 def key(log: str) -> Any:
     """Serve the public key lines that signed the newest checkpoint, or the one at `?size=`."""
     row = log_queries.signed(log)
-    keys = log_queries.signing(log_queries.keys(row.log.id), _asked(row).size)
+    keys = log_queries.keys_valid_at(log_queries.keys(row.log.id), _get_requested_checkpoint(row).size)
     lines = "".join(f"{verifier.line}\n" for verifier in log_queries.verifiers(row.log.origin, keys))
-    return _readable(lines.encode(), PLAIN, FRESH)
+    return _build_public_response(lines.encode(), PLAIN, FRESH)
 
 
 @bp.get("/log/<log>/handovers")
@@ -78,13 +78,13 @@ def key(log: str) -> Any:
 def handovers(log: str) -> Any:
     """Serve the proofs of the log's key rotations as JSON."""
     row = log_queries.signed(log)
-    body = log_handovers.written(log_handovers.within(row.log, row.size))
-    return _readable(body, "application/json", FRESH)
+    body = log_handovers.serialise(log_handovers.within(row.log, row.size))
+    return _build_public_response(body, "application/json", FRESH)
 
 
-def _asked(row: log_queries.Signed) -> LogCheckpoint:
+def _get_requested_checkpoint(row: log_queries.SignedLog) -> LogCheckpoint:
     """Return the checkpoint at `?size=`, by default the newest. Raises `Refused` (404) if there is none."""
-    size = _number("size", row.size)
+    size = _get_int_param("size", row.size)
     if row.checkpoint is not None and row.checkpoint.size == size:
         return row.checkpoint
     return log_queries.checkpoint(row.log.id, size)
@@ -100,7 +100,7 @@ def tile(log: str, where: str) -> Any:
     except tiles.BadTile:
         raise Refused(rules.NO_TILE) from None
     require(tiles.within(wanted, row.size), rules.NO_TILE)
-    return _readable(log_queries.tile(row.log.id, wanted), "application/octet-stream", FOR_EVER)
+    return _build_public_response(log_queries.tile(row.log.id, wanted), "application/octet-stream", FOR_EVER)
 
 
 @bp.get("/log/<log>/proof/inclusion")
@@ -108,14 +108,14 @@ def tile(log: str, where: str) -> Any:
 def inclusion(log: str) -> Any:
     """Serve an inclusion proof (RFC 9162 §2.1.3) for `?index=`, as hex hashes with the nearest sibling first."""
     row = log_queries.signed(log)
-    index, size = _number("index"), _number("size", row.size)
+    index, size = _get_int_param("index"), _get_int_param("size", row.size)
     require(0 <= index < size <= row.size, rules.NO_PROOF)
     proof, root, leaf = page_queries.with_nodes(
         row.log.id,
         lambda read: (merkle.inclusion_proof(index, size, read), merkle.root(size, read), read(0, index)),
     )
-    return _proof(
-        log=row.log.code, index=index, size=size, leaf=leaf.hex(), proof=_hex(proof), root=root.hex()
+    return _build_proof_response(
+        log=row.log.code, index=index, size=size, leaf=leaf.hex(), proof=_to_hex(proof), root=root.hex()
     )
 
 
@@ -124,7 +124,7 @@ def inclusion(log: str) -> Any:
 def consistency(log: str) -> Any:
     """Serve a consistency proof (RFC 9162 §2.1.4) between the log sizes `?from=` and `?to=`."""
     row = log_queries.signed(log)
-    old, new = _number("from"), _number("to", row.size)
+    old, new = _get_int_param("from"), _get_int_param("to", row.size)
     require(0 <= old <= new <= row.size, rules.NO_PROOF)
     proof, old_root, new_root = page_queries.with_nodes(
         row.log.id,
@@ -134,22 +134,22 @@ def consistency(log: str) -> Any:
             merkle.root(new, read),
         ),
     )
-    fields = {"log": row.log.code, "from": old, "to": new, "proof": _hex(proof)}
-    return _proof(**fields, from_root=old_root.hex(), to_root=new_root.hex())
+    fields = {"log": row.log.code, "from": old, "to": new, "proof": _to_hex(proof)}
+    return _build_proof_response(**fields, from_root=old_root.hex(), to_root=new_root.hex())
 
 
-def _proof(**fields: Any) -> Response:
+def _build_proof_response(**fields: Any) -> Response:
     """Return a proof's fields as a JSON response with CORS and ETag headers."""
     response = jsonify(fields)
-    return _readable(response.get_data(), "application/json", FRESH)
+    return _build_public_response(response.get_data(), "application/json", FRESH)
 
 
-def _hex(proof: Sequence[bytes]) -> list[str]:
+def _to_hex(proof: Sequence[bytes]) -> list[str]:
     """Return a proof's hashes as hex strings."""
     return [node.hex() for node in proof]
 
 
-def _number(name: str, default: int = -1) -> int:
+def _get_int_param(name: str, default: int = -1) -> int:
     """Return the integer query parameter `name`; `default` if it is absent and -1 if it is invalid."""
     text = request.args.get(name, "")
     if not text:
@@ -157,7 +157,7 @@ def _number(name: str, default: int = -1) -> int:
     return -1 if (number := parse_integer(text)) is None else number
 
 
-def _readable(data: bytes, media: str, caching: str) -> Response:
+def _build_public_response(data: bytes, media: str, caching: str) -> Response:
     """Return a response with CORS headers, the given Cache-Control and an ETag, or 304."""
     response = Response(data, content_type=media)
     response.headers["Access-Control-Allow-Origin"] = "*"

@@ -12,7 +12,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.blueprint import bp
 from micro_projects.disclosure.notices import page_queries, showing
 from micro_projects.disclosure.signing import queries as log_queries
-from micro_projects.disclosure.signing.queries import Signed
+from micro_projects.disclosure.signing.queries import SignedLog
 from micro_projects.kernel.disclosure import disclosure_kinds
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tlog import note
@@ -38,7 +38,7 @@ def logs() -> Any:
     if "text/html" in request.headers.get("Accept", ""):
         response = Response(render_template("disclosure/logs.html", logs=all_logs))
     else:
-        response = jsonify([_told(signed_log, all_logs) for signed_log in all_logs])
+        response = jsonify([_summarise_log(signed_log, all_logs) for signed_log in all_logs])
         response.headers["Access-Control-Allow-Origin"] = "*"
         response.add_etag()
         response.make_conditional(request)
@@ -46,7 +46,7 @@ def logs() -> Any:
     return response
 
 
-def _told(signed_log: Signed, all_logs: Sequence[Signed]) -> dict[str, Any]:
+def _summarise_log(signed_log: SignedLog, all_logs: Sequence[SignedLog]) -> dict[str, Any]:
     """Return a log's JSON summary: id, origin, signed size, whether it is the current log, and its successor among
     `all_logs`.
     """
@@ -75,7 +75,7 @@ def one_log(log: str) -> Any:
         witnesses=log_queries.witnesses(row.log.id),
         alarm=alarm,
         reason=_(WHY_NOT[alarm.what]) if alarm else "",
-        waiting=log_queries.waiting(row),
+        waiting=log_queries.unsigned_entries(row),
         before=[other.log for other in all_logs if other.log.id < row.log.id],
         after=[other.log for other in all_logs if other.log.id > row.log.id],
         showing=showing,

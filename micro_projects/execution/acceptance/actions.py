@@ -21,8 +21,14 @@ from micro_projects.execution.kinds.actions import validate_feedback
 from micro_projects.execution.kinds.queries import list_lines
 from micro_projects.execution.kinds.rules import Feedback
 from micro_projects.execution.project import parties, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, is_of_the_last, on, post, take
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosing import (
+    disclose,
+    is_latest_notice,
+    post,
+    to_date_argument,
+    transition_and_disclose,
+)
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_COSIGN, url
@@ -92,7 +98,7 @@ def request_acceptance(
         acceptance.participants_asked, acceptance.participants_satisfied = validate_feedback(
             contract, feedback
         )
-    _draw_up_list(project, acceptance, now)
+    _create_checklist(project, acceptance, now)
     waiting.complete_task(project, "request_acceptance", now)
     _ask_to_cosign(project, now)
     message = build_message(REQUESTED, code=project.code, title=project.title)
@@ -108,18 +114,18 @@ def _add_acceptance(project: Project, acceptance: Acceptance, now: datetime) -> 
     db.session.flush()
 
 
-def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> None:
+def _create_checklist(project: Project, acceptance: Acceptance, now: datetime) -> None:
     """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
     titles = [milestone.title for milestone in queries.milestones(contract.id)]
     checking.add_items(
-        acceptance, acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind), now
+        acceptance, acceptance_rules.build_checklist(project.kind, titles, by_kind=project.by_kind), now
     )
 
 
 def _ask_to_cosign(project: Project, now: datetime) -> None:
     """Give the project's supervisors a task to co-sign the acceptance, and notify them."""
-    due = places.due_after(now, pack_of(project).inspect_days)
+    due = places.due_after(now, get_ruleset(project).inspect_days)
     waiting.open_task(project, "cosign", "supervisor", now, due=due)
     inbox.send_notification(
         parties.supervisors(project), build_message(TO_COSIGN, title=project.title, at=due), url(project), now
@@ -139,11 +145,11 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     require(by.id not in (acceptance.cosigned_by, acceptance.requested_by), refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    parties.require_going_on(project)
-    _check_kind(project, acceptance, hand_over)
+    parties.require_no_open_termination(project)
+    _validate_for_project_kind(project, acceptance, hand_over)
     require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
     # The retention period starts on the first day of use, so that date is bounded.
-    requested_at = queries.first_asked(project.id)
+    requested_at = queries.get_first_acceptance_request_time(project.id)
     first, today = (at.astimezone(ZONE).date() for at in (requested_at, now))
     require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
     acceptance.confirmed_by, acceptance.confirmed_at = by.id, now
@@ -151,19 +157,19 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     acceptance.signed_on, acceptance.in_use_on = hand_over.signed_on, hand_over.in_use_on
     project.in_use_on = hand_over.in_use_on
     if project.paperwork != "service" and not project.purchase:  # no contractor gives a warranty for those
-        project.retention_until = rules.add_months(hand_over.in_use_on, pack_of(project).retention_months)
+        project.retention_until = rules.add_months(hand_over.in_use_on, get_ruleset(project).retention_months)
     apply_transition(project, MACHINE, "accept", by=by, at=now)
     waiting.complete_task(project, "accept", now)
-    _post(by, project, acceptance, now, reason=hand_over.reason)
+    _post_acceptance_notice(by, project, acceptance, now, reason=hand_over.reason)
     return acceptance
 
 
-def _check_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -> None:
+def _validate_for_project_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -> None:
     """Raise `Refused` for goods without a custodian, unexplained poor feedback or an unverified purchase."""
     if project.paperwork == "goods":
         require(hand_over.maintainer.strip() and hand_over.signed_by.strip(), kind_rules.CUSTODIAN_NEEDED)
     if kind_rules.is_poorly_rated(
-        acceptance.participants_asked, acceptance.participants_satisfied, pack_of(project)
+        acceptance.participants_asked, acceptance.participants_satisfied, get_ruleset(project)
     ):
         require(hand_over.reason.strip(), kind_rules.POOR_FEEDBACK)
     if project.purchase:
@@ -176,7 +182,10 @@ def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
     params = {"code": project.code, "title": project.title}
     if project.paperwork == "works":
         return build_message(
-            ACCEPTED, **params, in_use=on(acceptance.in_use_on), maintainer=acceptance.maintainer
+            ACCEPTED,
+            **params,
+            in_use=to_date_argument(acceptance.in_use_on),
+            maintainer=acceptance.maintainer,
         )
     lines = list_lines(parties.contract_in_force(project))
     total = sum(line.quantity for line in lines)
@@ -186,7 +195,7 @@ def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
     return build_message(SERVICE_ACCEPTED, **params, **feedback, count=len(lines), total=total)
 
 
-def _post(
+def _post_acceptance_notice(
     by: Actor,
     project: Project,
     acceptance: Acceptance,
@@ -221,14 +230,16 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     Outcome `fact` posts a corrected notice, `substance` orders rectification of what the objection names, and
     `procedure` repeats the whole checklist.
     """
-    if not MACHINE.can(project.state, "accept_again") or not is_of_the_last(notice, project):
+    if not MACHINE.can(project.state, "accept_again") or not is_latest_notice(notice, project):
         return
     last = require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
     waiting.complete_task(project, "settle", now)
     if outcome == "fact":
-        _post(by, project, last, now, notice)
+        _post_acceptance_notice(by, project, last, now, notice)
         return
-    take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
+    transition_and_disclose(
+        project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now
+    )
     project.in_use_on = None  # `retention_until` stays set: it shows that an acceptance was overturned.
     for task in ("reply_account", "answer_account", "decide_account"):
         waiting.complete_task(project, task, now)
@@ -239,5 +250,5 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         fault_text = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
         checking.fault_of_objection(by, project, repeat, fault_text, now)
     else:
-        _draw_up_list(project, repeat, now)
+        _create_checklist(project, repeat, now)
         _ask_to_cosign(project, now)

@@ -13,12 +13,12 @@ from micro_projects.community.places import queries as places
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.acceptance import queries as acceptance_queries
 from micro_projects.execution.acceptance import rules as acceptance_rules
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
-from micro_projects.execution.acceptance.rules import ITEM, Look
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
+from micro_projects.execution.acceptance.rules import ITEM, CheckDefinition
 from micro_projects.execution.kinds.rules import SKIP_REASON_NEEDED
 from micro_projects.execution.milestones.actions import mark_inspected
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -45,7 +45,7 @@ class Fault:
     days: int | None = None
 
 
-def add_items(acceptance: Acceptance, looks: Sequence[Look], now: datetime) -> list[CheckItem]:
+def add_items(acceptance: Acceptance, looks: Sequence[CheckDefinition], now: datetime) -> list[CheckItem]:
     """Append items to an acceptance's checklist and return the new rows."""
     items = [
         CheckItem(
@@ -70,34 +70,38 @@ def tick(by: Actor, project: Project, ticks: Mapping[int, str], now: datetime, r
     `ticks` maps item numbers to `passed` or `not_applicable`. The acceptance is co-signed once no item is left
     unchecked or open. Rules by kind require the `reason` why items do not apply.
     """
-    acceptance = _supervised(by, project)
+    acceptance = _require_inspectable_acceptance(by, project)
     require(ticks, acceptance_rules.NOTHING_TICKED)
     for number, kind in ticks.items():
         require(kind in acceptance_rules.TICKS, refusals.NO_SUCH_PART)
         item = acceptance_queries.item(acceptance.id, number)
-        require(acceptance_rules.may_say(item.text, kind), acceptance_rules.ALWAYS_APPLIES, number=number)
+        require(
+            acceptance_rules.is_result_allowed(item.text, kind),
+            acceptance_rules.ALWAYS_APPLIES,
+            number=number,
+        )
         skipped = kind == "not_applicable"
         require(reason.strip() or not (skipped and project.by_kind), SKIP_REASON_NEEDED)
-        _turn(by, project, item, kind, reason if skipped else "", None, now)
-    _go_on(by, project, acceptance, [], now)
+        _record_item_event(by, project, item, kind, reason if skipped else "", None, now)
+    _advance_acceptance(by, project, acceptance, [], now)
 
 
 def fail(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
     """Fail a checklist item as a supervisor, at inspection or reinspection, and set its rectification deadline."""
-    acceptance = _supervised(by, project)
+    acceptance = _require_inspectable_acceptance(by, project)
     item = acceptance_queries.item(acceptance.id, number)
-    _fail(by, project, item, fault, now)
-    _go_on(by, project, acceptance, [item], now)
+    _fail_item(by, project, item, fault, now)
+    _advance_acceptance(by, project, acceptance, [item], now)
 
 
 def pass_again(
     by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
 ) -> None:
     """Pass a rectified checklist item after a supervisor has reinspected it."""
-    acceptance = _supervised(by, project)
+    acceptance = _require_inspectable_acceptance(by, project)
     item = acceptance_queries.item(acceptance.id, number)
-    _turn(by, project, item, "passed", text, file_id, now)
-    _go_on(by, project, acceptance, [], now)
+    _record_item_event(by, project, item, "passed", text, file_id, now)
+    _advance_acceptance(by, project, acceptance, [], now)
 
 
 def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime) -> None:
@@ -106,7 +110,7 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     `number` 0 adds a new item for a problem that is not on the checklist.
     """
     permit(by, "project.accept", project.place_id, project.path)
-    acceptance = _in_hand(project)
+    acceptance = _require_current_acceptance(project)
     require(by.id != acceptance.requested_by, refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
     if acceptance.cosigned_by is not None:
@@ -122,9 +126,11 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
             by.id not in rectifiers, refusals.OWN_WORK
         )  # an officer may have entered the provider's answer
     else:
-        [item] = add_items(acceptance, [Look(acceptance_rules.BESIDES, fault.file_id is not None)], now)
-    _fail(by, project, item, fault, now)
-    _go_on(by, project, acceptance, [item], now)
+        [item] = add_items(
+            acceptance, [CheckDefinition(acceptance_rules.BESIDES, fault.file_id is not None)], now
+        )
+    _fail_item(by, project, item, fault, now)
+    _advance_acceptance(by, project, acceptance, [item], now)
 
 
 def fault_of_objection(
@@ -134,35 +140,35 @@ def fault_of_objection(
 
     The project must already be in the `rectifying` state.
     """
-    items = add_items(acceptance, [Look(acceptance_rules.OBJECTION, pictured=False)], now)
-    _fail(by, project, items[0], Fault(words), now)
+    items = add_items(acceptance, [CheckDefinition(acceptance_rules.OBJECTION, pictured=False)], now)
+    _fail_item(by, project, items[0], Fault(words), now)
     _disclose_faults(project, acceptance, items, now)
 
 
-def mend(
+def report_rectified(
     by: Actor, project: Project, number: int, text: str, file_id: int | None, now: datetime
 ) -> CheckItem:
     """Report a failed checklist item as rectified (contractor), ask the supervisors to reinspect and return it."""
     permit(by, "project.mend_item", project.place_id, project.path)
     parties.require_contractor(by, project)
-    item = acceptance_queries.item(_in_hand(project).id, number)
+    item = acceptance_queries.item(_require_current_acceptance(project).id, number)
     require(text.strip(), refusals.EVIDENCE_NEEDED)
-    _turn(by, project, item, "answered", text, file_id, now)
+    _record_item_event(by, project, item, "answered", text, file_id, now)
     waiting.complete_task(project, "rectify", now, item.id)
-    due = places.due_after(now, pack_of(project).inspect_days)
+    due = places.due_after(now, get_ruleset(project).inspect_days)
     waiting.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
     message = build_message(TO_REINSPECT, title=project.title, item=item.text, at=due)
     inbox.send_notification(parties.supervisors(project), message, url(project), now)
     return item
 
 
-def _in_hand(project: Project) -> Acceptance:
+def _require_current_acceptance(project: Project) -> Acceptance:
     """Return the acceptance in progress; raise `Refused` unless the project is in acceptance or rectification."""
     require(project.state in ("acceptance", "rectifying"), refusals.NOT_RUNNING)
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
 
-def _supervised(by: Actor, project: Project) -> Acceptance:
+def _require_inspectable_acceptance(by: Actor, project: Project) -> Acceptance:
     """Return the acceptance in progress after checking that `by` may inspect it.
 
     Raises `Refused` unless `by` is one of the project's supervisors, did not request the acceptance, and it is not
@@ -170,13 +176,13 @@ def _supervised(by: Actor, project: Project) -> Acceptance:
     """
     permit(by, "project.cosign", project.place_id, project.path)
     parties.require_supervisor(by, project)
-    acceptance = _in_hand(project)
+    acceptance = _require_current_acceptance(project)
     require(acceptance.cosigned_at is None, refusals.ALREADY_COSIGNED)
     require(by.id != acceptance.requested_by, refusals.OWN_WORK)
     return acceptance
 
 
-def _turn(
+def _record_item_event(
     by: Actor, project: Project, item: CheckItem, kind: str, text: str, file_id: int | None, now: datetime
 ) -> None:
     """Add a history entry of `kind` (an inspection result or a rectification) to an acceptance checklist item and
@@ -188,23 +194,25 @@ def _turn(
     require(has_required_photo, acceptance_rules.PHOTO_NEEDED)
     step = {**acceptance_rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
     apply_transition(item, ITEM, step, by=by, at=now, project=project.id)
-    db.session.add(CheckTurn(item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now))
+    db.session.add(
+        CheckItemEvent(item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now)
+    )
     if kind != "answered":
         waiting.complete_task(project, "reinspect", now, item.id)
 
 
-def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
+def _fail_item(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
     """Mark a checklist item as failed and give the contractor a task with a rectification deadline."""
     require(fault.text.strip(), refusals.REASON_NEEDED)
-    max_days = pack_of(project).rectify_days
+    max_days = get_ruleset(project).rectify_days
     days = max_days if fault.days is None else fault.days
     require(1 <= days <= max_days, acceptance_rules.DAYS_OVER, most=max_days)
-    _turn(by, project, item, "failed", fault.text, fault.file_id, now)
+    _record_item_event(by, project, item, "failed", fault.text, fault.file_id, now)
     item.due_at = places.due_after(now, days)
     waiting.open_task(project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text)
 
 
-def _go_on(
+def _advance_acceptance(
     by: Actor, project: Project, acceptance: Acceptance, failed: Sequence[CheckItem], now: datetime
 ) -> None:
     """Advance a project's acceptance once every checklist item has been inspected; until then do nothing.
@@ -213,7 +221,7 @@ def _go_on(
     Otherwise `by` co-signs and the officer gets a task to confirm.
     """
     items = queries.check_items(acceptance.id)
-    status = acceptance_rules.stands([item.state for item in items])
+    status = acceptance_rules.checklist_status([item.state for item in items])
     if status == "looking":
         return
     waiting.complete_task(project, "cosign", now)
@@ -230,7 +238,7 @@ def _go_on(
     acceptance.cosigned_by, acceptance.cosigned_at = by.id, now
     db.session.flush()
     journal.write_audit_entry(by, "project.cosign", project.ref, now, number=acceptance.number)
-    due = places.due_after(now, pack_of(project).accept_days)
+    due = places.due_after(now, get_ruleset(project).accept_days)
     waiting.open_task(project, "accept", "officer", now, due=due)
     if project.state == "rectifying":
         apply_transition(project, MACHINE, "rectified", by=by, at=now)
@@ -243,7 +251,7 @@ def _disclose_faults(
 ) -> None:
     """Notify the contractor of the failed checklist items and publish them with reasons and deadlines."""
     contract = parties.contract_in_force(project)
-    contractor_person = award_queries.firm_person(contract.contractor_id)
+    contractor_person = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(
         [contractor_person], build_message(TO_RECTIFY, title=project.title), url(project), now, at_once=True
     )

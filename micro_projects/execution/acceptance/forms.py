@@ -27,15 +27,19 @@ from micro_projects.web.forms import (
 TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l("不合格（下一步写明，并拍照）")}
 
 
-def ticks(items: Sequence[CheckItem], *, with_reason: bool = False) -> Any:
+def build_checklist_form(items: Sequence[CheckItem], *, with_reason: bool = False) -> Any:
     """Build a form with an optional result field (pass, not applicable, fail) for each given checklist item."""
     fields: dict[str, Any] = {}
     for item in items:
-        choices = [SelectChoice(key, label) for key, label in TICKS.items() if rules.may_say(item.text, key)]
+        choices = [
+            SelectChoice(key, label)
+            for key, label in TICKS.items()
+            if rules.is_result_allowed(item.text, key)
+        ]
         fields[f"item{item.number}"] = RadioField(
             f"{item.number}. {_(item.text)}", [Optional()], choices=choices
         )
-    if with_reason and any(rules.may_say(item.text, "not_applicable") for item in items):
+    if with_reason and any(rules.is_result_allowed(item.text, "not_applicable") for item in items):
         fields["reason"] = StringField(
             _l("不适用的理由"),
             [at_most(200), reject_personal_numbers],
@@ -53,7 +57,7 @@ def ticked(form: Any) -> dict[int, str]:
     }
 
 
-def said_to_fail(item: CheckItem) -> bool:
+def is_marked_failed(item: CheckItem) -> bool:
     """Return whether the submitted form marks the item as failed, even if the form no longer has its field."""
     return request.form.get(f"item{item.number}") == "failed"
 
@@ -65,7 +69,7 @@ def asking_for_photo(form: Any, item: CheckItem) -> Any:
     return form
 
 
-def _days(label: Any = None) -> IntegerField:
+def _build_deadline_field(label: Any = None) -> IntegerField:
     """Build the optional form field for a rectification deadline of 1 to 60 working days."""
     return IntegerField(
         label or _l("整改期限（工作日）"),
@@ -83,7 +87,7 @@ class RejectForm(Form):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
-    days = _days()
+    days = _build_deadline_field()
 
 
 class FaultForm(RejectForm):
@@ -92,7 +96,7 @@ class FaultForm(RejectForm):
     number = None
 
 
-class MendForm(Form):
+class RectificationForm(Form):
     """The contractor's form for reporting how an item was rectified."""
 
     text = TextAreaField(
@@ -102,7 +106,7 @@ class MendForm(Form):
     alt = AltField(of="photo")
 
 
-class AgainForm(Form):
+class ReinspectionForm(Form):
     """A supervisor's form for the result of reinspecting a rectified item."""
 
     passed = RadioField(
@@ -115,7 +119,7 @@ class AgainForm(Form):
     )
     photo = PhotoField(_l("照片"))
     alt = AltField(of="photo")
-    days = _days(_l("还不合格的，再给几个工作日"))
+    days = _build_deadline_field(_l("还不合格的，再给几个工作日"))
 
 
 class ImpressionForm(Form):

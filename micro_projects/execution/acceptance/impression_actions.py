@@ -12,11 +12,15 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import actions as conduct_actions
-from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import (
+    clean_contribution,
+    get_author_id,
+    get_on_behalf_of,
+)
 from micro_projects.execution.acceptance import queries, rules
 from micro_projects.execution.acceptance.models import Impression, ImpressionAnswer
 from micro_projects.execution.project import waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import IMPRESSION_ANSWERED, url
 from micro_projects.extensions import db
@@ -44,7 +48,7 @@ def say_impression(
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
-    author_id, ruleset = speaker_of(by, project, entry), pack_of(project)
+    author_id, ruleset = get_author_id(by, project, entry), get_ruleset(project)
     conduct_actions.enforce_posting_limit(by, project.place_id, project.path, now, ruleset, speaker=author_id)
     row = Impression(
         project_id=project.id, author_id=author_id, fault=fault, text=words, file_id=file_id, at=now
@@ -53,7 +57,12 @@ def say_impression(
     db.session.flush()
     conduct_actions.register_contribution("impression", row.id, author_id, project.place_id, now)
     journal.write_audit_entry(
-        by, "project.say_impression", project.ref, now, on_behalf_of=other(by, author_id), impression=row.id
+        by,
+        "project.say_impression",
+        project.ref,
+        now,
+        on_behalf_of=get_on_behalf_of(by, author_id),
+        impression=row.id,
     )
     if fault:
         due = places.due_after(now, ruleset.answer_days)

@@ -77,7 +77,7 @@ class CheckItem(HasState, Base):
     """The contractor's deadline to rectify the item after it failed."""
 
 
-class CheckTurn(Base):
+class CheckItemEvent(Base):
     """A history entry of a checklist item: an inspection result or the contractor's rectification."""
 
     __tablename__ = "check_turn"
@@ -97,7 +97,9 @@ class CheckTurn(Base):
         telling.redact_column(
             text,
             "project",
-            telling.through(Acceptance.project_id, telling.through(CheckItem.acceptance_id, item_id)),
+            telling.select_by_id(
+                Acceptance.project_id, telling.select_by_id(CheckItem.acceptance_id, item_id)
+            ),
             "project.rectify",
             "said",
             kind == "failed",
@@ -108,7 +110,9 @@ class CheckTurn(Base):
         telling.redact_column(
             text,
             "project",
-            telling.through(Acceptance.project_id, telling.through(CheckItem.acceptance_id, item_id)),
+            telling.select_by_id(
+                Acceptance.project_id, telling.select_by_id(CheckItem.acceptance_id, item_id)
+            ),
             "notice.E3",
             "said",
         )

@@ -18,7 +18,7 @@ from micro_projects.deliberation.conduct.rules import ContributionText
 from micro_projects.execution.acceptance.models import (
     Acceptance,
     CheckItem,
-    CheckTurn,
+    CheckItemEvent,
     Impression,
     ImpressionAnswer,
 )
@@ -28,19 +28,19 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 
-class Turn(NamedTuple):
+class ItemHistoryEntry(NamedTuple):
     """A checklist item's history entry with its author's public name and photo."""
 
-    turn: CheckTurn
+    turn: CheckItemEvent
     by: str
     photo: File | None
 
 
-class Line(NamedTuple):
+class ChecklistLine(NamedTuple):
     """A checklist item with its history, oldest first."""
 
     item: CheckItem
-    turns: Sequence[Turn]
+    turns: Sequence[ItemHistoryEntry]
 
     @property
     def ever_failed(self) -> bool:
@@ -48,7 +48,7 @@ class Line(NamedTuple):
         return any(event.turn.kind == "failed" for event in self.turns)
 
 
-class Round(NamedTuple):
+class AcceptanceRound(NamedTuple):
     """An acceptance with its photos, signers' names and checklist."""
 
     acceptance: Acceptance
@@ -56,27 +56,30 @@ class Round(NamedTuple):
     after: File | None
     cosigned_by: str | None
     confirmed_by: str | None
-    lines: Sequence[Line]
+    lines: Sequence[ChecklistLine]
 
     @property
-    def open(self) -> list[Line]:
+    def open(self) -> list[ChecklistLine]:
         """The checklist items that await rectification or reinspection."""
         return [line for line in self.lines if line.item.state in OPEN]
 
 
-def rounds(project_id: int) -> list[Round]:
+def rounds(project_id: int) -> list[AcceptanceRound]:
     """Return a project's acceptances with their checklists, newest first (three queries)."""
-    rows = [(row[0], row[1], row[2], row[3], row[4]) for row in db.session.execute(*_rounds(project_id))]
-    lines: dict[int, list[Line]] = {row[0].id: [] for row in rows}
-    items = db.session.scalars(*_items(project_id)).all()
-    histories = _turns([item.id for item in items]) if items else {}
+    rows = [
+        (row[0], row[1], row[2], row[3], row[4])
+        for row in db.session.execute(*_select_acceptance_rounds(project_id))
+    ]
+    lines: dict[int, list[ChecklistLine]] = {row[0].id: [] for row in rows}
+    items = db.session.scalars(*_select_checklist_items(project_id)).all()
+    histories = _load_item_histories([item.id for item in items]) if items else {}
     for item in items:
-        lines[item.acceptance_id].append(Line(item, histories.get(item.id, ())))
-    return [Round(*row, lines[row[0].id]) for row in rows]
+        lines[item.acceptance_id].append(ChecklistLine(item, histories.get(item.id, ())))
+    return [AcceptanceRound(*row, lines[row[0].id]) for row in rows]
 
 
 @built_once
-def _rounds(project_id: int) -> Executable:
+def _select_acceptance_rounds(project_id: int) -> Executable:
     """Build the query for a project's acceptance rounds with photos and signers' names, newest first."""
     before, after = aliased(File), aliased(File)
     supervisor, officer = aliased(Person), aliased(Person)
@@ -92,29 +95,29 @@ def _rounds(project_id: int) -> Executable:
 
 
 @built_once
-def _items(project_id: int) -> Select[CheckItem]:
+def _select_checklist_items(project_id: int) -> Select[CheckItem]:
     """Build the query for the checklist items of all of a project's acceptance rounds."""
     query = select(CheckItem).join(Acceptance, Acceptance.id == CheckItem.acceptance_id)
     return query.where(Acceptance.project_id == project_id).order_by(CheckItem.number)
 
 
-def _turns(item_ids: Sequence[int]) -> dict[int, list[Turn]]:
+def _load_item_histories(item_ids: Sequence[int]) -> dict[int, list[ItemHistoryEntry]]:
     """Return the history entries of the given checklist items, by item id."""
-    histories: dict[int, list[Turn]] = {}
-    for event, name, photo in db.session.execute(*_turns_of(item_ids)):
-        histories.setdefault(event.item_id, []).append(Turn(event, name, photo))
+    histories: dict[int, list[ItemHistoryEntry]] = {}
+    for event, name, photo in db.session.execute(*_select_item_histories(item_ids)):
+        histories.setdefault(event.item_id, []).append(ItemHistoryEntry(event, name, photo))
     return histories
 
 
 @built_once
-def _turns_of(items: Sequence[int]) -> Executable:
+def _select_item_histories(items: Sequence[int]) -> Executable:
     """Build the query for the history entries of the given checklist items, with author names and photos."""
     return (
-        select(CheckTurn, Person.public_name, File)
-        .join(Person, Person.id == CheckTurn.by_id)
-        .outerjoin(File, File.id == CheckTurn.file_id)
-        .where(CheckTurn.item_id.in_(items))
-        .order_by(CheckTurn.id)
+        select(CheckItemEvent, Person.public_name, File)
+        .join(Person, Person.id == CheckItemEvent.by_id)
+        .outerjoin(File, File.id == CheckItemEvent.file_id)
+        .where(CheckItemEvent.item_id.in_(items))
+        .order_by(CheckItemEvent.id)
     )
 
 
@@ -129,24 +132,24 @@ def _select_item(acceptance_id: int, number: int) -> Select[CheckItem]:
     return select(CheckItem).where(CheckItem.acceptance_id == acceptance_id, CheckItem.number == number)
 
 
-def history(item_id: int) -> Sequence[Turn]:
+def history(item_id: int) -> Sequence[ItemHistoryEntry]:
     """Return a checklist item's history entries, oldest first."""
-    return _turns([item_id]).get(item_id, ())
+    return _load_item_histories([item_id]).get(item_id, ())
 
 
 def newest_faults(items: Sequence[int]) -> dict[int, str]:
     """Return the latest fault description of each given checklist item, keyed by item id."""
-    query = select(CheckTurn.item_id, CheckTurn.text).where(
-        CheckTurn.item_id.in_(items), CheckTurn.kind == "failed"
+    query = select(CheckItemEvent.item_id, CheckItemEvent.text).where(
+        CheckItemEvent.item_id.in_(items), CheckItemEvent.kind == "failed"
     )
-    return {row[0]: row[1] for row in db.session.execute(query.order_by(CheckTurn.id))}
+    return {row[0]: row[1] for row in db.session.execute(query.order_by(CheckItemEvent.id))}
 
 
 def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
     """Return the reasons given for the items that do not apply, by item id."""
     skipped = [check_item.id for check_item in items if check_item.state == "not_applicable"]
-    query = select(CheckTurn.item_id, CheckTurn.reason_told).where(
-        CheckTurn.item_id.in_(skipped), CheckTurn.text != ""
+    query = select(CheckItemEvent.item_id, CheckItemEvent.reason_told).where(
+        CheckItemEvent.item_id.in_(skipped), CheckItemEvent.text != ""
     )
     return {row[0]: row[1] for row in db.session.execute(query)} if skipped else {}
 
@@ -154,7 +157,7 @@ def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
 # Residents' feedback
 
 
-class Heard(NamedTuple):
+class FeedbackRow(NamedTuple):
     """A resident's feedback with its author's public name, photo, reply and moderation status."""
 
     impression: Impression
@@ -164,16 +167,16 @@ class Heard(NamedTuple):
     standing: ModerationStatus
 
 
-def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
+def impressions(project_id: int, before: int, limit: int) -> list[FeedbackRow]:
     """Return a page of residents' feedback, newest first, with ids below `before` (0 for the first page)."""
-    statement = _impressions(project_id, before, limit, paged=bool(before))
+    statement = _select_feedback_page(project_id, before, limit, paged=bool(before))
     rows = [(row[0], row[1], row[2], row[3]) for row in db.session.execute(*statement)]
     statuses = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
-    return [Heard(*row, statuses["impression", row[0].id]) for row in rows]
+    return [FeedbackRow(*row, statuses["impression", row[0].id]) for row in rows]
 
 
 @built_once
-def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Executable:
+def _select_feedback_page(project_id: int, before: int, limit: int, *, paged: bool) -> Executable:
     """Build the query for one page of residents' feedback on a project, with photos and replies, newest first."""
     query = (
         select(Impression, Person.public_name, File, ImpressionAnswer)
@@ -187,7 +190,7 @@ def _impressions(project_id: int, before: int, limit: int, *, paged: bool) -> Ex
     return query.where(Impression.id < before) if paged else query
 
 
-def faults_said(project_id: int) -> tuple[int, int]:
+def count_reported_faults(project_id: int) -> tuple[int, int]:
     """Return how many residents' feedback entries on a finished project report a fault, and how many of those have
     no reply.
     """
@@ -203,7 +206,7 @@ def faults_said(project_id: int) -> tuple[int, int]:
 
 def impression(project_id: int, token: str) -> Impression:
     """Return the project's feedback entry identified by a URL token. Raises `Refused` (404) if there is none."""
-    key = conduct.contributed(token)
+    key = conduct.find_contribution(token)
     row = db.session.get(Impression, key.said_id) if key is not None and key.kind == "impression" else None
     return require_found(row if row is not None and row.project_id == project_id else None, NO_SUCH_PART)
 
@@ -225,7 +228,7 @@ def photo_only_for() -> ColumnElement[int]:
     return conduct.author_if_hidden("impression", Impression.id, *conditions)
 
 
-def said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def load_feedback_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return the author, text and URL of feedback entries for moderation, keyed by id (hook implementation)."""
     query = (
         select(Impression, SubjectRow)

@@ -10,7 +10,7 @@ from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.kernel.state_machine import Machine, step
 
 
-class Look(NamedTuple):
+class CheckDefinition(NamedTuple):
     """The definition of a checklist item. `pictured` means that a fault in it requires a photo."""
 
     text: str
@@ -18,46 +18,51 @@ class Look(NamedTuple):
 
 
 EVERY = (
-    Look(N_("做成的和立项的内容一致")),
-    Look(N_("没有安全隐患，可以正常使用")),
-    Look(N_("老人、孩子和坐轮椅的人也能用")),
+    CheckDefinition(N_("做成的和立项的内容一致")),
+    CheckDefinition(N_("没有安全隐患，可以正常使用")),
+    CheckDefinition(N_("老人、孩子和坐轮椅的人也能用")),
 )
 """Items on every checklist, after the milestones."""
 AS_VOTED = N_("做成的和居民表决通过的内容一致")
 """The wording of the first common item in older checklists; listed here so that it is still translated."""
-ATTENDED = Look(N_("场次、人数和照片属实"), pictured=False)
-FEEDBACK = Look(N_("问过参加的居民，反馈属实"), pictured=False)
-COUNTED = Look(N_("当面点过，数量、规格和登记的一致"))
+ATTENDED = CheckDefinition(N_("场次、人数和照片属实"), pictured=False)
+FEEDBACK = CheckDefinition(N_("问过参加的居民，反馈属实"), pictured=False)
+COUNTED = CheckDefinition(N_("当面点过，数量、规格和登记的一致"))
 RECEIPTS = N_("票据和实际花费相符")
 """The title of a small purchase's only milestone."""
 ALWAYS = (EVERY[0].text, AS_VOTED, ATTENDED.text, FEEDBACK.text, COUNTED.text, RECEIPTS)
 """Items that cannot be marked not applicable, so a co-signed checklist has at least one passed item."""
-CLEARED = Look(N_("现场已清理，没有遗留的材料和垃圾"))
-PAPERS = Look(N_("使用说明、保修卡等资料已移交"), pictured=False)
+CLEARED = CheckDefinition(N_("现场已清理，没有遗留的材料和垃圾"))
+PAPERS = CheckDefinition(N_("使用说明、保修卡等资料已移交"), pictured=False)
 OF_KIND = {
     "service": (
-        Look(N_("约定的次数和内容都做到了"), pictured=False),
-        Look(N_("每次服务都有记录和签到"), pictured=False),
-        Look(N_("用过的场地已恢复原样")),
+        CheckDefinition(N_("约定的次数和内容都做到了"), pictured=False),
+        CheckDefinition(N_("每次服务都有记录和签到"), pictured=False),
+        CheckDefinition(N_("用过的场地已恢复原样")),
     ),
-    "goods": (Look(N_("数量、规格和合同一致")), Look(N_("每一件都试过，能用")), CLEARED, PAPERS),
-    "works": (Look(N_("装得牢固，没有松动、毛边和积水")), CLEARED, PAPERS),
+    "goods": (
+        CheckDefinition(N_("数量、规格和合同一致")),
+        CheckDefinition(N_("每一件都试过，能用")),
+        CLEARED,
+        PAPERS,
+    ),
+    "works": (CheckDefinition(N_("装得牢固，没有松动、毛边和积水")), CLEARED, PAPERS),
 }
 """Additional checklist items by project kind."""
 OWN_LISTS = {
-    "service": (Look(EVERY[0].text, pictured=False), ATTENDED, FEEDBACK),
-    "goods": (EVERY[0], COUNTED, Look(N_("每一件都试过，能用")), PAPERS),
+    "service": (CheckDefinition(EVERY[0].text, pictured=False), ATTENDED, FEEDBACK),
+    "goods": (EVERY[0], COUNTED, CheckDefinition(N_("每一件都试过，能用")), PAPERS),
 }
 """The items that replace `EVERY` and `OF_KIND` under rules by kind."""
 OBJECTION = N_("异议成立的事项")
 BESIDES = N_("清单以外发现的事项")
 
 
-def listed(kind: str, milestones: Sequence[str], *, by_kind: bool = False) -> list[Look]:
+def build_checklist(kind: str, milestones: Sequence[str], *, by_kind: bool = False) -> list[CheckDefinition]:
     """Return a project's full checklist: its milestone titles, the common items and those for its kind."""
     pictured = kind != "service"
     items = OWN_LISTS[kind] if by_kind and kind in OWN_LISTS else (*EVERY, *OF_KIND[kind])
-    return [*(Look(title, pictured and title != RECEIPTS) for title in milestones), *items]
+    return [*(CheckDefinition(title, pictured and title != RECEIPTS) for title in milestones), *items]
 
 
 ITEM = Machine(
@@ -103,7 +108,7 @@ TURNS = {
 """Labels for the kinds of entry in an item's history."""
 
 
-def may_say(text: str, kind: str) -> bool:
+def is_result_allowed(text: str, kind: str) -> bool:
     """Return whether inspection result `kind` is allowed for the acceptance checklist item with this text.
 
     Items that always apply cannot be marked `not_applicable`.
@@ -111,7 +116,7 @@ def may_say(text: str, kind: str) -> bool:
     return kind != "not_applicable" or text not in ALWAYS
 
 
-def stands(states: Collection[str]) -> str:
+def checklist_status(states: Collection[str]) -> str:
     """Return a checklist's overall status from its items' states.
 
     `looking` if an item is unchecked, `open` if one awaits rectification or reinspection, otherwise `good`.

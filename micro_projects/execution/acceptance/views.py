@@ -15,15 +15,15 @@ from micro_projects.execution.acceptance import rules
 from micro_projects.execution.acceptance.actions import HandOver
 from micro_projects.execution.acceptance.check_actions import Fault
 from micro_projects.execution.acceptance.forms import (
-    AgainForm,
     FaultForm,
     ImpressionForm,
-    MendForm,
+    RectificationForm,
+    ReinspectionForm,
     RejectForm,
     asking_for_photo,
-    said_to_fail,
+    build_checklist_form,
+    is_marked_failed,
     ticked,
-    ticks,
 )
 from micro_projects.execution.acceptance.models import Acceptance
 from micro_projects.execution.blueprint import bp
@@ -113,7 +113,7 @@ def request_acceptance(code: str) -> Any:
     )
 
 
-def _newest(project: Project) -> Acceptance:
+def _require_latest_acceptance(project: Project) -> Acceptance:
     """Return the project's latest acceptance round; raises `Refused` if there is none."""
     return require_found(queries.acceptance(project.id), refusals.NO_SUCH_PART)
 
@@ -126,13 +126,15 @@ def cosign(code: str) -> Any:
     Passed items are saved together; a failed item redirects to its own form for the description and photo.
     """
     project = queries.project(code)
-    newest = _newest(project)
+    newest = _require_latest_acceptance(project)
     items = queries.check_items(newest.id)
-    form = ticks([item for item in items if item.state == "waiting"], with_reason=project.by_kind)
+    form = build_checklist_form(
+        [item for item in items if item.state == "waiting"], with_reason=project.by_kind
+    )
     results = ticked(form)
     failed = [number for number, kind in results.items() if kind == "failed"]
     passed = {number: kind for number, kind in results.items() if kind != "failed"}
-    overruled = [item.number for item in items if item.state in rules.TICKS and said_to_fail(item)]
+    overruled = [item.number for item in items if item.state in rules.TICKS and is_marked_failed(item)]
     if failed and not (passed or overruled) and form.validate():
         return redirect(url_for("projects.fail_item", code=code, number=failed[0]), 303)
     has_remaining = len(passed) < sum(item.state == "waiting" for item in items)
@@ -169,13 +171,13 @@ def cosign(code: str) -> Any:
 def fail_item(code: str, number: int) -> Any:
     """Show and handle the supervisor's form for failing one checklist item."""
     project = queries.project(code)
-    item = acceptance_queries.item(_newest(project).id, number)
+    item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     form = asking_for_photo(FaultForm(), item)
     return handle_project_form(
         project,
         "project.cosign",
         form,
-        lambda at: checking.fail(get_actor(), project, number, _fault(project, form, at), at),
+        lambda at: checking.fail(get_actor(), project, number, _read_fault(project, form, at), at),
         title=_("不合格：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         lede=_("写明哪里不行，拍一张照片。承接单位改好后，只复验这一项。"),
@@ -185,7 +187,7 @@ def fail_item(code: str, number: int) -> Any:
     )
 
 
-def _fault(project: Project, form: Any, at: Any) -> Fault:
+def _read_fault(project: Project, form: Any, at: Any) -> Fault:
     """Store the uploaded photo and return the fault described in the form."""
     photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
     return Fault(form.text.data or "", photo, form.days.data)
@@ -195,15 +197,15 @@ def _fault(project: Project, form: Any, at: Any) -> Fault:
 @allow("project.cosign")
 def look_again(code: str, number: int) -> Any:
     """Show and handle the supervisor's form for reinspecting a rectified item."""
-    project, form = queries.project(code), AgainForm()
-    item = acceptance_queries.item(_newest(project).id, number)
+    project, form = queries.project(code), ReinspectionForm()
+    item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
     history = acceptance_queries.history(item.id)
     record_version(f"{item.id} {len(history)}")
 
     def record_reinspection(at: Any) -> None:
         """Pass or fail the checklist item, unless its history changed after the page was loaded."""
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
-        fault = _fault(project, form, at)
+        fault = _read_fault(project, form, at)
         if form.passed.data == "yes":
             checking.pass_again(get_actor(), project, number, fault.text, fault.file_id, at)
         else:
@@ -231,13 +233,13 @@ def mend_item(code: str, number: int) -> Any:
     """Show and handle the contractor's form for reporting an item as rectified."""
     project = queries.project(code)
     parties.require_contractor(get_actor(), project)
-    item = acceptance_queries.item(_newest(project).id, number)
-    form = asking_for_photo(MendForm(), item)
+    item = acceptance_queries.item(_require_latest_acceptance(project).id, number)
+    form = asking_for_photo(RectificationForm(), item)
 
     def report_rectified(at: Any) -> None:
         """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-        checking.mend(get_actor(), project, number, form.text.data or "", photo, at)
+        checking.report_rectified(get_actor(), project, number, form.text.data or "", photo, at)
 
     return handle_project_form(
         project,
@@ -296,7 +298,7 @@ def accept(code: str) -> Any:
         template="execution/acceptance/accept.html",
         acceptance=queries.acceptance(project.id),
         claim=claim,
-        faults=acceptance_queries.faults_said(project.id),
+        faults=acceptance_queries.count_reported_faults(project.id),
     )
 
 
@@ -305,14 +307,16 @@ def accept(code: str) -> Any:
 def reject(code: str) -> Any:
     """Show and handle the officer's form for failing an item and ordering rectification."""
     project, form = queries.project(code), RejectForm()
-    items = queries.check_items(_newest(project).id)
+    items = queries.check_items(_require_latest_acceptance(project).id)
     form.number.choices = [SelectChoice(item.number, _(item.text)) for item in items]
     form.number.choices.append(SelectChoice(0, _("清单以外的问题")))
     return handle_project_form(
         project,
         "project.accept",
         form,
-        lambda at: checking.reject(get_actor(), project, form.number.data, _fault(project, form, at), at),
+        lambda at: checking.reject(
+            get_actor(), project, form.number.data, _read_fault(project, form, at), at
+        ),
         title=_("退回整改"),
         states=("acceptance", "rectifying"),
         lede=_("选出不合格的一项，写明要改什么，会公开。承接单位改好后由监督员复验。"),

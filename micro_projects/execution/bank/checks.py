@@ -17,7 +17,7 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.rules import OUTSIDE
 from micro_projects.execution.bank.statements.back_queries import PART_BACK
-from micro_projects.execution.bank.statements.ledger_queries import at_bank
+from micro_projects.execution.bank.statements.ledger_queries import amount_at_bank
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.check_result import Finding
@@ -29,21 +29,21 @@ def statements() -> Iterator[Finding]:
     """Yield a finding for each statement that is incomplete or whose lines do not add up to its closing balance."""
     lines = func.coalesce(func.sum(BankLine.amount), 0)
     query = (
-        select(BankStatement.id, BankStatement.whole, lines, _difference())
+        select(BankStatement.id, BankStatement.whole, lines, _build_balance_change())
         .outerjoin(BankLine, BankLine.statement_id == BankStatement.id)
         .group_by(BankStatement.id)
     )
     for statement, is_complete, summed, difference in db.session.execute(query):
-        if not is_complete or _fen(summed) != _fen(difference):
+        if not is_complete or _to_fen(summed) != _to_fen(difference):
             yield Finding(CHECK, f"bank statement {statement}: its lines do not lead to its closing balance")
 
 
-def _difference() -> Any:
+def _build_balance_change() -> Any:
     """Return the SQL expression for a statement's balance change, excluding lines imported earlier."""
     return BankStatement.closing - BankStatement.opening - BankStatement.repeated
 
 
-def _fen(value: Any) -> int:
+def _to_fen(value: Any) -> int:
     """Return a `Money` or raw SQL sum as integer fen."""
     return int(getattr(value, "fen", value))
 
@@ -54,7 +54,7 @@ def matches() -> Iterator[Finding]:
     """
     debit, return_match = aliased(LedgerAccount), aliased(BankMatch)
     returns = select(return_match.at).where(return_match.sent_back, return_match.undone_at.is_(None))
-    signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=at_bank())
+    signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=amount_at_bank())
     query = (
         select(BankLine.id, BankLine.amount, func.sum(signed))
         .join(BankMatch, BankMatch.line_id == BankLine.id)
@@ -64,7 +64,7 @@ def matches() -> Iterator[Finding]:
         .group_by(BankLine.id, BankLine.amount)
     )
     for line, amount, summed in db.session.execute(query):
-        if _fen(amount) != _fen(summed):
+        if _to_fen(amount) != _to_fen(summed):
             yield Finding(CHECK, f"bank line {line} is not as much as the postings it was matched to")
 
 
@@ -78,7 +78,7 @@ def orders() -> Iterator[Finding]:
         .group_by(PaymentOrder.id, PaymentOrder.total)
     )
     for order, total, summed in db.session.execute(query):
-        if _fen(total) != _fen(summed):
+        if _to_fen(total) != _to_fen(summed):
             yield Finding(CHECK, f"payment order {order}: its payments do not add up to its total")
 
 

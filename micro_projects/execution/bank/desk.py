@@ -7,7 +7,7 @@ from datetime import datetime
 from micro_projects.execution.bank import desk_queries
 from micro_projects.execution.bank.statements import review_queries
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 CHECK = N_("回拨电话，核实%(firm)s的收款账户")
@@ -21,14 +21,14 @@ SECOND_PERSON = N_("由另一位财务或街道专员复核")
 ENTER = N_("填写单位的收款账户，核实后才能收到款项")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's banking tasks: accounts to enter or verify, payments to order, and lines to reconcile or
     review.
     """
     items = []
     if "finance" in actor.roles:
         items += [
-            DeskItem(
+            TaskItem(
                 CHECK, *account.page, None, {"firm": account.payee}, (ANOTHER,) if waits else (), waits=waits
             )
             for account, waits in desk_queries.checks(actor)
@@ -38,7 +38,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
                 (ORDER, "bank.new_order") if payable.is_payable else (OPEN, "bank.paying_account")
             )
             items.append(
-                DeskItem(
+                TaskItem(
                     title,
                     endpoint,
                     {"place": payable.code},
@@ -47,7 +47,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
                 )
             )
         items += [
-            DeskItem(
+            TaskItem(
                 DECIDE,
                 "bank.undecided",
                 {"place": backlog.code},
@@ -60,7 +60,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         items += [_make_review_task(actor, pending) for pending in review_queries.count_pending(actor)]
     if actor.roles & {"officer", "worker"}:
         items += [
-            DeskItem(
+            TaskItem(
                 BACK,
                 "bank.refund_account",
                 {"code": refund.project, "number": refund.pledge},
@@ -70,11 +70,11 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             for refund in desk_queries.to_enter(actor)
         ]
     if "contractor" in actor.roles and desk_queries.lacks_account(actor):
-        items.append(DeskItem(ENTER, "bank.firm_account", {}))
+        items.append(TaskItem(ENTER, "bank.firm_account", {}))
     return items
 
 
-def _make_review_task(actor: Actor, pending: review_queries.ToReview) -> DeskItem:
+def _make_review_task(actor: Actor, pending: review_queries.PendingReviewCount) -> TaskItem:
     """Build the task to review bank line explanations.
 
     For their author or an administrator it is informational only.
@@ -82,6 +82,6 @@ def _make_review_task(actor: Actor, pending: review_queries.ToReview) -> DeskIte
     waits = not pending.by_others or "admin" in actor.roles
     facts = {"place": pending.place, "count": pending.size if waits else pending.by_others}
     blocked = (SECOND_PERSON,) if waits else ()
-    return DeskItem(
+    return TaskItem(
         REVIEW, "bank.review_explanations", {"place": pending.code}, None, facts, blocked, waits=waits
     )

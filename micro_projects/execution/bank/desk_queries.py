@@ -14,7 +14,11 @@ from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
 from micro_projects.db.expressions import in_or_below, inline_literal, starts_with
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.bank.accounts.queries import counts, last_entered, working
+from micro_projects.execution.bank.accounts.queries import (
+    is_usable_or_pending,
+    last_entered,
+    select_engaged_contractors,
+)
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -34,14 +38,14 @@ from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.pledges.models import Pledge
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.tie_queries import found_tied
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
 from micro_projects.web.formatting import ZONE
 
 
-class ToCheck(NamedTuple):
+class AccountToVerify(NamedTuple):
     """A payee account awaiting call-back verification."""
 
     payee: str
@@ -60,25 +64,25 @@ class ToCheck(NamedTuple):
         return "bank.check_refund_account", {"code": self.code, "number": self.pledge}
 
 
-def to_check(by: Actor) -> Sequence[ToCheck]:
+def to_check(by: Actor) -> Sequence[AccountToVerify]:
     """Return the payee accounts awaiting verification in the actor's finance areas, oldest first."""
     return [account for account, _ in checks(by)]
 
 
-def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
+def checks(by: Actor) -> Sequence[tuple[AccountToVerify, bool]]:
     """Return (payee bank account awaiting call-back verification, whether someone else must verify it) pairs for
     the actor's finance areas, oldest first.
 
     The flag is set if the actor entered the account, has a conflict of interest or is an administrator.
     """
-    rows = db.session.execute(*_to_check(by))
-    return [(ToCheck(*row), bool(is_own) or "admin" in by.roles) for *row, is_own in rows]
+    rows = db.session.execute(*_select_accounts_to_verify(by))
+    return [(AccountToVerify(*row), bool(is_own) or "admin" in by.roles) for *row, is_own in rows]
 
 
 @built_once
-def _to_check(actor: Actor) -> Executable:
+def _select_accounts_to_verify(actor: Actor) -> Executable:
     """Build the query for contractor and refund accounts awaiting verification in the actor's finance areas."""
-    contractor_ids = select(working(in_places(actor)).c.contractor_id)
+    contractor_ids = select(select_engaged_contractors(in_places(actor)).c.contractor_id)
     account, is_own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
     contractor_accounts = (
         select(
@@ -102,7 +106,7 @@ def _to_check(actor: Actor) -> Executable:
     return union_all(contractor_accounts, refund_accounts).order_by("entered_at").limit(MOST)
 
 
-class Waiting(NamedTuple):
+class UnreconciledCount(NamedTuple):
     """An area and its number of unreconciled bank lines."""
 
     place: str
@@ -110,12 +114,12 @@ class Waiting(NamedTuple):
     size: int
 
 
-def _kept(by: Actor) -> ColumnElement[bool]:
+def _is_in_finance_area(by: Actor) -> ColumnElement[bool]:
     """Return the SQL condition that a `PayingAccount`, open or closed, is in one of the actor's finance areas."""
     return in_or_below(PayingAccount.path, by.paths("finance"))
 
 
-class ToPay(NamedTuple):
+class UnorderedCount(NamedTuple):
     """An area's count of unordered payments, their earliest due date and whether it has a paying account."""
 
     place: str
@@ -125,27 +129,27 @@ class ToPay(NamedTuple):
     is_payable: bool
 
 
-def to_order(by: Actor) -> Sequence[ToPay]:
+def to_order(by: Actor) -> Sequence[UnorderedCount]:
     """Return, per paying area, how many released payments and refunds are not yet in a bank payment order.
 
     Without a paying account they are listed under the area that should register one: the finance office, or the
     community if its siblings have their own. The due date is the earliest release deadline. Frozen payments, and
     deadlines that fell during a freeze, are left out.
     """
-    return [ToPay(*row) for row in db.session.execute(*_to_order(by))]
+    return [UnorderedCount(*row) for row in db.session.execute(*_select_unordered_counts(by))]
 
 
 @built_once
-def _to_order(actor: Actor) -> Executable:
+def _select_unordered_counts(actor: Actor) -> Executable:
     """Build the query that counts, per paying area, the payments and refunds not yet in a bank payment order.
 
     Rows are (area name, area code, count, earliest due date, whether it has a paying account).
     """
     place_columns = (SubjectRow.path, SubjectRow.place_id)
-    limit = select(func.max(Wait.due_at)).where(
-        Wait.project_id == PaymentRequest.project_id,
-        Wait.what == "release_payment",
-        Wait.ref_id == PaymentRequest.id,
+    limit = select(func.max(ProjectTask.due_at)).where(
+        ProjectTask.project_id == PaymentRequest.project_id,
+        ProjectTask.what == "release_payment",
+        ProjectTask.ref_id == PaymentRequest.id,
     )
     until = func.coalesce(limit.correlate(PaymentRequest).scalar_subquery(), PaymentRequest.due_at)
     due = case((~freezes.was_in_force(until, SubjectRow.id, SubjectRow.cycle_id), until)).label("due_at")
@@ -175,21 +179,21 @@ def _to_order(actor: Actor) -> Executable:
             Place.id
             == func.coalesce(PayingAccount.place_id, case((has_separate_account, unordered.c.place_id))),
         )
-        .where(PayingAccount.id.is_(None) | _kept(actor))
+        .where(PayingAccount.id.is_(None) | _is_in_finance_area(actor))
         .group_by(name, code)
     )
 
 
-def to_decide(by: Actor) -> Sequence[Waiting]:
+def to_decide(by: Actor) -> Sequence[UnreconciledCount]:
     """Return the number of unreconciled bank lines per area for which the actor does finance."""
-    return [Waiting(*row) for row in db.session.execute(*_to_decide(by))]
+    return [UnreconciledCount(*row) for row in db.session.execute(*_select_unreconciled_counts(by))]
 
 
 @built_once
-def _to_decide(actor: Actor) -> Executable:
+def _select_unreconciled_counts(actor: Actor) -> Executable:
     """Build the query that counts unmatched bank lines per area, excluding those awaiting review."""
     account_ids = (
-        select(PayingAccount.id).where(_kept(actor)).correlate(None)
+        select(PayingAccount.id).where(_is_in_finance_area(actor)).correlate(None)
     )  # avoids scanning all accounts' lines
     return (
         select(Place.name, Place.code, func.count())
@@ -201,7 +205,7 @@ def _to_decide(actor: Actor) -> Executable:
     )
 
 
-class Work(NamedTuple):
+class AccountWorkload(NamedTuple):
     """A paying account with its outstanding reconciliation work."""
 
     account: PayingAccount
@@ -221,11 +225,11 @@ class Work(NamedTuple):
         return self.until is not None and (closed is None or self.until >= closed.astimezone(ZONE).date())
 
 
-def accounts(place_id: int) -> Sequence[Work]:
+def accounts(place_id: int) -> Sequence[AccountWorkload]:
     """Return an area's paying bank accounts, newest first, each with its counts of unreconciled lines and payments
     in transit, and the last day its statements cover.
     """
-    workloads = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
+    workloads = [AccountWorkload(*row) for row in db.session.execute(*_select_account_workloads(place_id))]
     last = last_entered(workload.account for workload in workloads)
     reached = sorted(
         (workload.until, last[workload.account.id].id) for workload in workloads if workload.until
@@ -235,7 +239,7 @@ def accounts(place_id: int) -> Sequence[Work]:
 
 
 @built_once
-def _accounts(place_id: int) -> Executable:
+def _select_account_workloads(place_id: int) -> Executable:
     """Build the query for an area's paying accounts with their unmatched lines, payments in transit and last
     statement day.
     """
@@ -269,7 +273,7 @@ def _accounts(place_id: int) -> Executable:
 
 def lacks_account(by: Actor) -> bool:
     """Return whether the actor's company has a contract but no usable or pending bank account."""
-    live = exists().where(PayeeAccount.contractor_id == Contractor.id, counts(Contractor.name))
+    live = exists().where(PayeeAccount.contractor_id == Contractor.id, is_usable_or_pending(Contractor.name))
     query = (
         select(Contractor.id)
         .join(Contract, Contract.contractor_id == Contractor.id)
@@ -278,7 +282,7 @@ def lacks_account(by: Actor) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
-class ToEnter(NamedTuple):
+class RefundWithoutAccount(NamedTuple):
     """A refund that cannot be paid because the contributor has no account on record."""
 
     name: str
@@ -287,15 +291,15 @@ class ToEnter(NamedTuple):
     pledge: int
 
 
-def to_enter(by: Actor) -> Sequence[ToEnter]:
+def to_enter(by: Actor) -> Sequence[RefundWithoutAccount]:
     """Return the pending refunds in the actor's areas that have no payee account."""
-    return [ToEnter(*row) for row in db.session.execute(*_to_enter(by))]
+    return [RefundWithoutAccount(*row) for row in db.session.execute(*_select_refunds_without_account(by))]
 
 
 @built_once
-def _to_enter(actor: Actor) -> Executable:
+def _select_refunds_without_account(actor: Actor) -> Executable:
     """Build the query for pending refunds in the actor's areas that have no payee account."""
-    live = exists().where(PayeeAccount.pledge_id == Pledge.id, counts(Pledge.name))
+    live = exists().where(PayeeAccount.pledge_id == Pledge.id, is_usable_or_pending(Pledge.name))
     return (
         refunds_to_order()
         .with_only_columns(Pledge.name, SubjectRow.code, Project.title, Pledge.number)

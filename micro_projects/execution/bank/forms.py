@@ -30,24 +30,24 @@ from micro_projects.web.forms import (
     to_half_width,
 )
 
-_PERMIT = _l("照银行开户许可证填写，要写到支行。")
+_PERMIT_HINT = _l("照银行开户许可证填写，要写到支行。")
 
 
 class Account(Form):
     """The form for a bank account's details."""
 
     holder = StringField(_l("户名"), [required(), at_most(80)])
-    bank = StringField(_l("开户行"), [required(), at_most(80)], description=_PERMIT)
+    bank = StringField(_l("开户行"), [required(), at_most(80)], description=_PERMIT_HINT)
     number = StringField(_l("账号"), [required(), at_most(50)], description=_l("保存后只显示最后四位。"))
     bank_code = StringField(
         _l("开户行联行号"), [at_most(20)], description=_l("12位数字，跨行付款更快；不知道可以不填。")
     )
 
 
-_HEARD = _l("请对方报账号，您照着填；不要念给对方听。")
+_CALL_BACK_HINT = _l("请对方报账号，您照着填；不要念给对方听。")
 
 
-class CalledBack(Form):
+class ContractorCallBackForm(Form):
     """The call-back form for a contractor: the phone number dialled and the account number heard."""
 
     called = StringField(
@@ -56,13 +56,13 @@ class CalledBack(Form):
         description=_l("拨以前就知道的号码，不要拨对方刚刚给的号码。"),
         filters=[to_half_width],
     )
-    heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_HEARD)
+    heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_CALL_BACK_HINT)
 
 
-class HeardBack(Form):
+class ContributorCallBackForm(Form):
     """The call-back form for a contributor, whose phone number is in the paper agreement."""
 
-    heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_HEARD)
+    heard = StringField(_l("对方在电话里报的账号"), [required(), at_most(50)], description=_CALL_BACK_HINT)
 
 
 class Reason(Form):
@@ -73,7 +73,7 @@ class Reason(Form):
     )
 
 
-def _several(label: Any) -> SelectMultipleField:
+def _build_checkbox_list(label: Any) -> SelectMultipleField:
     """Return a checkbox-list field that does not validate its choices."""
     boxes = {"widget": widgets.ListWidget(prefix_label=False), "option_widget": widgets.CheckboxInput()}
     return SelectMultipleField(label, validate_choice=False, **boxes)  # the command rejects stale choices
@@ -82,13 +82,13 @@ def _several(label: Any) -> SelectMultipleField:
 class ChoosePayments(Form):
     """The form for selecting the payments of a new order."""
 
-    payments = _several(_l("本次付款的款项"))
+    payments = _build_checkbox_list(_l("本次付款的款项"))
 
 
 class NotPaid(Form):
     """The form for reporting which payments of an order the bank did not make, and why."""
 
-    payments = _several(_l("未付成功的款项"))
+    payments = _build_checkbox_list(_l("未付成功的款项"))
     reason = TextAreaField(
         _l("银行给出的原因"),
         [required(), at_most(500)],
@@ -116,7 +116,7 @@ class Upload(Form):
     closing = MoneyField(_l("期末余额"), [Optional()])
 
 
-class FindLike(Form):
+class FindLinesForm(Form):
     """The form for finding bank lines by counterparty and memo text."""
 
     who = StringField(_l("对方是"), [at_most(80)], description=_l("照流水里的户名填写；不管是谁的，不填。"))
@@ -128,7 +128,7 @@ class FindLike(Form):
 class ExplainTogether(Form):
     """The form for explaining several bank lines with one reason."""
 
-    lines = _several(_l("哪几笔"))
+    lines = _build_checkbox_list(_l("哪几笔"))
     ground = RadioField(
         _l("它们是什么"),
         [require_choice()],
@@ -146,7 +146,7 @@ class ExplainTogether(Form):
     )
 
 
-class Settle(Form):
+class ReconcileLineForm(Form):
     """The form for matching or explaining one bank line."""
 
     what = RadioField(_l("这笔流水是什么"), [require_choice()])
@@ -160,7 +160,7 @@ class Settle(Form):
 class ReviewExplanations(Form):
     """The second person's decision on explanations of bank lines."""
 
-    reviews = _several(_l("哪几笔"))
+    reviews = _build_checkbox_list(_l("哪几笔"))
     reason = TextAreaField(
         _l("退回理由"),
         [at_most(500)],

@@ -7,7 +7,7 @@ from markupsafe import Markup
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution import hookspecs as project_hooks
-from micro_projects.execution.bank.desk import desk
+from micro_projects.execution.bank.desk import list_tasks
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.orders import payment_queries as order_payments
@@ -22,7 +22,7 @@ from micro_projects.web.access import may
 
 def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None) -> Markup:
     """Render the bank-status section of a payment's page; empty until the payment is released."""
-    status = order_payments.way(payment.id) if payment.released_at else None
+    status = order_payments.bank_status(payment.id) if payment.released_at else None
     if status is None:
         return Markup("")
     codes = {payment.id: payment_code(project.code, payment.number)}
@@ -44,7 +44,7 @@ def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None)
 
 def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
     """Render the bank status of a project's refunds, keyed by pledge number."""
-    statuses = order_payments.refund_ways(project.id)
+    statuses = order_payments.refund_bank_statuses(project.id)
     return {
         number: Markup(  # nosec B704 - a template of ours, escaped there
             render_template(
@@ -61,8 +61,8 @@ def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
 
 
 BINDINGS = (
-    web_hooks.list_desk_items.bind("bank", desk),
+    web_hooks.list_desk_items.bind("bank", list_tasks),
     project_hooks.render_payment_sections.bind(payment_part),
     project_hooks.render_refund_statuses.bind(refund_parts),
-    web_hooks.backup_restored.bind(order_actions.restored),
+    web_hooks.backup_restored.bind(order_actions.warn_of_restore),
 )

@@ -15,8 +15,7 @@ from micro_projects.execution.bank.differences import queries as difference_quer
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.rules import RECONCILED_AFTER
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.funds.months import CYCLES, between
-from micro_projects.execution.funds.months import of as month_of
+from micro_projects.execution.funds.months import CYCLES, between, month_range
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 
@@ -29,18 +28,18 @@ def months(now: datetime) -> Iterator[Due]:
     compared = difference_queries.compared_cycles()
     if not compared:
         return
-    published_keys, until = difference_queries.disclosed_months(), month_of(now - RECONCILED_AFTER)[0]
+    published_keys, until = difference_queries.disclosed_months(), month_range(now - RECONCILED_AFTER)[0]
     posting_ranges = {cycle_id: (first, last) for cycle_id, first, last in ledger.months(now)}
     for cycle_id, opened, matched in compared:
         if cycle_id not in posting_ranges:
             continue
         first, last = posting_ranges[cycle_id]
-        month_jobs = _months(cycle_id, max(first, opened), max(last, matched or last), until)
+        month_jobs = _list_month_jobs(cycle_id, max(first, opened), max(last, matched or last), until)
         yield from (due for due in month_jobs if due.key not in published_keys)
 
 
 @lru_cache(maxsize=CYCLES)
-def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+def _list_month_jobs(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
     """Return a reconciliation job for each month from `first` to `last` that has ended by `until` (cached)."""
     ends = (end for _start, end in between(first, last) if end <= until)
     return tuple(Due(f"{cycle_id}:{end.isoformat()}", end + RECONCILED_AFTER) for end in ends)

@@ -10,7 +10,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, tex
 from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.indexes import index_of_given
+from micro_projects.db.indexes import index_not_null
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
 from micro_projects.execution.bank.rules import ORDER, PAYEE_ACCOUNT
 from micro_projects.execution.bank.statements.models import BankLine, BankMatch, BankRule, BankStatement
@@ -19,7 +19,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-def _one(name: str, *columns: str, where: str) -> Index:
+def _build_partial_unique_index(name: str, *columns: str, where: str) -> Index:
     """Return a partial unique index on `columns` for rows matching `where`."""
     return Index(name, *columns, unique=True, sqlite_where=text(where), postgresql_where=text(where))
 
@@ -29,14 +29,20 @@ class PayeeAccount(HasState, Base):
 
     __tablename__ = "payee_account"
     __table_args__ = (
-        index_of_given("ix_payee_account_pledge_id", "pledge_id"),
-        index_of_given("ix_payee_account_contractor_id", "contractor_id"),
-        _one("uq_payee_account_confirmed", "contractor_id", where="state = 'confirmed'"),
-        _one("uq_payee_account_entered", "contractor_id", where="state = 'entered'"),
-        _one("uq_payee_account_pledge_confirmed", "pledge_id", where="state = 'confirmed'"),
-        _one("uq_payee_account_pledge_entered", "pledge_id", where="state = 'entered'"),
+        index_not_null("ix_payee_account_pledge_id", "pledge_id"),
+        index_not_null("ix_payee_account_contractor_id", "contractor_id"),
+        _build_partial_unique_index(
+            "uq_payee_account_confirmed", "contractor_id", where="state = 'confirmed'"
+        ),
+        _build_partial_unique_index("uq_payee_account_entered", "contractor_id", where="state = 'entered'"),
+        _build_partial_unique_index(
+            "uq_payee_account_pledge_confirmed", "pledge_id", where="state = 'confirmed'"
+        ),
+        _build_partial_unique_index(
+            "uq_payee_account_pledge_entered", "pledge_id", where="state = 'entered'"
+        ),
         # Contractors never share an account, but a contributor may use one for several pledges.
-        _one(
+        _build_partial_unique_index(
             "uq_payee_account_number",
             "number_index",
             where="state = 'confirmed' AND contractor_id IS NOT NULL",
@@ -57,7 +63,7 @@ class PayeeAccount(HasState, Base):
     holder: Mapped[str]
     """The contractor's registered name at entry, which the bank checks, or the contributor's public name."""
     sealed: Mapped[bytes]
-    """Encrypted `seals.Details`: bank, CNAPS code, account number and a contributor's name at the bank."""
+    """Encrypted `seals.AccountDetails`: bank, CNAPS code, account number and a contributor's name at the bank."""
     number_index: Mapped[bytes]
     tail: Mapped[str]
     """The last four digits, the only part displayed."""
@@ -74,7 +80,9 @@ class PayingAccount(Base):
     """The account from which the projects of an area and its sub-areas are paid (付款账户)."""
 
     __tablename__ = "paying_account"
-    __table_args__ = (_one("uq_paying_account_open", "place_id", where="closed_at IS NULL"),)
+    __table_args__ = (
+        _build_partial_unique_index("uq_paying_account_open", "place_id", where="closed_at IS NULL"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     place_id: Mapped[int] = mapped_column(ForeignKey("place.id"))
@@ -118,8 +126,10 @@ class OrderedPayment(Base):
 
     __tablename__ = "ordered_payment"
     __table_args__ = (
-        _one("uq_ordered_payment_once", "payment_id", where="dropped_at IS NULL"),
-        _one("uq_ordered_payment_refund_once", "refund_id", where="dropped_at IS NULL"),
+        _build_partial_unique_index("uq_ordered_payment_once", "payment_id", where="dropped_at IS NULL"),
+        _build_partial_unique_index(
+            "uq_ordered_payment_refund_once", "refund_id", where="dropped_at IS NULL"
+        ),
         Index("ix_ordered_payment_payment_id", "payment_id"),
         UniqueConstraint("order_id", "payment_id"),
         UniqueConstraint("order_id", "refund_id"),

@@ -16,7 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.community.places.queries import subjects_below
 from micro_projects.db.expressions import in_or_below, inline_literal, starts_with
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.bank.accounts.queries import usable, working
+from micro_projects.execution.bank.accounts.queries import select_engaged_contractors, usable
 from micro_projects.execution.bank.models import (
     BankMatch,
     BankStatement,
@@ -77,7 +77,7 @@ def is_used_elsewhere(account: PayeeAccount) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
-class Served(NamedTuple):
+class ContractorInArea(NamedTuple):
     """A contractor and one of the actor's finance areas in which it works."""
 
     firm: Contractor
@@ -85,19 +85,19 @@ class Served(NamedTuple):
     path: str
 
 
-def served(credit_code: str, by: Actor) -> Served:
+def contractor_in_finance_area(credit_code: str, by: Actor) -> ContractorInArea:
     """Return the contractor and an area where it works and `by` does finance.
 
     Raises `Refused` (404) if there is none.
     """
-    engagements = working(in_places(by))
+    engagements = select_engaged_contractors(in_places(by))
     query = (
         select(Contractor, engagements.c.place_id, engagements.c.path)
         .join(engagements, engagements.c.contractor_id == Contractor.id)
         .where(Contractor.credit_code == credit_code)
         .limit(1)
     )
-    return Served(*require_found(db.session.execute(query).first(), NO_SUCH))
+    return ContractorInArea(*require_found(db.session.execute(query).first(), NO_SUCH))
 
 
 def in_places(by: Actor) -> ColumnElement[bool]:
@@ -155,7 +155,7 @@ def overlapping(place: Place) -> str | None:
 # Payment orders
 
 
-class ToOrder(NamedTuple):
+class UnorderedPayment(NamedTuple):
     """A released payment or a refund that is not in an order yet."""
 
     id: int
@@ -196,7 +196,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
     """Build the query for released contractor payments that are not reversed, on a bank statement or in an active
     payment order; `only` adds filters.
 
-    Its rows fill `ToOrder`: the payment with its project, payee, amount, due date and bank account.
+    Its rows fill `UnorderedPayment`: the payment with its project, payee, amount, due date and bank account.
     """
     account, pending_account, reversal = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
@@ -237,7 +237,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
 def refunds_to_order() -> Select[*tuple[Any, ...]]:
     """Build the query for refunds to contributors that are not on a bank statement or in an active payment order.
 
-    Its rows fill `ToOrder`: the refund with its project, payee, amount and bank account.
+    Its rows fill `UnorderedPayment`: the refund with its project, payee, amount and bank account.
     """
     account, pending_account, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
@@ -282,25 +282,28 @@ MOST_IN_ORDER = 200
 """The maximum number of payments offered for one order."""
 
 
-def to_order(path: str) -> Sequence[ToOrder]:
+def to_order(path: str) -> Sequence[UnorderedPayment]:
     """Return the payments (earliest due first) and then the refunds in and below an area that are not yet in a bank
     payment order.
     """
-    payments, refunds = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
+    payments, refunds = (
+        db.session.execute(*_select_unordered_payments(path)),
+        db.session.execute(*_select_unordered_refunds(path)),
+    )
     return [
-        *(ToOrder(*row) for row in payments),
-        *(ToOrder(*row)._replace(is_refund=True) for row in refunds),
+        *(UnorderedPayment(*row) for row in payments),
+        *(UnorderedPayment(*row)._replace(is_refund=True) for row in refunds),
     ]
 
 
 @built_once
-def _to_pay(path: str) -> Executable:
+def _select_unordered_payments(path: str) -> Executable:
     """Build the query for released payments in and below an area that are not yet in a bank payment order."""
     return left_to_order(PaymentRequest.project_id.in_(subjects_below("project", [path])))
 
 
 @built_once
-def _to_refund(path: str) -> Executable:
+def _select_unordered_refunds(path: str) -> Executable:
     """Build the query for contributors' refunds in and below an area that are not yet in a bank payment order."""
     return refunds_to_order().where(starts_with(SubjectRow.path, path))
 
@@ -328,7 +331,7 @@ def order(place_id: int, number: int) -> PaymentOrder:
     return require_found(db.session.scalar(query), NO_SUCH)
 
 
-class InOrder(NamedTuple):
+class OrderLine(NamedTuple):
     """A payment or refund in an order, with its payee account and current status."""
 
     ordered: OrderedPayment
@@ -363,14 +366,17 @@ class InOrder(NamedTuple):
         return usable and self.wrapped is not None and not stopped
 
 
-def in_order(order_id: int) -> Sequence[InOrder]:
+def in_order(order_id: int) -> Sequence[OrderLine]:
     """Return an order's payments and refunds, in the order they were added."""
-    rows = [*db.session.execute(*_payments_in(order_id)), *db.session.execute(*_refunds_in(order_id))]
-    return sorted((InOrder(*row) for row in rows), key=lambda line: line.ordered.id)
+    rows = [
+        *db.session.execute(*_select_order_payments(order_id)),
+        *db.session.execute(*_select_order_refunds(order_id)),
+    ]
+    return sorted((OrderLine(*row) for row in rows), key=lambda line: line.ordered.id)
 
 
 @built_once
-def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
+def _select_order_payments(order_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the contractor payments in a bank payment order, each with its project, payee account and
     key, and whether it is reversed, paid or frozen.
     """
@@ -405,7 +411,7 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
 
 
 @built_once
-def _refunds_in(order_id: int) -> Select[*tuple[Any, ...]]:
+def _select_order_refunds(order_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the contributors' refunds in a bank payment order, each with its project, payee account
     and key, and whether it is paid or frozen.
     """

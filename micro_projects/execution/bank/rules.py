@@ -104,7 +104,7 @@ FEWEST_SIGNS = 2
 """The minimum memo length for a saved rule that names no counterparty."""
 
 
-def is_like(who: str, words: str, name: str, text: str) -> bool:
+def matches_pattern(who: str, words: str, name: str, text: str) -> bool:
     """Return whether a bank line's counterparty `name` equals `who` (empty matches anyone) and its memo `text`
     contains `words`.
     """
@@ -196,7 +196,7 @@ class Movement:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class MatchableLine:
     """A bank line reduced to the fields used for matching."""
 
     id: int
@@ -208,7 +208,7 @@ class Shown:
     """The id of the payment that this line returns."""
 
 
-def fits(line: Shown, movement: Movement) -> bool:
+def fits(line: MatchableLine, movement: Movement) -> bool:
     """Return whether a bank line matches a ledger movement: equal amount, and the same code, returned payment or
     name and date.
     """
@@ -222,9 +222,9 @@ def fits(line: Shown, movement: Movement) -> bool:
     return near and not line.codes and bool(line.names & movement.names)
 
 
-def pairs(
-    lines: Sequence[Shown], movements: Sequence[Movement], never: Collection[tuple[int, int]] = ()
-) -> list[tuple[Shown, Movement]]:
+def find_unique_matches(
+    lines: Sequence[MatchableLine], movements: Sequence[Movement], never: Collection[tuple[int, int]] = ()
+) -> list[tuple[MatchableLine, Movement]]:
     """Return the unambiguous one-to-one matches between bank lines and ledger movements.
 
     `never` holds (line id, posting id) pairs that a person has ruled out.
@@ -238,8 +238,8 @@ def pairs(
         for candidate in by_amount.get(line.amount, ())
         if fits(line, candidate) and not any((line.id, posting) in never for posting in candidate.postings)
     ]
-    per_line = _counted(line.id for line, _ in fitting)
-    per_posting = _counted(posting for _, movement in fitting for posting in movement.postings)
+    per_line = _count_keys(line.id for line, _ in fitting)
+    per_posting = _count_keys(posting for _, movement in fitting for posting in movement.postings)
     return [
         (line, movement)
         for line, movement in fitting
@@ -247,7 +247,7 @@ def pairs(
     ]
 
 
-def _counted(keys: Iterable[int]) -> dict[int, int]:
+def _count_keys(keys: Iterable[int]) -> dict[int, int]:
     """Count the occurrences of each key."""
     counts: dict[int, int] = {}
     for key in keys:
@@ -255,7 +255,7 @@ def _counted(keys: Iterable[int]) -> dict[int, int]:
     return counts
 
 
-def candidates(line: Shown, movements: Sequence[Movement]) -> list[Movement]:
+def candidates(line: MatchableLine, movements: Sequence[Movement]) -> list[Movement]:
     """Return the ledger movements with the line's amount for manual matching, likeliest first."""
     same_amount = [movement for movement in movements if movement.amount == line.amount]
     return sorted(

@@ -23,7 +23,7 @@ def classify_grant(by: Actor, cycle: Cycle, top_up: TopUp | None, codes: Codes, 
     Payments without codes of their own use those of the cycle's grant.
     """
     permit(by, "project.classify", cycle.place_id, cycle.path)
-    _keep(by, cycle.id, codes, now, top_up_id=top_up.id if top_up else None)
+    _store_codes(by, cycle.id, codes, now, top_up_id=top_up.id if top_up else None)
     journal.write_audit_entry(
         by, "project.classify", cycle.ref, now, top_up=top_up.number if top_up else None
     )
@@ -35,11 +35,11 @@ def classify_payment(
     """Assign budget codes to one payment, before its release or as a later correction."""
     permit(by, "project.classify", project.place_id, project.path)
     assert project.cycle_id is not None
-    _keep(by, project.cycle_id, codes, now, payment_id=request.id)
+    _store_codes(by, project.cycle_id, codes, now, payment_id=request.id)
     journal.write_audit_entry(by, "project.classify", project.ref, now, number=request.number)
 
 
-def keep_shown(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+def store_inherited_codes(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Store a payment's inherited budget codes as its own when it is released.
 
     The person releasing it saw these codes, so later changes to the grant's codes must not affect it.
@@ -47,10 +47,10 @@ def keep_shown(by: Actor, project: Project, request: PaymentRequest, now: dateti
     effective = queries.of_payment(project, request)
     if effective is not None and effective.source != "own":
         assert project.cycle_id is not None
-        _keep(by, project.cycle_id, effective.codes, now, payment_id=request.id)
+        _store_codes(by, project.cycle_id, effective.codes, now, payment_id=request.id)
 
 
-def _keep(
+def _store_codes(
     by: Actor,
     cycle_id: int,
     codes: Codes,

@@ -66,7 +66,7 @@ def suggested(cycle: Cycle) -> Codes | None:
     return codes(row) if row else None
 
 
-class OfPayment(NamedTuple):
+class PaymentCodes(NamedTuple):
     """A payment's budget codes and their source."""
 
     codes: Codes
@@ -74,7 +74,7 @@ class OfPayment(NamedTuple):
     """`own`, `alike` (from the latest payment for the same kind of project) or `grant`."""
 
 
-def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
+def of_payment(project: Project, request: PaymentRequest) -> PaymentCodes | None:
     """Return the budget codes that apply to a payment and their source, or None.
 
     Uses the payment's own codes, else (until it is released) those of the latest payment for the same kind of
@@ -82,15 +82,15 @@ def of_payment(project: Project, request: PaymentRequest) -> OfPayment | None:
     """
     assert project.cycle_id is not None
     row = db.session.execute(
-        *_select_of_payment(
+        *_select_payment_codes(
             project.cycle_id, project.kind, request.id, released=request.released_at is not None
         )
     ).first()
-    return OfPayment(codes(row[0]), ("own", "alike", "grant")[row[1]]) if row else None
+    return PaymentCodes(codes(row[0]), ("own", "alike", "grant")[row[1]]) if row else None
 
 
 @built_once
-def _select_of_payment(
+def _select_payment_codes(
     cycle_id: int, kind: str, request_id: int, *, released: bool
 ) -> Select[*tuple[Any, ...]]:
     """Build the query for a payment's budget codes: its own, else those of the same project kind, else the grant's.

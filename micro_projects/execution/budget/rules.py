@@ -50,9 +50,9 @@ class Codes:
     department: str = ""
 
 
-def typed(item: str, functional: str, economic: str, department: str) -> Codes:
+def parse_codes(item: str, functional: str, economic: str, department: str) -> Codes:
     """Normalise and validate entered budget codes. Raises `Refused` (422) if one is missing or malformed."""
-    codes = Codes(item.strip(), *(_digits(code) for code in (functional, economic, department)))
+    codes = Codes(item.strip(), *(_normalise_code(code) for code in (functional, economic, department)))
     require(codes.item, NO_ITEM)
     require(re.fullmatch(r"2[0-9]{6}", codes.functional), FUNCTIONAL)
     require(re.fullmatch(r"5[0-9]{4}", codes.economic), ECONOMIC)
@@ -60,6 +60,6 @@ def typed(item: str, functional: str, economic: str, department: str) -> Codes:
     return codes
 
 
-def _digits(code: str) -> str:
+def _normalise_code(code: str) -> str:
     """Normalise full-width characters in a budget code and remove whitespace."""
     return re.sub(r"\s", "", normalize("NFKC", code))

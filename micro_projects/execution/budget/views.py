@@ -31,7 +31,7 @@ def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
     """Show and handle the budget code form for a cycle's grant, or for top-up `number`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
-    top_up = top_ups.one(cycle.id, number) if number else None
+    top_up = top_ups.by_number(cycle.id, number) if number else None
     current = queries.of_grant(cycle.id, top_up.id if top_up else None)
     initial = current or queries.suggested(cycle)
     form = Classify(data=asdict(initial) if initial else {})

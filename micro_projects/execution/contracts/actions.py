@@ -11,7 +11,7 @@ from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.contracts.template import Part, Terms
+from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import project_actions as funds
@@ -21,8 +21,8 @@ from micro_projects.execution.kinds.rules import explain_no_retention
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project import award_queries, parties, refusals, rules, waiting
-from micro_projects.execution.project.actions import get_contract_rules, pack_of
-from micro_projects.execution.project.disclosing import on
+from micro_projects.execution.project.actions import get_contract_rules, get_ruleset
+from micro_projects.execution.project.disclosing import to_date_argument
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import CONTRACT_READY, MAY_ASK_ADVANCE, url
@@ -54,23 +54,25 @@ STAFF_NAME = N_("社区工作者（凭票报销）")
 """Stands for the buyer, whose name is published with the receipts, where it can be redacted on its own."""
 
 
-def award_stands(project: Project, now: datetime) -> None:
+def open_signing_task(project: Project, now: datetime) -> None:
     """Open the task to sign the contract and notify the winner, once the award notice (E1) takes effect.
 
     Any existing task is replaced, because earlier releases left it open while a notice was corrected.
     """
-    days = pack_of(project).contract_days
+    days = get_ruleset(project).contract_days
     waiting.complete_task(project, "contract", now)
     waiting.open_task(project, "contract", "officer", now, due=places.due_after(now, days))
     award = award_queries.award(project.id)
     if award is not None:
-        representative_id = award_queries.firm_person(award.contractor_id)
+        representative_id = award_queries.get_representative_id(award.contractor_id)
         inbox.send_notification(
             [representative_id], build_message(CONTRACT_READY, title=project.title), url(project), now
         )
 
 
-def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], now: datetime) -> Contract:
+def contract(
+    by: Actor, project: Project, terms: Terms, parts: Sequence[PlannedMilestone], now: datetime
+) -> Contract:
     """Record and return the signed contract, create its milestones and commit its amount in the ledger.
 
     Raises `Refused` if notice E1 has not taken effect, the contractor is suspended or the terms are invalid.
@@ -82,7 +84,7 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
         require_found(award_queries.award(project.id), refusals.NO_AWARD),
         get_contract_rules(project),
     )
-    parties.require_going_on(project)
+    parties.require_no_open_termination(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
     signed_contract = Contract(
@@ -109,13 +111,13 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
     if signed_contract.advance:
         message = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed_contract.advance)
-        representative_id = award_queries.firm_person(signed_contract.contractor_id)
+        representative_id = award_queries.get_representative_id(signed_contract.contractor_id)
         inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
     return signed_contract
 
 
 def store_contract(
-    by: Actor, project: Project, signed: Contract, parts: Sequence[Part], step: str, now: datetime
+    by: Actor, project: Project, signed: Contract, parts: Sequence[PlannedMilestone], step: str, now: datetime
 ) -> None:
     """Store a validated contract and its milestones, take the transition `step` and post it to the ledger."""
     db.session.add(signed)
@@ -123,7 +125,7 @@ def store_contract(
     add_milestones(project, signed, parts, now)
     apply_transition(project, MACHINE, step, by=by, at=now, contract=signed.id, fen=signed.amount.fen)
     waiting.complete_task(project, step, now)
-    _disclose(by, project, signed, parts, now)
+    _post_and_disclose_contract(by, project, signed, parts, now)
 
 
 def require_may_sign(award: Award, now: datetime) -> None:
@@ -131,7 +133,7 @@ def require_may_sign(award: Award, now: datetime) -> None:
     require(firm_queries.suspended_until(award.contractor_id, now) is None, refusals.SUSPENDED_SINCE)
 
 
-def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[Part]) -> None:
+def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequence[PlannedMilestone]) -> None:
     """Raise `Refused` unless the contract amount is positive, within the award and committed funds, and the plan of
     milestones (`parts`) is valid.
     """
@@ -141,11 +143,11 @@ def require_terms(project: Project, awarded: Money, terms: Terms, parts: Sequenc
     require_plan(project, terms, parts)
 
 
-def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
+def require_plan(project: Project, terms: Terms, parts: Sequence[PlannedMilestone]) -> None:
     """Raise `Refused` if the weights, dates or payments of the milestones (`parts`), or the advance, do not fit the
     contract terms.
     """
-    ruleset = pack_of(project)
+    ruleset = get_ruleset(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))
     in_time = rules.in_time(
@@ -158,7 +160,9 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
     require(total <= terms.amount, refusals.PLAN_OVER_CONTRACT, sum=total, amount=terms.amount)
 
 
-def add_milestones(project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
+def add_milestones(
+    project: Project, signed: Contract, parts: Sequence[PlannedMilestone], now: datetime
+) -> None:
     """Create a contract's milestones, each with a delivery task for the contractor."""
     for number, part in enumerate(parts, 1):
         milestone = Milestone(
@@ -203,19 +207,19 @@ def _describe_contract(
         return build_message(
             SIGNED, **params, firm=contractor.name, ends=end_of(signed_contract.ends_on), count=count
         )
-    reason = explain_no_retention(project.paperwork, project.approved, pack_of(project))
+    reason = explain_no_retention(project.paperwork, project.approved, get_ruleset(project))
     return build_message(
         SIGNED_BY_KIND[project.paperwork],
         **params,
         firm=contractor.name,
-        starts=on(signed_contract.starts_on),
-        ends=on(signed_contract.ends_on),
+        starts=to_date_argument(signed_contract.starts_on),
+        ends=to_date_argument(signed_contract.ends_on),
         retention=build_message(reason) if reason else "",
     )
 
 
-def _disclose(
-    by: Actor, project: Project, signed_contract: Contract, parts: Sequence[Part], now: datetime
+def _post_and_disclose_contract(
+    by: Actor, project: Project, signed_contract: Contract, parts: Sequence[PlannedMilestone], now: datetime
 ) -> None:
     """Post the contract's amount to the ledger and publish its terms and milestones."""
     contractor = db.session.get_one(Contractor, signed_contract.contractor_id)
@@ -231,7 +235,7 @@ def _disclose(
 
 
 def build_contract_facts(
-    project: Project, signed: Contract, firm: Contractor, parts: Sequence[Part]
+    project: Project, signed: Contract, firm: Contractor, parts: Sequence[PlannedMilestone]
 ) -> dict[str, Any]:
     """Return a contract's terms and milestones as facts for the public log."""
     return {

@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import DateField, FieldList, FormField, IntegerField, StringField
 from wtforms.validators import NumberRange, Optional
 
-from micro_projects.execution.contracts.template import Part, Terms
+from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.forms import Form, MoneyField, at_most, required
 
@@ -42,12 +42,12 @@ class MilestoneRow(Form):
         )
 
 
-def _typed(part: Part) -> dict[str, Any]:
+def _build_milestone_data(part: PlannedMilestone) -> dict[str, Any]:
     """Return a milestone's initial form data, with its title and evidence in the user's language."""
-    return {**_values(part), "title": _(part.title), "evidence": _(part.evidence)}
+    return {**_to_dict(part), "title": _(part.title), "evidence": _(part.evidence)}
 
 
-def _values(record: Part | Terms) -> dict[str, Any]:
+def _to_dict(record: PlannedMilestone | Terms) -> dict[str, Any]:
     """Return the dataclass's fields as a shallow dict."""
     return {field.name: getattr(record, field.name) for field in fields(record)}
 
@@ -88,9 +88,11 @@ class ContractForm(Form):
         return max(filled, default=0) + 1
 
     @classmethod
-    def drafted(cls, terms: Terms, parts: Sequence[Part]) -> ContractForm:
+    def drafted(cls, terms: Terms, parts: Sequence[PlannedMilestone]) -> ContractForm:
         """Build a form prefilled with a draft contract; submitted data takes precedence."""
-        form: ContractForm = cls(data={**_values(terms), "milestones": [_typed(part) for part in parts]})
+        form: ContractForm = cls(
+            data={**_to_dict(terms), "milestones": [_build_milestone_data(part) for part in parts]}
+        )
         return form
 
     def terms(self) -> Terms:
@@ -104,10 +106,10 @@ class ContractForm(Form):
             self.ends_on.data,
         )
 
-    def parts(self) -> list[Part]:
+    def parts(self) -> list[PlannedMilestone]:
         """Return the milestones entered in the non-empty rows."""
         return [
-            Part(
+            PlannedMilestone(
                 subform.title.data,
                 subform.evidence.data or "",
                 subform.weight.data,

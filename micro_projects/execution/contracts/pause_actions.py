@@ -7,7 +7,7 @@ from datetime import date, datetime
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.project import parties, queries, refusals, waiting
-from micro_projects.execution.project.disclosing import disclose, on
+from micro_projects.execution.project.disclosing import disclose, to_date_argument
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -47,7 +47,9 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
     apply_transition(project, MACHINE, "suspend", by=by, at=now)
     waiting.pause(project)
     waiting.open_task(project, "resume", "officer", now, due=waiting.end_of(until))
-    message = build_message(SUSPENDED, code=project.code, title=project.title, reason=reason, until=on(until))
+    message = build_message(
+        SUSPENDED, code=project.code, title=project.title, reason=reason, until=to_date_argument(until)
+    )
     disclose(project, "suspend", message, now, {"reason": reason, "resume_on": until.isoformat()})
     return pause
 

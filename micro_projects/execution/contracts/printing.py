@@ -7,9 +7,9 @@ from datetime import datetime
 
 from flask_babel import gettext as _
 
-from micro_projects.cycles.pack import KINDS, Pack
+from micro_projects.cycles.pack import KINDS, Ruleset
 from micro_projects.disclosure.redactions.telling import WITHHELD
-from micro_projects.execution.contracts.template import Part, Terms
+from micro_projects.execution.contracts.template import PlannedMilestone, Terms
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.money import ZERO
@@ -18,14 +18,14 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 
 
-def text(
+def build_draft(
     project: Project,
     office: str,
     firm: Contractor,
     wish: str,
     terms: Terms,
-    parts: Sequence[Part],
-    pack: Pack,
+    parts: Sequence[PlannedMilestone],
+    pack: Ruleset,
     now: datetime,
 ) -> Document:
     """Build the printable draft contract: parties, approved scope, milestones, payments and clauses."""
@@ -55,14 +55,14 @@ def text(
         documents.blanks("", 4) if wish == WITHHELD else documents.prose(wish),
         documents.table(_("节点和付款计划"), columns, rows),
         documents.heading(_("条款")),
-        documents.numbered(_clauses(project.kind, pack, warranty=project.paperwork != "service")),
+        documents.numbered(_build_clauses(project.kind, pack, warranty=project.paperwork != "service")),
         documents.signatures([_("甲方（盖章）"), _("乙方（盖章）"), _("签字"), _("日期")]),
     ]
     title = _("%(kind)s合同", kind=_(KINDS[project.kind]))
     return Document(title, office, project.code, now, pieces, watermark=_("待签"))
 
 
-def _kept(ruleset: Pack) -> str:
+def _build_retention_clause(ruleset: Ruleset) -> str:
     """Return the retention and warranty clause. The warranty starts at first use, which may precede acceptance."""
     if not ruleset.retention:
         return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=ruleset.retention_months))
@@ -76,7 +76,7 @@ def _kept(ruleset: Pack) -> str:
     )
 
 
-def _clauses(kind: str, ruleset: Pack, *, warranty: bool = True) -> list[str]:
+def _build_clauses(kind: str, ruleset: Ruleset, *, warranty: bool = True) -> list[str]:
     """Return the translated standard contract clauses for a project kind under the cycle's rules."""
     kind_clause = {
         "service": _("乙方安排有相应资格的人员到场；人员变动要提前告诉社区，服务次数和时长不得减少。"),
@@ -87,7 +87,7 @@ def _clauses(kind: str, ruleset: Pack, *, warranty: bool = True) -> list[str]:
         _("乙方按居民决议的内容完成。要改变内容、金额或工期的，先按规定办理变更并公示，没有生效前不得改变。"),
         kind_clause,
         _("每个节点完成后，乙方提交表中的佐证，由居民监督员查验、社区工作者核实。核实后才付这个节点的款。"),
-        _kept(ruleset) if warranty else _("服务没有需要保修的实物，质保金不适用。"),
+        _build_retention_clause(ruleset) if warranty else _("服务没有需要保修的实物，质保金不适用。"),
         _(
             "因乙方原因迟延完工的，每天按合同金额的%(day)s%%计违约金，最多%(most)s%%，从结算款中扣除。",
             day=f"{ruleset.penalty / 100:g}",

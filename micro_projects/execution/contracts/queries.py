@@ -19,7 +19,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import ProposalVersion
 
 
-class Basis(NamedTuple):
+class ContractBasis(NamedTuple):
     """The inputs for drafting a contract: award, winning quotation, contractor and approved proposal text."""
 
     award: Award
@@ -28,7 +28,7 @@ class Basis(NamedTuple):
     resolved: ProposalVersion | None
 
 
-def basis(project: Project) -> Basis | None:
+def basis(project: Project) -> ContractBasis | None:
     """Return the inputs for drafting the project's contract, or None if there is no current award."""
     query = (
         select(Award, Quotation, Contractor)
@@ -39,7 +39,7 @@ def basis(project: Project) -> Basis | None:
     row = db.session.execute(query).first()
     if row is None:
         return None
-    return Basis(
+    return ContractBasis(
         row[0], row[1], row[2], proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
     )
 

@@ -24,7 +24,7 @@ class Terms:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class PlannedMilestone:
     """A planned milestone of a contract; `weight` is in percent and `amount` is its payment."""
 
     title: str
@@ -34,7 +34,7 @@ class Part:
     due_on: date
 
 
-class Step(NamedTuple):
+class DefaultMilestone(NamedTuple):
     """A default milestone; `weight` is its share of the work and `by` its share of the duration, in percent."""
 
     title: str
@@ -47,31 +47,31 @@ class Template(NamedTuple):
     """The default advance (in percent) and milestones for a kind of project."""
 
     advance: int
-    steps: Sequence[Step]
+    steps: Sequence[DefaultMilestone]
 
 
 TEMPLATES: Mapping[str, Template] = {
     "service": Template(
         0,
         (
-            Step(N_("完成三分之一的服务"), N_("签到表、现场照片"), 30, 33),
-            Step(N_("完成三分之二的服务"), N_("签到表、现场照片"), 30, 67),
-            Step(N_("全部完成，交总结报告"), N_("签到表、照片、总结报告和受益人反馈"), 40, 100),
+            DefaultMilestone(N_("完成三分之一的服务"), N_("签到表、现场照片"), 30, 33),
+            DefaultMilestone(N_("完成三分之二的服务"), N_("签到表、现场照片"), 30, 67),
+            DefaultMilestone(N_("全部完成，交总结报告"), N_("签到表、照片、总结报告和受益人反馈"), 40, 100),
         ),
     ),
     "goods": Template(
         0,
         (
-            Step(N_("到货并安装好"), N_("到货清单、合格证、安装后的照片"), 70, 70),
-            Step(N_("试用正常，移交说明书和保修卡"), N_("试用记录、移交签收单"), 30, 100),
+            DefaultMilestone(N_("到货并安装好"), N_("到货清单、合格证、安装后的照片"), 70, 70),
+            DefaultMilestone(N_("试用正常，移交说明书和保修卡"), N_("试用记录、移交签收单"), 30, 100),
         ),
     ),
     "works": Template(
         20,
         (
-            Step(N_("进场，材料检验合格"), N_("材料合格证、进场照片"), 20, 20),
-            Step(N_("主体完成"), N_("隐蔽工程照片、施工记录"), 50, 75),
-            Step(N_("收尾、清场、试用"), N_("完工照片、试用记录"), 30, 100),
+            DefaultMilestone(N_("进场，材料检验合格"), N_("材料合格证、进场照片"), 20, 20),
+            DefaultMilestone(N_("主体完成"), N_("隐蔽工程照片、施工记录"), 50, 75),
+            DefaultMilestone(N_("收尾、清场、试用"), N_("完工照片、试用记录"), 30, 100),
         ),
     ),
 }
@@ -79,33 +79,35 @@ SHORT_DAYS = 14
 """A service or delivery that takes no longer than this is drafted with a single milestone."""
 
 
-def draft_short(kind: str, number: str, amount: Money, days: int, today: date) -> tuple[Terms, list[Part]]:
+def draft_short(
+    kind: str, number: str, amount: Money, days: int, today: date
+) -> tuple[Terms, list[PlannedMilestone]]:
     """Return default terms and one milestone for a short service or delivery that starts tomorrow."""
     starts, ends = today + timedelta(days=1), today + timedelta(days=max(days, 1))
-    part = Part(N_("全部完成"), TEMPLATES[kind].steps[0].evidence, 100, amount, ends)
+    part = PlannedMilestone(N_("全部完成"), TEMPLATES[kind].steps[0].evidence, 100, amount, ends)
     return Terms(number, amount, ZERO, today, starts, ends), [part]
 
 
 def drafted(
     kind: str, number: str, amount: Money, days: int, today: date, most_advance: Money
-) -> tuple[Terms, list[Part]]:
+) -> tuple[Terms, list[PlannedMilestone]]:
     """Return default terms and milestones for a contract that starts tomorrow and lasts `days`.
 
     Payments are rounded down to whole yuan; the last one takes the remainder, so they total `amount`.
     """
     template = TEMPLATES[kind]
-    advance = min(_whole(amount, template.advance), most_advance)
+    advance = min(_take_percent_in_yuan(amount, template.advance), most_advance)
     starts = today + timedelta(days=1)
     days = max(days, len(template.steps))
     rest, remaining, parts = amount - advance, amount - advance, []
     for step in template.steps:
-        paid = remaining if step is template.steps[-1] else _whole(rest, step.weight)
+        paid = remaining if step is template.steps[-1] else _take_percent_in_yuan(rest, step.weight)
         remaining -= paid
         due = starts + timedelta(days=max(1, days * step.by // 100))
-        parts.append(Part(step.title, step.evidence, step.weight, paid, due))
+        parts.append(PlannedMilestone(step.title, step.evidence, step.weight, paid, due))
     return Terms(number, amount, advance, today, starts, starts + timedelta(days=days)), parts
 
 
-def _whole(amount: Money, percent: int) -> Money:
+def _take_percent_in_yuan(amount: Money, percent: int) -> Money:
     """Return `percent` of an amount, rounded down to whole yuan."""
     return Money(amount.fen * percent // 10_000 * 100) if percent else ZERO

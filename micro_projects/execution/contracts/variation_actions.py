@@ -29,8 +29,8 @@ from micro_projects.execution.project import (
     rules,
     waiting,
 )
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosing import disclose, is_latest_notice, post
 from micro_projects.execution.project.machine import LAPSES, VARIATION
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import NOT_POSSIBLE, NOT_VARIED, VARIED, url
@@ -92,9 +92,9 @@ def propose_variation(
     earned = milestone.state == "verified" and amount < ZERO
     require(not earned, refusals.VERIFIED_ALREADY, milestone=milestone.title)
     require_within(project, milestone, amount)
-    earlier_amounts = [earlier.amount for earlier in queries.effective(contract.id)]
-    council = rules.passes_council(
-        earlier_amounts, amount, contract.amount, pack_of(project).variation, scope
+    earlier_amounts = [earlier.amount for earlier in queries.effective_variations(contract.id)]
+    council = rules.needs_council_approval(
+        earlier_amounts, amount, contract.amount, get_ruleset(project).variation, scope
     )
     variation = Variation(
         project_id=project.id,
@@ -125,8 +125,8 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     journal.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
     task, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
     waiting.open_task(project, task, holder, now)
-    message = build_message(PROPOSED, **_known(project, variation), reason=variation.reason)
-    disclose(project, "variation_proposed", message, now, _facts(variation))
+    message = build_message(PROPOSED, **_build_message_params(project, variation), reason=variation.reason)
+    disclose(project, "variation_proposed", message, now, _build_log_facts(variation))
     return variation
 
 
@@ -157,14 +157,14 @@ def obstacle(project: Project, variation: Variation) -> Refused | None:
     try:
         require(project.state != "terminated", refusals.TERMINATED)
         require_within(
-            project, _milestone_of(variation), variation.amount, noticed=variation.state == "noticed"
+            project, _get_varied_milestone(variation), variation.amount, noticed=variation.state == "noticed"
         )
     except Refused as refused:
         return refused
     return None
 
 
-def _known(project: Project, variation: Variation) -> dict[str, object]:
+def _build_message_params(project: Project, variation: Variation) -> dict[str, object]:
     """Return the message parameters that describe a variation and its project."""
     return {
         "code": project.code,
@@ -175,9 +175,9 @@ def _known(project: Project, variation: Variation) -> dict[str, object]:
     }
 
 
-def _facts(variation: Variation) -> dict[str, object]:
+def _build_log_facts(variation: Variation) -> dict[str, object]:
     """Return the public log facts for a variation."""
-    milestone = _milestone_of(variation)
+    milestone = _get_varied_milestone(variation)
     return {
         **({"milestone": milestone.number} if milestone else {}),
         "council": variation.council,
@@ -198,7 +198,7 @@ def variation_decided(project: Project, carried: bool, by: Actor, now: datetime)
     if carried:
         waiting.open_task(project, "vary_officer", "officer", now)
     else:
-        _ended(project, variation, now)
+        _announce_variation_ended(project, variation, now)
 
 
 def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
@@ -217,34 +217,34 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     waiting.complete_task(project, "vary_officer", now)
     if variation.council:
         apply_transition(variation, VARIATION, "post", by=by, at=now, project=project.id)
-        message = _noticed(project, variation)
+        message = _build_notice_text(project, variation)
         notice_actions.post_notice(
-            by, "E6", project.subject, [project.ref], message, now, facts=_facts(variation)
+            by, "E6", project.subject, [project.ref], message, now, facts=_build_log_facts(variation)
         )
     else:
         variation.effective_at = now
         apply_transition(variation, VARIATION, "confirm", by=by, at=now, project=project.id)
-        _take_effect(by, project, variation, now)
+        _apply_variation(by, project, variation, now)
 
 
-def _noticed(project: Project, variation: Variation) -> Sentence:
+def _build_notice_text(project: Project, variation: Variation) -> Sentence:
     """Build the text of a variation's public notice, which differs if the sub-district decided it."""
     by_office = decided_in_office("project.vary", [project.id], variation.proposed_at)
     return build_message(
         NOTICED_BY_OFFICE if by_office else NOTICED,
-        **_known(project, variation),
+        **_build_message_params(project, variation),
         reason=variation.reason_told,
     )
 
 
-def _milestone_of(variation: Variation) -> Milestone | None:
+def _get_varied_milestone(variation: Variation) -> Milestone | None:
     """Return the milestone that the variation changes, or None."""
     return db.session.get_one(Milestone, variation.milestone_id) if variation.milestone_id else None
 
 
 def _require_decided(project: Project, variation: Variation) -> None:
     """Raise `Refused` if the variation is still waiting for the council's decision."""
-    share = f"{pack_of(project).variation / 100:g}"
+    share = f"{get_ruleset(project).variation / 100:g}"
     require(not variation.waits_for_council, refusals.NEEDS_COUNCIL, share=share)
 
 
@@ -258,10 +258,10 @@ def refuse_variation(by: Actor, project: Project, reason: str, now: datetime) ->
     variation.decided_by, variation.decided_reason = by.id, reason
     apply_transition(variation, VARIATION, "refuse", by=by, at=now, project=project.id)
     waiting.complete_task(project, "vary_officer", now)
-    _ended(project, variation, now)
+    _announce_variation_ended(project, variation, now)
 
 
-def variation_stands(project: Project, by: Actor, now: datetime) -> None:
+def apply_after_notice(project: Project, by: Actor, now: datetime) -> None:
     """Put the project's open contract variation into effect after its public notice (E6) ends, or let it lapse if
     that is no longer possible.
 
@@ -277,7 +277,7 @@ def variation_stands(project: Project, by: Actor, now: datetime) -> None:
         return
     variation.effective_at = now
     apply_transition(variation, VARIATION, "take_effect", by=by, at=now, project=project.id)
-    _take_effect(by, project, variation, now)
+    _apply_variation(by, project, variation, now)
 
 
 def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
@@ -285,13 +285,21 @@ def variation_upheld(by: Actor, project: Project, outcome: str, notice: Notice, 
     any other voids the variation.
     """
     variation = queries.open_variation(project.id)
-    if variation is None or variation.state != "noticed" or not is_of_the_last(notice, project):
+    if variation is None or variation.state != "noticed" or not is_latest_notice(notice, project):
         return
     if outcome == "fact":
-        post(by, "E6", project, _noticed(project, variation), _facts(variation), now, notice)
+        post(
+            by,
+            "E6",
+            project,
+            _build_notice_text(project, variation),
+            _build_log_facts(variation),
+            now,
+            notice,
+        )
         return
     apply_transition(variation, VARIATION, "void", by=by, at=now, project=project.id, outcome=outcome)
-    _ended(project, variation, now)
+    _announce_variation_ended(project, variation, now)
 
 
 def lapse(by: Actor, project: Project, variation: Variation, why: str, now: datetime) -> None:
@@ -302,47 +310,51 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
     variation.decided_reason = why
     apply_transition(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
     params = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
-    recipients = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
+    recipients = parties.with_representative(project, variation.proposed_by) | {variation.decided_by}
     inbox.send_notification(recipients, build_message(NOT_POSSIBLE, **params), f"{url(project)}/plan", now)
     message = build_message(LAPSED, code=project.code, **params)
-    disclose(project, "variation_ended", message, now, {**_facts(variation), "state": variation.state})
+    disclose(
+        project, "variation_ended", message, now, {**_build_log_facts(variation), "state": variation.state}
+    )
 
 
-def _ended(project: Project, variation: Variation, now: datetime) -> None:
+def _announce_variation_ended(project: Project, variation: Variation, now: datetime) -> None:
     """Send notifications and publish that a variation ended without taking effect."""
     params = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
     message = build_message(REFUSED, **params, reason=reason) if reason else build_message(ENDED, **params)
-    _tell(project, variation, NOT_VARIED, now)
-    disclose(project, "variation_ended", message, now, {**_facts(variation), "state": variation.state})
-
-
-def _tell(project: Project, variation: Variation, msgid: str, now: datetime) -> None:
-    """Notify the variation's proposer and the contractor of its outcome, using the message id `msgid`."""
-    message = build_message(msgid, title=project.title, number=variation.number)
-    inbox.send_notification(
-        parties.with_firm(project, variation.proposed_by), message, f"{url(project)}/plan", now
+    _notify_parties(project, variation, NOT_VARIED, now)
+    disclose(
+        project, "variation_ended", message, now, {**_build_log_facts(variation), "state": variation.state}
     )
 
 
-def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
+def _notify_parties(project: Project, variation: Variation, msgid: str, now: datetime) -> None:
+    """Notify the variation's proposer and the contractor of its outcome, using the message id `msgid`."""
+    message = build_message(msgid, title=project.title, number=variation.number)
+    inbox.send_notification(
+        parties.with_representative(project, variation.proposed_by), message, f"{url(project)}/plan", now
+    )
+
+
+def _apply_variation(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
     """Apply a variation to the project's scope, deadlines and ledger, send notifications and publish it."""
-    message = build_message(EFFECTIVE, **_known(project, variation))
-    _tell(project, variation, VARIED, now)
+    message = build_message(EFFECTIVE, **_build_message_params(project, variation))
+    _notify_parties(project, variation, VARIED, now)
     if variation.milestone_id is None:
-        _rescope(project, variation, now)
+        _void_invitation_if_rescoped(project, variation, now)
     elif variation.days:
         waiting.postpone(project, variation.days, now, variation.milestone_id)
     if variation.amount and variation.contract_id is None:
-        funds.add(by, project.subject, variation.amount, message, _facts(variation), now)
+        funds.add(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
     elif variation.amount:
-        funds.vary(by, project.subject, variation.amount, message, _facts(variation), now)
+        funds.vary(by, project.subject, variation.amount, message, _build_log_facts(variation), now)
     else:
-        disclose(project, "variation", message, now, _facts(variation))
+        disclose(project, "variation", message, now, _build_log_facts(variation))
     procedure_actions.apply_limit(by, project.id, now)
 
 
-def _rescope(project: Project, variation: Variation, now: datetime) -> None:
+def _void_invitation_if_rescoped(project: Project, variation: Variation, now: datetime) -> None:
     """Void the current invitation to quote if a pre-contract variation changed the scope."""
     invitation = award_queries.procurement(project.id)
     if variation.scope and invitation is not None and invitation.void_at is None:

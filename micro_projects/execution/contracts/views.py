@@ -14,7 +14,7 @@ from micro_projects.execution.contracts import printing as contract_printing
 from micro_projects.execution.contracts import queries as contract_queries
 from micro_projects.execution.contracts import template as contract_template
 from micro_projects.execution.contracts.form import ContractForm
-from micro_projects.execution.contracts.queries import Basis
+from micro_projects.execution.contracts.queries import ContractBasis
 from micro_projects.execution.project import actions, parties, queries, refusals
 from micro_projects.execution.project.actions import get_contract_rules
 from micro_projects.execution.project.answering import handle_project_form
@@ -38,7 +38,7 @@ def contract(code: str) -> Any:
     """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
     basis, ruleset = contract_queries.basis(project), get_contract_rules(project)
-    form = _form(project, basis)
+    form = _build_contract_form(project, basis)
     if basis is not None:
         between(form.signed_on, basis.award.at, now())
         between(form.starts_on, basis.award.at, now() + FARTHEST)
@@ -56,7 +56,7 @@ def contract(code: str) -> Any:
     )
 
 
-def _form(project: Project, basis: Basis | None) -> ContractForm:
+def _build_contract_form(project: Project, basis: ContractBasis | None) -> ContractForm:
     """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
@@ -80,8 +80,8 @@ def contract_text(code: str) -> Any:
     require(may(get_actor(), "project.contract", project.place_id, project.path), NOT_ALLOWED)
     parties.require_no_conflict_of_interest(get_actor(), project)
     basis = require_found(contract_queries.basis(project), refusals.NO_AWARD)
-    form = _form(project, basis)
-    parties.require_going_on(project)
+    form = _build_contract_form(project, basis)
+    parties.require_no_open_termination(project)
     contract_actions.require_may_sign(basis.award, now())
     require(form.validate(), refusals.NOT_FILLED_IN)
     contract_actions.require_terms(project, basis.award.amount, form.terms(), form.parts())
@@ -91,7 +91,7 @@ def contract_text(code: str) -> Any:
     )
     arguments = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
-        lambda: contract_printing.text(project, office, basis.firm, wish, *arguments), f"{code}-draft"
+        lambda: contract_printing.build_draft(project, office, basis.firm, wish, *arguments), f"{code}-draft"
     )
 
 

@@ -8,7 +8,7 @@ from sqlalchemy import and_, exists, func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.settlement.models import Settlement
@@ -19,7 +19,7 @@ from micro_projects.kernel.money import ZERO, Money
 LEDGER, PEOPLE = "8 ledger", "9 three people"
 
 
-def lists() -> Iterator[Finding]:
+def checklists() -> Iterator[Finding]:
     """Yield integrity findings for project acceptances co-signed with open checklist items, and items passed by the
     person who did the work.
     """
@@ -31,21 +31,21 @@ def lists() -> Iterator[Finding]:
     )
     for code, number in db.session.execute(query.where(Acceptance.cosigned_by.is_not(None), has_open_item)):
         yield Finding(PEOPLE, f"project {code}: acceptance {number} was signed with an item that is not good")
-    rectification = aliased(CheckTurn)
+    rectification = aliased(CheckItemEvent)
     self_passed = (
         select(SubjectRow.code, CheckItem.number)
         .join(Acceptance, Acceptance.project_id == SubjectRow.id)
         .join(CheckItem, CheckItem.acceptance_id == Acceptance.id)
-        .join(CheckTurn, and_(CheckTurn.item_id == CheckItem.id, CheckTurn.kind == "passed"))
+        .join(CheckItemEvent, and_(CheckItemEvent.item_id == CheckItem.id, CheckItemEvent.kind == "passed"))
         .outerjoin(
             rectification,
             and_(
                 rectification.item_id == CheckItem.id,
                 rectification.kind == "answered",
-                rectification.by_id == CheckTurn.by_id,
+                rectification.by_id == CheckItemEvent.by_id,
             ),
         )
-        .where(or_(rectification.id.is_not(None), CheckTurn.by_id == Acceptance.requested_by))
+        .where(or_(rectification.id.is_not(None), CheckItemEvent.by_id == Acceptance.requested_by))
     )
     for code, number in db.session.execute(self_passed):
         yield Finding(PEOPLE, f"project {code}: item {number} was passed by whoever had done it")
@@ -74,4 +74,4 @@ def penalties() -> Iterator[Finding]:
             yield Finding(LEDGER, f"project {code}: the penalty passes what its contract says")
 
 
-CHECKS = (lists, penalties)
+CHECKS = (checklists, penalties)

@@ -9,14 +9,14 @@ from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.places import queries as places
 from micro_projects.execution.contracts import pause_actions
-from micro_projects.execution.ending.termination_actions import hear_firm
+from micro_projects.execution.ending.termination_actions import invite_contractor_response
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.procurement.award_actions import cancel_award
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, take
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosing import disclose, transition_and_disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
@@ -27,7 +27,7 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.execution.settlement.actions import all_asked, let_ask, unpaid
+from micro_projects.execution.settlement.actions import close_claim_tasks, open_claim_task, unpaid
 from micro_projects.execution.settlement.claims import kept_under_contract, owed
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
@@ -49,17 +49,17 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
     permit(by, "project.propose_replacement", project.place_id, project.path)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
-    replacement = hear_firm(
+    replacement = invite_contractor_response(
         by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE_FIRST, only_contract=True
     )
-    due = places.due_after(replacement.hear_until or now, pack_of(project).vary_days)
+    due = places.due_after(replacement.hear_until or now, get_ruleset(project).vary_days)
     waiting.open_task(project, "replace_finance", "finance", now, due=due)
     message = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_proposed", message, now, {"fault": fault, "reason": reason})
     return replacement
 
 
-def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
+def _require_decidable_replacement(by: Actor, project: Project, now: datetime) -> Termination:
     """Return the pending replacement proposal after checking that `by` may decide it now.
 
     Raises `Refused` if `by` proposed it or has a conflict of interest, or the contractor still has time to respond.
@@ -78,9 +78,9 @@ def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
     return replacement
 
 
-def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
+def keep_contractor(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """Reject a proposed contractor replacement as finance staff; the contract continues."""
-    replacement = _to_decide(by, project, now)
+    replacement = _require_decidable_replacement(by, project, now)
     require(reason.strip(), refusals.REASON_NEEDED)
     replacement.carried, replacement.carried_at, replacement.closed_at = False, now, now
     db.session.flush()
@@ -89,7 +89,7 @@ def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
         waiting.complete_task(project, task, now)
     notification = build_message(FIRM_KEPT, title=project.title, reason=reason)
     inbox.send_notification(
-        parties.with_firm(project, replacement.proposed_by), notification, url(project), now
+        parties.with_representative(project, replacement.proposed_by), notification, url(project), now
     )
     message = build_message(KEPT, code=project.code, title=project.title, reason=reason)
     disclose(project, "termination_lost", message, now)
@@ -101,13 +101,13 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     Verified work stays owed to its contractor; the remaining money is available for the next one. A contractor at
     fault is put up for suspension (notice E7).
     """
-    replacement = _to_decide(by, project, now)
+    replacement = _require_decidable_replacement(by, project, now)
     contract = parties.contract_in_force(project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     open_count = queries.open_payments(project.id)
     require(open_count == 0, refusals.PAYMENTS_OPEN, open=open_count)
     pause_actions.end_with_contract(by, project, replacement.reason, now)
-    take(project, "replace", by=by, at=now)
+    transition_and_disclose(project, "replace", by=by, at=now)
     replacement.carried, replacement.carried_at = True, now
     replacement.confirmed_by, replacement.confirmed_at, replacement.closed_at = by.id, now, now
     db.session.flush()
@@ -115,8 +115,8 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
         if milestone.state != "verified":
             apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
     contract.ended_at, contract.ended_reason = now, replacement.reason
-    waiting.meet_all(project, now)
-    representative_id = award_queries.firm_person(contract.contractor_id)
+    waiting.complete_all_tasks(project, now)
+    representative_id = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(
         [representative_id],
         build_message(CONTRACT_ENDED, title=project.title),
@@ -125,12 +125,14 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
         at_once=True,
     )
     advance_actions.ask_back(project, contract, now)
-    all_asked(project, contract, now)  # Of a reversed advance, only the earned part may be requested again.
-    let_ask(project, contract, owed(contract), now, TO_ASK_REST)
+    close_claim_tasks(
+        project, contract, now
+    )  # Of a reversed advance, only the earned part may be requested again.
+    open_claim_task(project, contract, owed(contract), now, TO_ASK_REST)
     if award := award_queries.award(project.id):
         cancel_award(by, project, award, replacement.reason, now)
     else:  # an imported contract
-        due = places.due_after(now, pack_of(project).procure_days)
+        due = places.due_after(now, get_ruleset(project).procure_days)
         waiting.open_task(project, "procure", "officer", now, due=due)
     message = build_message(REPLACED, code=project.code, title=project.title, reason=replacement.reason_told)
     funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), message, now)

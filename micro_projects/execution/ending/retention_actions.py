@@ -15,7 +15,7 @@ from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.procurement.opening_actions import tie_facts
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
@@ -25,7 +25,7 @@ from micro_projects.execution.project.notifications import (
     TO_MEND,
     url,
 )
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -77,9 +77,9 @@ ORDERED_ALREADY = Refusal(
 )
 
 
-def order_mending(
+def order_repair(
     by: Actor, project: Project, defect_id: int, firm: Contractor, amount: Money, reason: str, now: datetime
-) -> Mending:
+) -> RepairOrder:
     """Order another company to repair an overdue defect, paid from the retention, and return the order.
 
     Payment follows the usual three-person process. The original contractor is put up for suspension. Raises
@@ -88,7 +88,7 @@ def order_mending(
     permit(by, "project.order_mending", project.place_id, project.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(amount > ZERO, NOTHING_TO_MOVE)
-    days = pack_of(project).defect_days
+    days = get_ruleset(project).defect_days
     open_defects = {
         open_defect.defect.id: open_defect for open_defect in retention_queries.defects(project, days)
     }
@@ -102,10 +102,10 @@ def order_mending(
     require_not_suspended(firm, now)
     ties = tie_queries.with_overseers(project, firm, now)
     require(by.id not in {tie.person for tie in ties}, TIED)
-    require(defect.id not in retention_queries.given(project.id, now), ORDERED_ALREADY)
-    retention_left = retention_queries.left(contract, now)
+    require(defect.id not in retention_queries.defects_under_repair(project.id, now), ORDERED_ALREADY)
+    retention_left = retention_queries.retention_requestable(contract, now)
     require(amount <= retention_left, OVER_RETENTION, left=retention_left, amount=amount)
-    row = Mending(
+    row = RepairOrder(
         project_id=project.id,
         defect_id=defect.id,
         contractor_id=firm.id,
@@ -119,7 +119,7 @@ def order_mending(
     journal.write_audit_entry(by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen)
     waiting.open_task(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
     page = f"{url(project)}/warranty"
-    original_representative = award_queries.firm_person(contract.contractor_id)
+    original_representative = award_queries.get_representative_id(contract.contractor_id)
     inbox.send_notification(
         [firm.person_id], build_message(TO_MEND, title=project.title, amount=amount), page, now, at_once=True
     )
@@ -150,7 +150,7 @@ def order_mending(
     return row
 
 
-def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: datetime) -> None:
+def lapse_repair_order(by: Actor, project: Project, mending: RepairOrder, now: datetime) -> None:
     """Let a repair order lapse because payment was not requested in time: close its task and notify the company."""
     permit(by, "project.lapse_mending", project.place_id, project.path)
     if not waiting.is_open(project, "mend", mending.id):
@@ -159,16 +159,16 @@ def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: dateti
     waiting.complete_task(project, "mend", now, mending.id)
     message = build_message(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
     inbox.send_notification(
-        [award_queries.firm_person(mending.contractor_id)], message, f"{url(project)}/warranty", now
+        [award_queries.get_representative_id(mending.contractor_id)], message, f"{url(project)}/warranty", now
     )
 
 
-def tell_due(by: Actor, project: Project, now: datetime) -> None:
+def notify_retention_due(by: Actor, project: Project, now: datetime) -> None:
     """Notify each contractor that the warranty has ended and how much retention it may request."""
     permit(by, "project.tell_retention", project.place_id, project.path)
     journal.write_audit_entry(by, "project.tell_retention", project.ref, now)
     for contract in queries.contracts(project.id):
-        if (retention_left := retention_queries.left(contract, now)) > ZERO:
+        if (retention_left := retention_queries.retention_requestable(contract, now)) > ZERO:
             message = build_message(MAY_ASK_RETENTION, title=project.title, amount=retention_left)
-            representative_id = award_queries.firm_person(contract.contractor_id)
+            representative_id = award_queries.get_representative_id(contract.contractor_id)
             inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)

@@ -19,7 +19,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.queries import VOID_PAYMENTS
 from micro_projects.execution.project.rules import BEING_ACCEPTED
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 
@@ -27,14 +27,14 @@ ASKED_WITHIN = timedelta(days=90)
 """How long after a repair order the repairing company may request payment."""
 
 
-class Open(NamedTuple):
+class OpenDefect(NamedTuple):
     """An open defect and the contractor's deadline to repair it before another company may be engaged."""
 
     defect: Defect
     mend_until: datetime | None
 
 
-def defects(project: Project, days: int) -> list[Open]:
+def defects(project: Project, days: int) -> list[OpenDefect]:
     """Return a project's open defects, oldest first; `days` is the working days allowed for each repair."""
     reported: list[Defect] = [
         defect for group in project_hooks.collect_project_defects.emit(project.id) for defect in group
@@ -45,27 +45,28 @@ def defects(project: Project, days: int) -> list[Open]:
         )
     in_order = sorted(reported, key=lambda defect: defect.id)
     return [
-        Open(defect, places.due_after(defect.since, days) if defect.since else None) for defect in in_order
+        OpenDefect(defect, places.due_after(defect.since, days) if defect.since else None)
+        for defect in in_order
     ]
 
 
-def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:
+def repair_orders(project_id: int) -> Sequence[tuple[RepairOrder, Contractor]]:
     """Return a project's repair orders, each with the company that carries it out."""
-    return [(row[0], row[1]) for row in db.session.execute(*_select_mendings(project_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_repair_orders(project_id))]
 
 
 @built_once
-def _select_mendings(project_id: int) -> Select[Mending, Contractor]:
+def _select_repair_orders(project_id: int) -> Select[RepairOrder, Contractor]:
     """Build the query for a project's repair orders with their contractors."""
     return (
-        select(Mending, Contractor)
-        .join(Contractor, Contractor.id == Mending.contractor_id)
-        .where(Mending.project_id == project_id)
-        .order_by(Mending.id)
+        select(RepairOrder, Contractor)
+        .join(Contractor, Contractor.id == RepairOrder.contractor_id)
+        .where(RepairOrder.project_id == project_id)
+        .order_by(RepairOrder.id)
     )
 
 
-def other_firms(project_id: int) -> Sequence[Contractor]:
+def eligible_repairers(project_id: int) -> Sequence[Contractor]:
     """Return the contractors eligible for a repair order: those with a contract elsewhere but none here.
 
     An existing contract means that the company and its bank account are known.
@@ -78,13 +79,15 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
     return db.session.scalars(query.order_by(Contractor.name)).all()
 
 
-def of_firm(project_id: int, contractor_id: int) -> Sequence[Mending]:
+def repairs_of_contractor(project_id: int, contractor_id: int) -> Sequence[RepairOrder]:
     """Return the repair orders given to one company in a project."""
-    query = select(Mending).where(Mending.project_id == project_id, Mending.contractor_id == contractor_id)
-    return db.session.scalars(query.order_by(Mending.id)).all()
+    query = select(RepairOrder).where(
+        RepairOrder.project_id == project_id, RepairOrder.contractor_id == contractor_id
+    )
+    return db.session.scalars(query.order_by(RepairOrder.id)).all()
 
 
-def kept(contract_id: int, but: int = 0) -> Money:
+def retention_held(contract_id: int, but: int = 0) -> Money:
     """Return the retention money still held under one contract, less what was requested back or paid for repairs.
 
     `but` is the id of a payment request to leave out. Other contracts of the project do not count.
@@ -100,21 +103,21 @@ def kept(contract_id: int, but: int = 0) -> Money:
     return retention - asked_back - paid_for_repairs
 
 
-def left(contract: Contract, now: datetime, but: int = 0) -> Money:
+def retention_requestable(contract: Contract, now: datetime, but: int = 0) -> Money:
     """Return the retention a contractor can still request, ignoring the payment request with id `but`.
 
     Money reserved for repair orders is deducted only from the contract in force.
     """
-    reserved = ZERO if contract.ended_at else promised(contract.project_id, now)
-    return kept(contract.id, but) - reserved
+    reserved = ZERO if contract.ended_at else retention_reserved(contract.project_id, now)
+    return retention_held(contract.id, but) - reserved
 
 
-def promised(project_id: int, now: datetime) -> Money:
+def retention_reserved(project_id: int, now: datetime) -> Money:
     """Return the retention reserved for repair orders: pending requests plus what may still be requested."""
-    return Money.sum(status.waiting + status.to_ask for status in standings(project_id, now).values())
+    return Money.sum(status.waiting + status.to_ask for status in repair_statuses(project_id, now).values())
 
 
-class Standing(NamedTuple):
+class RepairPaymentStatus(NamedTuple):
     """The payment status of one repair order: still requestable, pending and paid."""
 
     to_ask: Money
@@ -130,16 +133,22 @@ class Standing(NamedTuple):
         return not (self.to_ask or self.waiting or self.paid)
 
 
-def standings(project_id: int, now: datetime) -> dict[int, Standing]:
+def repair_statuses(project_id: int, now: datetime) -> dict[int, RepairPaymentStatus]:
     """Return the payment status of each of a project's repair orders, keyed by order id."""
-    query = select(Mending, PaymentRequest).outerjoin(PaymentRequest, PaymentRequest.mending_id == Mending.id)
-    requests: dict[Mending, list[PaymentRequest]] = {}
-    for row, request in db.session.execute(query.where(Mending.project_id == project_id)):
+    query = select(RepairOrder, PaymentRequest).outerjoin(
+        PaymentRequest, PaymentRequest.mending_id == RepairOrder.id
+    )
+    requests: dict[RepairOrder, list[PaymentRequest]] = {}
+    for row, request in db.session.execute(query.where(RepairOrder.project_id == project_id)):
         requests.setdefault(row, []).extend(filter(None, [request]))
-    return {row.id: _standing(row, order_requests, now) for row, order_requests in requests.items()}
+    return {
+        row.id: _compute_repair_status(row, order_requests, now) for row, order_requests in requests.items()
+    }
 
 
-def _standing(order: Mending, requests: Sequence[PaymentRequest], now: datetime) -> Standing:
+def _compute_repair_status(
+    order: RepairOrder, requests: Sequence[PaymentRequest], now: datetime
+) -> RepairPaymentStatus:
     """Compute a repair order's payment status from its payment requests.
 
     Money not requested within `ASKED_WITHIN` lapses. A timely request that is voided later may be resubmitted
@@ -149,7 +158,7 @@ def _standing(order: Mending, requests: Sequence[PaymentRequest], now: datetime)
     requested = Money.sum(request.amount for request in requests if request.state not in VOID_PAYMENTS)
     paid = Money.sum(request.amount for request in requests if request.state == "released")
     if now < until:
-        return Standing(order.amount - requested, requested - paid, paid)
+        return RepairPaymentStatus(order.amount - requested, requested - paid, paid)
     counted = [
         request for request in requests if request.state not in VOID_PAYMENTS or request.state_since >= until
     ]
@@ -159,10 +168,10 @@ def _standing(order: Mending, requests: Sequence[PaymentRequest], now: datetime)
         for request in counted
         if request.state in VOID_PAYMENTS and now < request.state_since + ASKED_WITHIN
     )
-    return Standing(max(min(in_time - requested, voided), ZERO), requested - paid, paid)
+    return RepairPaymentStatus(max(min(in_time - requested, voided), ZERO), requested - paid, paid)
 
 
-def given(project_id: int, now: datetime) -> set[int]:
+def defects_under_repair(project_id: int, now: datetime) -> set[int]:
     """Return the ids of the project's defects that have a repair order which has not lapsed."""
-    statuses = standings(project_id, now)
-    return {row.defect_id for row, _contractor in mendings(project_id) if not statuses[row.id].lapsed}
+    statuses = repair_statuses(project_id, now)
+    return {row.defect_id for row, _contractor in repair_orders(project_id) if not statuses[row.id].lapsed}

@@ -26,7 +26,7 @@ from micro_projects.execution.project import (
     rules,
     waiting,
 )
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE, MILESTONE
 from micro_projects.execution.project.models import Project
@@ -41,7 +41,7 @@ from micro_projects.execution.project.notifications import (
 )
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.execution.settlement.actions import let_ask_all, require_paid
+from micro_projects.execution.settlement.actions import open_claim_tasks, require_paid
 from micro_projects.execution.settlement.models import Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
@@ -72,9 +72,9 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     """
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
-    contract, ruleset = queries.contract(project.id), pack_of(project)
+    contract, ruleset = queries.contract(project.id), get_ruleset(project)
     require(contract is not None or fault != "contractor", settlement_rules.WITHOUT_FIRM)
-    termination = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
+    termination = invite_contractor_response(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
     due = places.due_after(termination.hear_until or now, ruleset.appeal_council_days)
     waiting.open_task(project, "terminate_council", "council", now, due=due)
     message = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
@@ -82,7 +82,7 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     return termination
 
 
-def hear_firm(
+def invite_contractor_response(
     by: Actor,
     project: Project,
     contract: Contract | None,
@@ -100,8 +100,8 @@ def hear_firm(
     """
     require(reason.strip(), refusals.REASON_NEEDED)
     require(fault in settlement_rules.FAULTS, refusals.NO_SUCH_PART)
-    parties.require_going_on(project)
-    until = places.due_after(now, pack_of(project).answer_days) if contract else None
+    parties.require_no_open_termination(project)
+    until = places.due_after(now, get_ruleset(project).answer_days) if contract else None
     termination = Termination(
         project_id=project.id,
         contract_id=contract.id if contract and only_contract else None,
@@ -116,14 +116,14 @@ def hear_firm(
     journal.write_audit_entry(by, "project.propose_termination", project.ref, now, fault=fault)
     if contract is not None and until is not None:
         waiting.open_task(project, "hear_firm", "contractor", now, due=until)
-        representative_id = award_queries.firm_person(contract.contractor_id)
+        representative_id = award_queries.get_representative_id(contract.contractor_id)
         inbox.send_notification(
             [representative_id], build_message(letter, title=project.title, at=until), url(project), now
         )
     return termination
 
 
-def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
+def record_contractor_response(by: Actor, project: Project, text: str, now: datetime) -> None:
     """Record and publish the contractor's response to a proposed termination or replacement."""
     permit(by, "project.say_its_side", project.place_id, project.path)
     parties.require_contractor(by, project)
@@ -144,7 +144,7 @@ def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
 
 def termination_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
     """Apply the council's decision on a termination: open the officer's task if carried, else close the proposal."""
-    termination = _open(project)
+    termination = _require_pending_termination(project)
     termination.carried, termination.carried_at = carried, now
     waiting.complete_task(project, "terminate_council", now)
     waiting.complete_task(project, "hear_firm", now)
@@ -152,14 +152,14 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
     if carried:
         due = claims.asked_until(project, now)
         waiting.open_task(project, "terminate_officer", "officer", now, due=due)
-        overdue_actions.move_limits(CLOCK_ACTOR, project, now)
-        _tell_to_ask(project, due, now)
+        overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
+        _notify_to_request_payment(project, due, now)
         return
     termination.closed_at = now
     db.session.flush()
     msgid = GOES_ON_BY_OFFICE if decided_in_office("project.terminate", [project.id], now) else GOES_ON
     inbox.send_notification(
-        parties.with_firm(project, termination.proposed_by),
+        parties.with_representative(project, termination.proposed_by),
         build_message(msgid, title=project.title),
         url(project),
         now,
@@ -167,16 +167,16 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
     disclose(project, "termination_lost", build_message(LOST, code=project.code, title=project.title), now)
 
 
-def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
+def _notify_to_request_payment(project: Project, until: datetime, now: datetime) -> None:
     """Notify the contractor to request payment for verified work by `until`; silence does not block termination."""
     contract = queries.contract(project.id)
     if contract is not None and (owed := claims.owed(contract)):
         message = build_message(TO_ASK_BEFORE_END, title=project.title, amount=owed, at=until)
-        representative_id = award_queries.firm_person(contract.contractor_id)
+        representative_id = award_queries.get_representative_id(contract.contractor_id)
         inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
 
 
-def _open(project: Project) -> Termination:
+def _require_pending_termination(project: Project) -> Termination:
     """Return the project's pending termination, not counting a contractor replacement; raises `Refused` if none."""
     termination = queries.termination(project.id)
     is_pending = termination is not None and termination.closed_at is None and termination.contract_id is None
@@ -190,28 +190,28 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     contractor was invited to claim but did not stays reserved under its contract.
     """
     permit(by, "project.terminate", project.place_id, project.path)
-    termination = _open(project)
+    termination = _require_pending_termination(project)
     require(termination.carried, refusals.NO_MOTION)
     open_count = queries.open_payments(project.id)
     require(open_count == 0, refusals.PAYMENTS_OPEN, open=open_count)
     require_paid(project, now)
-    open_claims = claims.staying_open(project, now)
+    open_claims = claims.get_overdue_claims(project, now)
     held_back = claims.kept_under_contract(project, Money.sum(open_claims.values()))
     contract = queries.contract(project.id)
     termination.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
     apply_transition(project, MACHINE, "terminate", by=by, at=now)
-    waiting.meet_all(project, now)
-    _drop_rest(by, project, now)
+    waiting.complete_all_tasks(project, now)
+    _drop_unverified_milestones(by, project, now)
     termination.confirmed_by, termination.confirmed_at, termination.closed_at = by.id, now, now
-    _end_what_runs(by, project, termination, now)
+    _close_pause_and_variation(by, project, termination, now)
     balances = ledger.balances(project.id)
     termination.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - held_back
-    months = pack_of(project).retention_months
+    months = get_ruleset(project).retention_months
     project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
     if reclaim:
-        _ask_back(project, termination, reclaim, now)
+        _demand_advance_repayment(project, termination, reclaim, now)
     elif contract is not None:
-        representative_id = award_queries.firm_person(contract.contractor_id)
+        representative_id = award_queries.get_representative_id(contract.contractor_id)
         inbox.send_notification(
             [representative_id],
             build_message(WORK_ENDED, title=project.title),
@@ -220,14 +220,16 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
             at_once=True,
         )
     db.session.flush()
-    let_ask_all(project, open_claims, now)
-    _disclose(by, project, termination, held_back, now)
+    open_claim_tasks(project, open_claims, now)
+    _disclose_termination(by, project, termination, held_back, now)
     if termination.fault == "contractor":
         suspend(by, project, "terminated", termination.reason, now, told=termination.reason_told)
     return termination
 
 
-def _disclose(by: Actor, project: Project, termination: Termination, owed: Money, now: datetime) -> None:
+def _disclose_termination(
+    by: Actor, project: Project, termination: Termination, owed: Money, now: datetime
+) -> None:
     """Publish a project's termination, releasing any remaining funds in the ledger."""
     assert termination.remainder is not None and termination.reclaim is not None
     sums = {"remainder": termination.remainder, "reclaim": termination.reclaim}
@@ -247,17 +249,19 @@ def _disclose(by: Actor, project: Project, termination: Termination, owed: Money
         disclose(project, "terminated", message, now, facts)
 
 
-def _ask_back(project: Project, termination: Termination, reclaim: Money, now: datetime) -> None:
+def _demand_advance_repayment(
+    project: Project, termination: Termination, reclaim: Money, now: datetime
+) -> None:
     """Set the deadline for repaying the unearned advance, open the task and notify the contractor."""
-    termination.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
+    termination.reclaim_due_at = now + timedelta(days=get_ruleset(project).pay_days)
     waiting.open_task(project, "reclaim", "contractor", now, due=termination.reclaim_due_at)
     contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
-    representative_id = award_queries.firm_person(contract.contractor_id)
+    representative_id = award_queries.get_representative_id(contract.contractor_id)
     message = build_message(TO_PAY_BACK, title=project.title, amount=reclaim, at=termination.reclaim_due_at)
     inbox.send_notification([representative_id], message, url(project), now)
 
 
-def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
+def _drop_unverified_milestones(by: Actor, project: Project, now: datetime) -> None:
     """Drop every unverified milestone of the project's current contract."""
     contract = queries.contract(project.id)
     if contract is None:
@@ -267,7 +271,7 @@ def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
             apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
 
 
-def _end_what_runs(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
+def _close_pause_and_variation(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
     """Close the open pause as of the termination date and let any open variation lapse."""
     assert termination.confirmed_by is not None and termination.confirmed_at is not None
     pause_actions.close(project, termination.confirmed_by, termination.reason, termination.confirmed_at)
@@ -281,7 +285,9 @@ def clear_up(by: Actor, project: Project, now: datetime) -> None:
     journal.write_audit_entry(by, "project.clear_up", project.ref, now)
     for task in waiting.OF_RUNNING:
         waiting.complete_task(project, task, now)
-    _end_what_runs(by, project, require_found(queries.termination(project.id), refusals.NO_MOTION), now)
+    _close_pause_and_variation(
+        by, project, require_found(queries.termination(project.id), refusals.NO_MOTION), now
+    )
 
 
 def record_reclaim(by: Actor, project: Project, now: datetime) -> None:

@@ -20,8 +20,8 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import asked_queries, page_queries, parties, queries
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import as_shown, handle_project_form
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.answering import handle_project_form, with_optimistic_lock
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
@@ -30,7 +30,7 @@ from micro_projects.execution.settlement import forms as settlement_forms
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import rules as settlement_rules
 from micro_projects.execution.settlement.models import Termination
-from micro_projects.execution.settlement.page import account_of, standing
+from micro_projects.execution.settlement.page import account_of, describe_conditions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.web.access import allow, may
@@ -57,7 +57,7 @@ def settle(code: str) -> Any:
         template="execution/settle.html",
         whole=page,
         sums=account,
-        conditions=standing(page.project, account, draft, now()),
+        conditions=describe_conditions(page.project, account, draft, now()),
     )
 
 
@@ -84,16 +84,18 @@ def propose_termination(code: str) -> Any:
 @allow("project.say_its_side")
 def say_its_side(code: str) -> Any:
     """Show and handle the contractor's response to a proposed termination or replacement."""
-    project, form = queries.project(code), settlement_forms.Side()
+    project, form = queries.project(code), settlement_forms.ContractorResponseForm()
     termination = queries.termination(project.id)
     return handle_project_form(
         project,
         "project.say_its_side",
         form,
-        as_shown(
+        with_optimistic_lock(
             termination,
             lambda: queries.termination(project.id),
-            lambda at: termination_actions.say_its_side(get_actor(), project, form.text.data or "", at),
+            lambda at: termination_actions.record_contractor_response(
+                get_actor(), project, form.text.data or "", at
+            ),
         ),
         title=_("说明情况"),
         step="terminate",
@@ -132,7 +134,7 @@ def replace(code: str) -> Any:
     """Show and handle the form in which finance approves or rejects replacing the contractor."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
     termination = queries.termination(project.id)
-    record_version(_with_its_side(termination))
+    record_version(_build_form_version(termination))
     lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
     if not MACHINE.can(project.state, "replace"):
         lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
@@ -140,11 +142,11 @@ def replace(code: str) -> Any:
 
     def decide_replacement(at: datetime) -> None:
         """Replace or keep the contractor, unless the proposal changed after the page was loaded."""
-        require_unchanged(_with_its_side(queries.termination(project.id)))
+        require_unchanged(_build_form_version(queries.termination(project.id)))
         if form.replace.data == "yes":
             replacement_actions.replace(get_actor(), project, at)
         else:
-            replacement_actions.keep_firm(get_actor(), project, form.reason.data or "", at)
+            replacement_actions.keep_contractor(get_actor(), project, form.reason.data or "", at)
 
     return handle_project_form(
         project,
@@ -161,7 +163,7 @@ def replace(code: str) -> Any:
     )
 
 
-def _with_its_side(termination: Termination | None) -> str:
+def _build_form_version(termination: Termination | None) -> str:
     """Return a version string for detecting a stale form: the termination proposal's id and whether the contractor
     has responded; "" if there is none.
     """
@@ -189,8 +191,8 @@ def terminate(code: str) -> Any:
 @allow("project.record_reclaim")
 def record_reclaim(code: str) -> Any:
     """Show and handle the form for recording a repaid advance; finance picks the contract if several owe one."""
-    project, form = queries.project(code), settlement_forms.Reclaimed()
-    owed = _advances_owed(project)
+    project, form = queries.project(code), settlement_forms.RepaidAdvanceForm()
+    owed = _describe_advances_owed(project)
     record_version(str(list(owed)))
     form.contract.choices = [SelectChoice(key, label) for key, label in owed.items()]
     lede = _("款项到账后登记，立即退回出钱的各方并公开。")
@@ -201,7 +203,7 @@ def record_reclaim(code: str) -> Any:
 
     def record_repayment(at: datetime) -> None:
         """Record the repayment of an advance, unless the advances owed changed after the page was loaded."""
-        require_unchanged(str(list(_advances_owed(project))))
+        require_unchanged(str(list(_describe_advances_owed(project))))
         contract_id = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
         if payment_queries.advance_owed(project.id, contract_id):
             advance_actions.record_advance(get_actor(), project, at, contract_id)
@@ -220,7 +222,7 @@ def record_reclaim(code: str) -> Any:
     )
 
 
-def _advances_owed(project: Project) -> dict[int, str]:
+def _describe_advances_owed(project: Project) -> dict[int, str]:
     """Return a description of each advance still to be repaid, keyed by contract id."""
     owed = {}
     for contract in queries.contracts(project.id):
@@ -240,9 +242,9 @@ def _advances_owed(project: Project) -> dict[int, str]:
 def warranty(code: str) -> Any:
     """Show a project's warranty page: end date, open defects, repair orders and the retention."""
     page, by = page_queries.load_project_page(code), get_actor_or_none()
-    project, ruleset = page.project, pack_of(page.project)
-    repairs = retention_queries.mendings(project.id)
-    statuses = retention_queries.standings(project.id, now()) if repairs else {}
+    project, ruleset = page.project, get_ruleset(page.project)
+    repairs = retention_queries.repair_orders(project.id)
+    statuses = retention_queries.repair_statuses(project.id, now()) if repairs else {}
     return render_template(
         "execution/warranty.html",
         whole=page,
@@ -261,12 +263,12 @@ def warranty(code: str) -> Any:
 @allow("project.order_mending")
 def order_mending(code: str) -> Any:
     """Show and handle the form for ordering another company to repair an overdue defect."""
-    project, form = queries.project(code), settlement_forms.Mend()
-    open_defects = retention_queries.defects(project, pack_of(project).defect_days)
+    project, form = queries.project(code), settlement_forms.RepairOrderForm()
+    open_defects = retention_queries.defects(project, get_ruleset(project).defect_days)
     proposer_ids = asked_queries.proposers(project)
     contractors = [
         contractor
-        for contractor in retention_queries.other_firms(project.id)
+        for contractor in retention_queries.eligible_repairers(project.id)
         if contractor.person_id not in proposer_ids
     ]
     form.defect.choices = [
@@ -280,9 +282,7 @@ def order_mending(code: str) -> Any:
         """Order the repair of the defect from the selected contractor."""
         contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
         amount, reason = form.amount.data or ZERO, form.reason.data or ""
-        retention_actions.order_mending(
-            get_actor(), project, form.defect.data, contractor, amount, reason, at
-        )
+        retention_actions.order_repair(get_actor(), project, form.defect.data, contractor, amount, reason, at)
 
     return handle_project_form(
         project,

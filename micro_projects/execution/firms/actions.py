@@ -10,8 +10,8 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import alike
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import rules as firm_rules
-from micro_projects.execution.firms.models import Contractor, FirmMark
-from micro_projects.execution.firms.rules import Said
+from micro_projects.execution.firms.models import Contractor, ContractorMatchHash
+from micro_projects.execution.firms.rules import Registration
 from micro_projects.execution.project import award_queries, refusals
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -19,7 +19,7 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, permit
 
 
-def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
+def register_contractor(by: Actor, said: Registration, now: datetime) -> Contractor:
     """Create or update the company that `by` represents, and return it. All but its shareholders is public.
 
     Raises `Refused` if the credit code is invalid or taken, or is changed after the company has quoted.
@@ -45,7 +45,7 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
     return contractor
 
 
-def store_details(firm: Contractor, said: Said, now: datetime) -> None:
+def store_details(firm: Contractor, said: Registration, now: datetime) -> None:
     """Save a new or existing contractor's validated details and the hashes that detect related parties."""
     if said.credit_code.startswith(firm_rules.SOCIAL_PREFIX):
         firm.kind = "social"
@@ -54,18 +54,18 @@ def store_details(firm: Contractor, said: Said, now: datetime) -> None:
     firm.holders = firm_queries.sealed_holders(firm.person_id, said.holders)
     db.session.add(firm)
     db.session.flush()
-    _mark(firm, said, now)
+    _update_match_hashes(firm, said, now)
 
 
-def mark_missing(now: datetime) -> None:
+def backfill_match_hashes(now: datetime) -> None:
     """Add the hashes used to detect related companies to contractors registered before those existed."""
-    hashed_ids = select(FirmMark.contractor_id)
+    hashed_ids = select(ContractorMatchHash.contractor_id)
     for contractor in db.session.scalars(
         select(Contractor).where(Contractor.id.not_in(hashed_ids), Contractor.kind != "staff")
     ):
-        _mark(
+        _update_match_hashes(
             contractor,
-            Said(
+            Registration(
                 contractor.name,
                 contractor.credit_code,
                 contractor.address,
@@ -76,18 +76,20 @@ def mark_missing(now: datetime) -> None:
         )
 
 
-def _mark(contractor: Contractor, registration: Said, now: datetime) -> None:
+def _update_match_hashes(contractor: Contractor, registration: Registration, now: datetime) -> None:
     """Update a contractor's hashed names, phone and address; former values are end-dated and still compared."""
     wanted = {(kind, alike.mark(kind, value)) for kind, value in registration.marked()}
     current = db.session.scalars(
-        select(FirmMark).where(FirmMark.contractor_id == contractor.id, FirmMark.until.is_(None))
+        select(ContractorMatchHash).where(
+            ContractorMatchHash.contractor_id == contractor.id, ContractorMatchHash.until.is_(None)
+        )
     ).all()
     for row in current:
         if (row.kind, row.mark) not in wanted:
             row.until = now
     existing = {(row.kind, row.mark) for row in current}
     db.session.add_all(
-        FirmMark(contractor_id=contractor.id, kind=kind, mark=mark, since=now, until=None)
+        ContractorMatchHash(contractor_id=contractor.id, kind=kind, mark=mark, since=now, until=None)
         for kind, mark in sorted(wanted - existing)
     )
     db.session.flush()

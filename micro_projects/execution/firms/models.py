@@ -36,7 +36,7 @@ class Contractor(Base):
     """Whether staff may enter its paper documents on its behalf."""
 
 
-class FirmMark(Base):
+class ContractorMatchHash(Base):
     """A keyed hash of a contractor's current or former name, phone or address, for detecting related parties."""
 
     __tablename__ = "firm_mark"
@@ -92,7 +92,7 @@ class Suspension(HasState, Base):
     )
 
 
-class SpeakerChange(Base):
+class RepresentativeChange(Base):
     """A change of a contractor's representative (更换经办人), proposed by an officer and decided by finance."""
 
     __tablename__ = "speaker_change"

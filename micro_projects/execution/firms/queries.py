@@ -13,10 +13,10 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.firms.models import Contractor, SpeakerChange, Suspension
+from micro_projects.execution.firms.models import Contractor, RepresentativeChange, Suspension
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 
@@ -31,7 +31,7 @@ def sealed_holders(person_id: int, holders: Sequence[str]) -> bytes | None:
     return people.vault().seal(key.wrapped, HOLDERS, "\n".join(holders))
 
 
-def known(firm: Contractor) -> dict[str, str]:
+def registration_data(firm: Contractor) -> dict[str, str]:
     """Return a contractor's registration form data, with shareholders decrypted. Show it only to the contractor."""
     public = {name: getattr(firm, name) for name in ("name", "credit_code", "owner", "address", "phone")}
     key = db.session.get(PersonKey, firm.person_id)
@@ -153,10 +153,10 @@ def listed(words: str, now: datetime, after: int, limit: int) -> Sequence[tuple[
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-def open_change(contractor_id: int) -> SpeakerChange | None:
+def open_change(contractor_id: int) -> RepresentativeChange | None:
     """Return the contractor's pending change of representative, or None."""
-    query = select(SpeakerChange).where(SpeakerChange.contractor_id == contractor_id)
-    return db.session.scalar(query.where(SpeakerChange.confirmed.is_(None)))
+    query = select(RepresentativeChange).where(RepresentativeChange.contractor_id == contractor_id)
+    return db.session.scalar(query.where(RepresentativeChange.confirmed.is_(None)))
 
 
 def office_for(by: Actor, firm: Contractor) -> Holding | None:
@@ -172,7 +172,7 @@ def office_for(by: Actor, firm: Contractor) -> Holding | None:
     )
 
 
-def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
+def live_bids(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
     """Return the (project, opened invitation) pairs that the contractor has won or may still win."""
     won = select(Award.id).where(Award.quotation_id == Quotation.id, Award.cancelled_at.is_(None)).exists()
     query = (
@@ -188,7 +188,7 @@ def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
 def works_in(contractor_id: int) -> Sequence[Project]:
     """Return the projects in which the contractor has a current award, a contract without one or a repair order."""
     won = select(Award.project_id).where(Award.contractor_id == contractor_id, Award.cancelled_at.is_(None))
-    repairs = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
+    repairs = select(RepairOrder.project_id).where(RepairOrder.contractor_id == contractor_id)
     direct = select(Contract.project_id).where(
         Contract.contractor_id == contractor_id, Contract.award_id.is_(None)
     )

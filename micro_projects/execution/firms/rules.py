@@ -8,7 +8,7 @@ from unicodedata import normalize
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
 
-_SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
+_CREDIT_CODE_ALPHABET = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 """Characters of a unified social credit code (GB 32100-2015): digits and capitals except I, O, S, V, Z."""
 KINDS = {"company": N_("企业或个体户"), "social": N_("社会组织"), "staff": N_("社区工作者（凭票报销）")}
 SOCIAL_PREFIX = "5"
@@ -19,8 +19,10 @@ STAFF_PREFIX, LOCAL_PREFIX = "STAFF-", "LOCAL-"
 
 def check_sign(first: str) -> str:
     """Compute a credit code's check character from its first 17; the weights are powers of 3 modulo 31."""
-    total = sum(_SIGNS.index(char) * pow(3, position, 31) for position, char in enumerate(first))
-    return _SIGNS[-total % 31]
+    total = sum(
+        _CREDIT_CODE_ALPHABET.index(char) * pow(3, position, 31) for position, char in enumerate(first)
+    )
+    return _CREDIT_CODE_ALPHABET[-total % 31]
 
 
 def credit_code(typed: str) -> str:
@@ -30,11 +32,11 @@ def credit_code(typed: str) -> str:
 
 def is_credit_code(code: str) -> bool:
     """Return whether `code` has 18 valid characters and the correct check character."""
-    return len(code) == 18 and set(code) <= set(_SIGNS) and check_sign(code[:17]) == code[17]
+    return len(code) == 18 and set(code) <= set(_CREDIT_CODE_ALPHABET) and check_sign(code[:17]) == code[17]
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class Registration:
     """A contractor's registration data. `holders` are shareholders with 25% or more and are never public."""
 
     name: str
@@ -56,7 +58,7 @@ class Said:
 
 
 @dataclass(frozen=True, slots=True)
-class Record:
+class PerformanceRecord:
     """A contractor's performance record (履约记录), computed from project data and never entered by hand."""
 
     contracts: int
@@ -93,7 +95,7 @@ class Record:
         return self.solved * 100 // self.answers if self.answers else None
 
 
-NEW = Record(0, 0, 0, 0, 0, 0, 0, 0, 0, ZERO)
+NEW = PerformanceRecord(0, 0, 0, 0, 0, 0, 0, 0, 0, ZERO)
 """The record of a contractor that has never had a contract."""
 
 

@@ -12,7 +12,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose
 from micro_projects.execution.firms import queries as firm_queries
-from micro_projects.execution.firms.models import Contractor, SpeakerChange
+from micro_projects.execution.firms.models import Contractor, RepresentativeChange
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals
@@ -69,7 +69,7 @@ NOBODY_NAMED = Refusal(
 )
 
 
-def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> SpeakerChange:
+def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime) -> RepresentativeChange:
     """Propose the account `login` as the contractor's new representative and return the pending change.
 
     The current representative is notified. Nothing changes until finance confirms.
@@ -80,8 +80,8 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
     require(firm_queries.open_change(firm.id) is None, NAMED_ALREADY)
     require(reason.strip(), refusals.REASON_NEEDED)
     new_id = require_found(people.account(login), NOT_A_CONTRACTOR).person_id
-    _require_fit(by, firm, new_id, now)
-    change = SpeakerChange(
+    _require_eligible_representative(by, firm, new_id, now)
+    change = RepresentativeChange(
         contractor_id=firm.id,
         place_id=office.place_id,
         path=office.path,
@@ -96,16 +96,24 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
     )
     db.session.add(change)
     db.session.flush()
-    journal.write_audit_entry(by, "project.propose_speaker", None, now, **_noted(change))
+    journal.write_audit_entry(by, "project.propose_speaker", None, now, **_build_audit_details(change))
     inbox.send_notification(
-        [firm.person_id], build_message(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True
+        [firm.person_id],
+        build_message(NAMED, firm=firm.name, reason=reason),
+        _build_contractor_url(firm),
+        now,
+        at_once=True,
     )
     if tie_queries.whole_finance_tied(office.path, firm.id, now, aside=(by.id, new_id)):
         recipients = {
             holder.person_id for holder in people.holders(office.path, now, ("finance", "officer", "admin"))
         }
         inbox.send_notification(
-            recipients, build_message(ALL_APART, firm=firm.name), _page(firm), now, at_once=True
+            recipients,
+            build_message(ALL_APART, firm=firm.name),
+            _build_contractor_url(firm),
+            now,
+            at_once=True,
         )
     return change
 
@@ -115,28 +123,31 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
     The contractor's bank account is unchanged; changing it still needs the usual call-back check.
     """
-    change = _open(firm, change_id)
+    change = _require_pending_change(firm, change_id)
     permit(by, "project.confirm_speaker", change.place_id, change.path)
     require(by.id != change.proposed_by, refusals.OWN_WORK)
-    accounts.require_own_hand(by, now)
-    _require_fit(by, firm, change.new_id, now)
+    accounts.require_independent_signer(by, now)
+    _require_eligible_representative(by, firm, change.new_id, now)
     change.confirmed, change.decided_by, change.decided_at = True, by.id, now
     db.session.flush()
-    holders = firm_queries.known(firm).get("holders", "").splitlines()
+    holders = firm_queries.registration_data(firm).get("holders", "").splitlines()
     firm.holders = firm_queries.sealed_holders(change.new_id, holders)
     firm.person_id = change.new_id
     db.session.flush()
-    journal.write_audit_entry(by, "project.confirm_speaker", None, now, **_noted(change))
+    journal.write_audit_entry(by, "project.confirm_speaker", None, now, **_build_audit_details(change))
     message = build_message(CHANGED, firm=firm.name)
     inbox.send_notification(
-        [change.old_id], build_message(NO_LONGER, firm=firm.name, reason=change.reason), _page(firm), now
+        [change.old_id],
+        build_message(NO_LONGER, firm=firm.name, reason=change.reason),
+        _build_contractor_url(firm),
+        now,
     )
     inbox.send_notification([change.new_id], build_message(FROM_NOW, firm=firm.name), "/contractor", now)
-    inbox.send_notification([change.proposed_by], message, _page(firm), now)
+    inbox.send_notification([change.proposed_by], message, _build_contractor_url(firm), now)
     facts = {
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
         "reason": mark_user_text(change.reason),
-        "tied": _compared_anew(firm, now),
+        "tied": _recompute_conflicts(firm, now),
     }
     disclose(
         "project.speaker_changed", message, place_id=change.place_id, path=change.path, at=now, facts=facts
@@ -145,24 +156,26 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
 
 def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     """Reject or withdraw a pending change of representative and notify those involved."""
-    change = _open(firm, change_id)
+    change = _require_pending_change(firm, change_id)
     permit(by, "project.decline_speaker", change.place_id, change.path)
     require(by.id == change.proposed_by or not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
     change.confirmed, change.decided_by, change.decided_at = False, by.id, now
     db.session.flush()
-    journal.write_audit_entry(by, "project.decline_speaker", None, now, **_noted(change))
+    journal.write_audit_entry(by, "project.decline_speaker", None, now, **_build_audit_details(change))
     recipients = sorted({change.old_id, change.proposed_by} - {by.id})
-    inbox.send_notification(recipients, build_message(DECLINED, firm=firm.name), _page(firm), now)
+    inbox.send_notification(
+        recipients, build_message(DECLINED, firm=firm.name), _build_contractor_url(firm), now
+    )
 
 
-def _open(contractor: Contractor, change_id: int) -> SpeakerChange:
+def _require_pending_change(contractor: Contractor, change_id: int) -> RepresentativeChange:
     """Return the pending change of representative; raise `Refused` unless its id is `change_id`."""
     change = require_found(firm_queries.open_change(contractor.id), NOBODY_NAMED)
     require(change.id == change_id, NOBODY_NAMED)
     return change
 
 
-def _require_fit(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
+def _require_eligible_representative(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
     """Raise `Refused` if `by` has a conflict of interest or the new representative is ineligible.
 
     Checked at both proposal and confirmation, which may be days apart.
@@ -176,24 +189,24 @@ def _require_fit(by: Actor, contractor: Contractor, new_id: int, now: datetime) 
         require(new_id not in involved, HAS_A_PART, title=project.title)
 
 
-def _compared_anew(contractor: Contractor, now: datetime) -> list[dict[str, Any]]:
+def _recompute_conflicts(contractor: Contractor, now: datetime) -> list[dict[str, Any]]:
     """Recompute and store the contractor's conflicts of interest in its projects; return them as log facts.
 
     People with a conflict may not award, inspect or pay.
     """
     ties = []
-    for project, invitation in firm_queries.compared_in(contractor.id):
+    for project, invitation in firm_queries.live_bids(contractor.id):
         ties += note_ties(
             project, invitation, [bidder for _, bidder in award_queries.quotations(invitation.id)], now
         )
     return tie_facts(list(dict.fromkeys(ties)), [contractor])
 
 
-def _noted(change: SpeakerChange) -> dict[str, Any]:
+def _build_audit_details(change: RepresentativeChange) -> dict[str, Any]:
     """Return the audit trail details for a change of a contractor's representative."""
     return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
 
 
-def _page(contractor: Contractor) -> str:
+def _build_contractor_url(contractor: Contractor) -> str:
     """Return the URL path of the contractor's page."""
     return f"/contractors/{contractor.credit_code}"

@@ -12,7 +12,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms import speaker_actions
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import award_queries
-from micro_projects.execution.project.forms import NameSpeaker
+from micro_projects.execution.project.forms import RepresentativeForm
 from micro_projects.execution.providers.queries import find_inviting_area
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_write
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
     """Show a contractor's representative and any pending change, and handle an officer's proposal."""
-    contractor, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
+    contractor, form, by = award_queries.contractor(credit_code), RepresentativeForm(), get_actor()
 
     def render_page(refused: Refused | None) -> str:
         """Render the page for changing a contractor's representative, with the actions the user may take."""

@@ -12,7 +12,7 @@ from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor, Suspension
 from micro_projects.execution.firms.rules import GROUNDS
 from micro_projects.execution.project import queries, rules
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import as_corrected, disclose, post
 from micro_projects.execution.project.machine import SUSPENSION
 from micro_projects.execution.project.models import Project
@@ -64,13 +64,13 @@ def suspend(
         state=SUSPENSION.start,
         state_since=now,
     )
-    suspension.notice_id = _post(by, project, contractor, suspension, told or text, now).id
+    suspension.notice_id = _post_suspension_notice(by, project, contractor, suspension, told or text, now).id
     db.session.add(suspension)
     db.session.flush()
     return suspension
 
 
-def _post(
+def _post_suspension_notice(
     by: Actor,
     project: Project,
     contractor: Contractor,
@@ -80,7 +80,7 @@ def _post(
     corrects: Notice | None = None,
 ) -> Notice:
     """Post and return notice E7 of a contractor's proposed suspension, optionally correcting an earlier one."""
-    months = pack_of(project).suspension_months
+    months = get_ruleset(project).suspension_months
     message = build_message(
         NOTICED,
         firm=contractor.name,
@@ -89,11 +89,11 @@ def _post(
         ground=GROUNDS[suspension.ground],
         months=months,
     )
-    facts = {**_facts(contractor, suspension), "months": months, "text": mark_user_text(text)}
+    facts = {**_build_log_facts(contractor, suspension), "months": months, "text": mark_user_text(text)}
     return post(by, "E7", project, message, facts, now, corrects)
 
 
-def _facts(contractor: Contractor, suspension: Suspension) -> dict[str, Any]:
+def _build_log_facts(contractor: Contractor, suspension: Suspension) -> dict[str, Any]:
     """Return the public log facts naming the contractor and the ground for suspension."""
     return {
         "contractor": {"credit_code": contractor.credit_code, "name": contractor.name},
@@ -101,15 +101,15 @@ def _facts(contractor: Contractor, suspension: Suspension) -> dict[str, Any]:
     }
 
 
-def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
+def impose_after_notice(project: Project, by: Actor, now: datetime) -> None:
     """Impose and publish the suspensions of the project's contractors from quoting whose public notice (E7) has
     taken effect.
     """
     permit(by, "project.impose_suspension", project.place_id, project.path)
     for suspension, contractor in firm_queries.to_impose(project.id):
-        until = rules.add_months(now.astimezone(ZONE).date(), pack_of(project).suspension_months)
+        until = rules.add_months(now.astimezone(ZONE).date(), get_ruleset(project).suspension_months)
         suspension.begins_at, suspension.ends_at = now, midnight(until, ZONE)
-        _move(suspension, "impose", by, now)
+        _transition_suspension(suspension, "impose", by, now)
         message = build_message(
             IMPOSED, firm=contractor.name, until=suspension.ends_at, ground=GROUNDS[suspension.ground]
         )
@@ -118,7 +118,7 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
             "firm_suspended",
             message,
             now,
-            {**_facts(contractor, suspension), "ends_at": suspension.ends_at.isoformat()},
+            {**_build_log_facts(contractor, suspension), "ends_at": suspension.ends_at.isoformat()},
         )
 
 
@@ -132,16 +132,16 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         return
     contractor = db.session.get_one(Contractor, suspension.contractor_id)
     if outcome == "fact":
-        suspension.notice_id = _post(
+        suspension.notice_id = _post_suspension_notice(
             by, project, contractor, suspension, suspension.text_told, now, notice
         ).id
         db.session.flush()
         return
-    _move(suspension, "void", by, now)
-    facts = {**_facts(contractor, suspension), "outcome": outcome}
+    _transition_suspension(suspension, "void", by, now)
+    facts = {**_build_log_facts(contractor, suspension), "outcome": outcome}
     disclose(project, "suspension_void", build_message(VOID, firm=contractor.name), now, facts)
 
 
-def _move(suspension: Suspension, act: str, by: Actor, now: datetime) -> None:
+def _transition_suspension(suspension: Suspension, act: str, by: Actor, now: datetime) -> None:
     """Apply the state transition `act` (`impose` or `void`) to a contractor's suspension from quoting."""
     apply_transition(suspension, SUSPENSION, act, by=by, at=now, contractor=suspension.contractor_id)

@@ -28,7 +28,7 @@ from micro_projects.web.form_handling import handle_form
 def register_contractor() -> Any:
     """Show and handle the form in which a contractor registers or updates its company."""
     company = award_queries.contractor_of(get_actor().id)
-    form = RegisterContractor(data=firm_queries.known(company) if company else None)
+    form = RegisterContractor(data=firm_queries.registration_data(company) if company else None)
     return handle_form(
         form,
         lambda at: firm_actions.register_contractor(get_actor(), form.said(), at),
@@ -57,7 +57,7 @@ def contractors() -> Any:
         if page.next_key
         else "",
         first_url=url_for("projects.contractors", q=search_param) if paging.after_id() else "",
-        record_of=procurement_pages.record_of,
+        record_of=procurement_pages.describe_track_record,
     )
 
 

@@ -81,23 +81,25 @@ def post(
         for kind in rules.SHARED:
             if needed := Money.sum(move.amount for move in nonzero_moves if move.gives == kind):
                 _draw_shortfall(by, subject.cycle_id, kind, needed, now)
-    freezes = freeze_queries.over(subject.id, subject.cycle_id)
-    postings = [_write(act, subject, move, now, voucher_id, freezes) for move in nonzero_moves]
-    return _disclose(by, act, subject, postings, sentence, now, facts or {})
+    freezes = freeze_queries.list_in_force(subject.id, subject.cycle_id)
+    postings = [_write_posting(act, subject, move, now, voucher_id, freezes) for move in nonzero_moves]
+    return _disclose_transaction(by, act, subject, postings, sentence, now, facts or {})
 
 
 def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: datetime) -> None:
     """Transfer what a batch's shared account lacks from the year's other batches, as far as they can spare it."""
     shortfall = needed - queries.balance(cycle_id, kind)
-    if shortfall <= ZERO or freeze_queries.over(cycle_id):  # `_write` refuses a frozen batch
+    if shortfall <= ZERO or freeze_queries.list_in_force(cycle_id):  # `_write_posting` refuses a frozen batch
         return
     for giver in year_queries.list_other_batches(cycle_id):
         if amount := min(shortfall, year_queries.find_spare(giver.id, kind)):
-            _transfer(by, giver, db.session.get_one(Cycle, cycle_id), kind, amount, now)
+            _transfer_between_batches(by, giver, db.session.get_one(Cycle, cycle_id), kind, amount, now)
             shortfall -= amount
 
 
-def _transfer(by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, now: datetime) -> None:
+def _transfer_between_batches(
+    by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, now: datetime
+) -> None:
     """Post a transfer in the ledgers of both batches. The second posting cites the first."""
     surplus = amount - queries.balance(giver.id, kind)
     if surplus > ZERO:
@@ -121,7 +123,7 @@ def _transfer(by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, n
     )
 
 
-def _write(
+def _write_posting(
     act: str,
     subject: SubjectRow,
     move: Move,
@@ -135,7 +137,7 @@ def _write(
     """
     credit_kind, debit_kind, amount, own_voucher = move
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
-    credit, debit = _account(subject, credit_kind), _account(subject, debit_kind)
+    credit, debit = _get_or_create_account(subject, credit_kind), _get_or_create_account(subject, debit_kind)
     is_external = credit_kind in rules.SOURCES
     for freeze in freezes:
         not_frozen = is_external or freeze.owner_id not in (credit.owner_id, credit.cycle_id)
@@ -163,7 +165,7 @@ def _write(
     return {"act": act, "fen": amount.fen, "from": credit_kind, "number": number, "to": debit_kind}
 
 
-def _account(subject: SubjectRow, kind: str) -> LedgerAccount:
+def _get_or_create_account(subject: SubjectRow, kind: str) -> LedgerAccount:
     """Return the project's or its cycle's ledger account of this kind, creating it if needed."""
     assert subject.cycle_id is not None
     owner = subject.id if kind in rules.OF_PROJECT else subject.cycle_id
@@ -175,7 +177,7 @@ def _account(subject: SubjectRow, kind: str) -> LedgerAccount:
     return account
 
 
-def _disclose(
+def _disclose_transaction(
     by: Actor,
     act: str,
     subject: SubjectRow,
@@ -197,11 +199,11 @@ def _disclose(
         at=now,
         ref=ref,
         code=subject.code,
-        facts={**facts, "cycle": _cycle_code(subject), "postings": list(postings)},
+        facts={**facts, "cycle": _get_cycle_code(subject), "postings": list(postings)},
     )
 
 
-def _cycle_code(subject: SubjectRow) -> str:
+def _get_cycle_code(subject: SubjectRow) -> str:
     """Return the code of the cycle that the subject belongs to."""
     assert subject.cycle_id is not None
     return db.session.get_one(SubjectRow, subject.cycle_id).code
@@ -235,7 +237,7 @@ def reserve(
     """
     assert subject.cycle_id is not None
     # Checked even if the pool is empty: a voided round's budget may be waiting for the freeze to be lifted.
-    for freeze in freeze_queries.over(subject.cycle_id):
+    for freeze in freeze_queries.list_in_force(subject.cycle_id):
         raise Refused(freeze_rules.FROZEN, document=freeze.document)
     message = build_message(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
     post(by, "reserve", subject, [("pool", "reserved", budget)], message, now)
@@ -270,7 +272,7 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     Does nothing while the cycle's funds are frozen; it is called again when the freeze is lifted.
     """
     assert subject.cycle_id is not None
-    if freeze_queries.over(subject.cycle_id):
+    if freeze_queries.list_in_force(subject.cycle_id):
         return
     reserved = queries.balance(subject.cycle_id, "reserved")
     held_back = min(reserved, queries.under_review(subject.cycle_id))

@@ -14,7 +14,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.labels import format_cycle
 from micro_projects.execution.funds.statement.closing_queries import project_ids
 from micro_projects.kernel.batch import Slug
-from micro_projects.kernel.text import told_apart
+from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
@@ -41,11 +41,15 @@ def titles(cycle_id: int) -> dict[str, str]:
         code: descriptions[project_id].title for code, project_id in ids.items() if project_id in descriptions
     }
     return dict(
-        zip(titles_by_code, told_apart(list(titles_by_code.values()), list(titles_by_code)), strict=True)
+        zip(
+            titles_by_code,
+            disambiguate_names(list(titles_by_code.values()), list(titles_by_code)),
+            strict=True,
+        )
     )
 
 
-def answer(
+def handle_funds_form(
     form: Form,
     do: Callable[[datetime], Any],
     back: str,

@@ -12,7 +12,14 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
+from micro_projects.execution.funds.models import (
+    IncomeReversal,
+    LedgerAccount,
+    Pledge,
+    PledgeMove,
+    Posting,
+    TopUp,
+)
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.execution.funds.year.checks import check_shared_budget
 from micro_projects.extensions import db
@@ -42,7 +49,7 @@ def balances() -> Iterator[Finding]:
 
 def postings() -> Iterator[Finding]:
     """Yield findings for postings with numbering gaps, disallowed flows or differences from the public log."""
-    disclosed, withheld = _disclosed(), _withheld()
+    disclosed, withheld = _load_published_postings(), _load_redacted_entries()
     debit, credit = aliased(LedgerAccount), aliased(LedgerAccount)
     query = (
         select(
@@ -72,7 +79,7 @@ def postings() -> Iterator[Finding]:
                 CHECK, f"{where}: {act} from {source} to {destination} is no movement of the ledger"
             )
         published = disclosed.pop((cycle, number), None)
-        if published != (act, source, destination, _fen(amount)) and (
+        if published != (act, source, destination, _to_fen(amount)) and (
             published or (f"money.{act}", at) not in withheld
         ):
             yield Finding(CHECK, f"{where} is not disclosed as it stands")
@@ -80,12 +87,12 @@ def postings() -> Iterator[Finding]:
         yield Finding(CHECK, f"cycle {cycle}: posting {number} was disclosed, but is missing")
 
 
-def _fen(amount: object) -> int:
+def _to_fen(amount: object) -> int:
     """Return a `Money` or numeric amount as integer fen."""
     return amount.fen if isinstance(amount, Money) else int(amount)  # type: ignore[call-overload]
 
 
-def _disclosed() -> dict[tuple[int, int], Line]:
+def _load_published_postings() -> dict[tuple[int, int], Line]:
     """Return the postings published in the log, keyed by (cycle id, posting number)."""
     query = (
         select(SubjectRow.cycle_id, LogEntry.subject_id, ContentPart.body)
@@ -112,7 +119,7 @@ def _disclosed() -> dict[tuple[int, int], Line]:
     return published
 
 
-def _withheld() -> set[tuple[str, datetime]]:
+def _load_redacted_entries() -> set[tuple[str, datetime]]:
     """Return (kind, time) of the public log's money entries whose facts were removed.
 
     A separate integrity check (invariant 12) decides whether that was lawful.
@@ -130,14 +137,14 @@ def vouchers() -> Iterator[Finding]:
     for number, code in db.session.execute(
         select(TopUp.number, SubjectRow.code)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
-        .where(TopUp.state == "posted", ~_posted("top_up", TopUp.id))
+        .where(TopUp.state == "posted", ~_has_posting("top_up", TopUp.id))
     ):
         yield Finding(CHECK, f"cycle {code}: the further grant {number} is not in the ledger")
     for number, code in db.session.execute(
         select(Pledge.number, SubjectRow.code)
         .join(PledgeMove, PledgeMove.pledge_id == Pledge.id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
-        .where(~_posted(PledgeMove.act, PledgeMove.id))
+        .where(~_has_posting(PledgeMove.act, PledgeMove.id))
     ):
         yield Finding(CHECK, f"project {code}: money of agreement {number} is not in the ledger")
     carried, cycle = aliased(LedgerAccount), aliased(SubjectRow)
@@ -149,8 +156,10 @@ def vouchers() -> Iterator[Finding]:
         .group_by(cycle.code, carried.balance)
     )
     for code, brought, fen in db.session.execute(query):
-        if _fen(brought) != _fen(fen):
-            yield Finding(CHECK, f"cycle {code}: {_fen(fen)} fen were brought forward, not {_fen(brought)}")
+        if _to_fen(brought) != _to_fen(fen):
+            yield Finding(
+                CHECK, f"cycle {code}: {_to_fen(fen)} fen were brought forward, not {_to_fen(brought)}"
+            )
 
 
 def strikes() -> Iterator[Finding]:
@@ -164,20 +173,21 @@ def strikes() -> Iterator[Finding]:
         counter.credit_id == Posting.debit_id,
     )
     is_covered = and_(
-        Posting.cycle_id == Strike.cycle_id, Posting.number.between(Strike.number, Strike.last_number)
+        Posting.cycle_id == IncomeReversal.cycle_id,
+        Posting.number.between(IncomeReversal.number, IncomeReversal.last_number),
     )
     query = (
         select(SubjectRow.code, Posting.number)
-        .select_from(Strike)
-        .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
+        .select_from(IncomeReversal)
+        .join(SubjectRow, SubjectRow.id == IncomeReversal.cycle_id)
         .join(Posting, is_covered)
-        .where(Strike.confirmed.is_(True), ~counter_posting.exists())
+        .where(IncomeReversal.confirmed.is_(True), ~counter_posting.exists())
     )
     for code, number in db.session.execute(query):
         yield Finding(CHECK, f"cycle {code}: posting {number} was struck, but is not taken back")
 
 
-def _posted(act: Any, voucher: Any) -> Any:
+def _has_posting(act: Any, voucher: Any) -> Any:
     """Return the SQL condition that a posting exists for this transaction type and voucher."""
     query = select(Posting.id).where(Posting.act == act, Posting.voucher_id == voucher)
     return query.exists()

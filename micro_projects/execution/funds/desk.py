@@ -9,7 +9,7 @@ from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.batch import parse_slug
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 
 TOP_UP = N_("核对并确认追加拨款%(amount)s（%(document)s）")
@@ -18,14 +18,14 @@ FREEZE = N_("核对并确认冻结资金（%(document)s）")
 THAW = N_("核对并确认解冻资金（%(document)s）")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the top-ups, top-up reversals and freezes that await `actor`'s confirmation."""
     if not actor.roles & offices.OFFICES.keys():
         return []
-    return _top_ups(actor) + _freezes(actor)
+    return _list_top_up_tasks(actor) + _list_freeze_tasks(actor)
 
 
-def _freezes(actor: Actor) -> list[DeskItem]:
+def _list_freeze_tasks(actor: Actor) -> list[TaskItem]:
     """Return the actor's tasks to confirm freezing or unfreezing funds."""
     tasks = []
     for row, code, path, _year in freezes.waiting():
@@ -34,11 +34,11 @@ def _freezes(actor: Actor) -> list[DeskItem]:
         if offices.may_confirm(actor, path, "district", asked_by):
             args = {**_parse_cycle_code(code), "number": row.number}
             facts = {"document": row.thaw_document if is_thaw else row.document}
-            tasks.append(DeskItem(THAW if is_thaw else FREEZE, "funds.freeze", args, facts=facts))
+            tasks.append(TaskItem(THAW if is_thaw else FREEZE, "funds.freeze", args, facts=facts))
     return tasks
 
 
-def _top_ups(actor: Actor) -> list[DeskItem]:
+def _list_top_up_tasks(actor: Actor) -> list[TaskItem]:
     """Return the actor's tasks to confirm top-ups or their reversal."""
     tasks = []
     for (row, code, path, _year), reversal in top_ups.to_confirm():
@@ -46,9 +46,9 @@ def _top_ups(actor: Actor) -> list[DeskItem]:
         facts = {"amount": row.amount, "document": row.document}
         if reversal is None:
             if offices.may_confirm(actor, path, row.office, row.recorded_by):
-                tasks.append(DeskItem(TOP_UP, "funds.top_up", {**cycle, "number": row.number}, facts=facts))
+                tasks.append(TaskItem(TOP_UP, "funds.top_up", {**cycle, "number": row.number}, facts=facts))
         elif offices.may_confirm(actor, path, "finance", reversal.proposed_by) and "admin" not in actor.roles:
-            tasks.append(DeskItem(STRIKE, "funds.strike", {**cycle, "number": reversal.number}, facts=facts))
+            tasks.append(TaskItem(STRIKE, "funds.strike", {**cycle, "number": reversal.number}, facts=facts))
     return tasks
 
 

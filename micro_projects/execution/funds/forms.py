@@ -75,7 +75,7 @@ class RecordContribution(Form):
     )
 
 
-class Because(Form):
+class ReasonForm(Form):
     """A form with a single public reason."""
 
     reason = TextAreaField(
@@ -86,7 +86,7 @@ class Because(Form):
     )
 
 
-class WhyStrike(Form):
+class ReversalReasonForm(Form):
     """The public reason for proposing or rejecting a ledger reversal."""
 
     reason = TextAreaField(

@@ -12,7 +12,7 @@ from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import actions, queries
-from micro_projects.execution.funds.desk import desk
+from micro_projects.execution.funds.desk import list_tasks
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import Actor
@@ -28,7 +28,7 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post the year's grant with its first batch, and any money carried over from earlier years (C1)."""
     if cycle.batch == 1:
         actions.open_pool(cycle, by, now)
-    closing_actions.bring(cycle, by, now)
+    closing_actions.bring_forward(cycle, by, now)
 
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
@@ -100,7 +100,7 @@ BINDINGS = (
     voting_hooks.get_round_budget.bind(pool_available),
     proposal_hooks.get_urgent_budget.bind(urgent_available),
     voting_hooks.get_allowed_overshoot.bind(overshoot_available),
-    web_hooks.list_desk_items.bind("funds", desk),
+    web_hooks.list_desk_items.bind("funds", list_tasks),
     voting_hooks.check_budget_held_elsewhere.bind(year_queries.is_held_elsewhere),
     cycle_hooks.check_year_closed.bind(year_queries.is_closed),
     cycle_hooks.cycle_opened.bind(cycle_opened),

@@ -8,8 +8,7 @@ from functools import lru_cache
 
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.funds import actions, queries
-from micro_projects.execution.funds.months import CYCLES, between
-from micro_projects.execution.funds.months import of as month_of
+from micro_projects.execution.funds.months import CYCLES, between, month_range
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.year import queries as year_queries
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -18,9 +17,9 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.web.formatting import ZONE
 
 
-def rests(now: datetime) -> Iterator[Due]:
+def find_unclaimed_budgets(now: datetime) -> Iterator[Due]:
     """Yield a due item for each round budget whose unclaimed rest can be released (X1)."""
-    for rest in queries.rests():
+    for rest in queries.unclaimed_budgets():
         yield Due(f"{rest.cycle_id}:{rest.reserving}", rest.due_at)
 
 
@@ -31,13 +30,13 @@ def release_rest(due: Due, now: datetime) -> None:
 
 def months(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job for each ended month of a cycle whose ledger statement is not yet published."""
-    done, until = queries.disclosed_months(), month_of(now)[0]
+    done, until = queries.disclosed_months(), month_range(now)[0]
     for cycle_id, first, last in queries.months(now):
-        yield from (due for due in _months(cycle_id, first, last, until) if due.key not in done)
+        yield from (due for due in _list_month_jobs(cycle_id, first, last, until) if due.key not in done)
 
 
 @lru_cache(maxsize=CYCLES)
-def _months(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
+def _list_month_jobs(cycle_id: int, first: datetime, last: datetime, until: datetime) -> tuple[Due, ...]:
     """Return a scheduled job to publish the cycle's ledger statement for each month from `first` to `last` that has
     ended by `until`.
     """
@@ -65,6 +64,6 @@ def close_year(due: Due, now: datetime) -> None:
 
 JOBS = (
     Job("funds.close_year", list_finished_years, close_year, among=year_queries.awaits_closing),
-    Job("funds.release_rest", rests, release_rest, among=queries.any_rest()),
+    Job("funds.release_rest", find_unclaimed_budgets, release_rest, among=queries.any_rest()),
     Job("funds.month", months, disclose_month, turns_on=queries.newest_posting),
 )

@@ -13,13 +13,13 @@ from micro_projects.execution.funds.freezes.models import MoneyFreeze
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES
 from micro_projects.execution.funds.statement.closing_models import Closing
-from micro_projects.execution.funds.strikes.models import Strike
+from micro_projects.execution.funds.strikes.models import IncomeReversal
 from micro_projects.execution.funds.top_ups.models import TopUp
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-def _listed(names: object) -> str:
+def _format_sql_list(names: object) -> str:
     """Format names as a sorted, quoted list for a SQL IN clause."""
     return ", ".join(f"'{name}'" for name in sorted(names))  # type: ignore[call-overload]
 
@@ -38,12 +38,12 @@ class LedgerAccount(Base):
             sqlite_where=text("balance > 0"),
             postgresql_where=text("balance > 0"),
         ),
-        CheckConstraint(f"kind IN ({_listed(ACCOUNTS)})", name="kind"),
+        CheckConstraint(f"kind IN ({_format_sql_list(ACCOUNTS)})", name="kind"),
         CheckConstraint(
-            f"(balance <= 0 AND kind IN ({_listed(SOURCES)})) OR (balance >= 0 AND kind NOT IN ({_listed(SOURCES)}))",
+            f"(balance <= 0 AND kind IN ({_format_sql_list(SOURCES)})) OR (balance >= 0 AND kind NOT IN ({_format_sql_list(SOURCES)}))",
             name="balance",
         ),
-        CheckConstraint(f"(kind IN ({_listed(OF_PROJECT)})) = (owner_id <> cycle_id)", name="owner"),
+        CheckConstraint(f"(kind IN ({_format_sql_list(OF_PROJECT)})) = (owner_id <> cycle_id)", name="owner"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -151,4 +151,13 @@ add_check_trigger(
     ),
 )
 
-__all__ = ["Closing", "LedgerAccount", "MoneyFreeze", "Pledge", "PledgeMove", "Posting", "Strike", "TopUp"]
+__all__ = [
+    "Closing",
+    "IncomeReversal",
+    "LedgerAccount",
+    "MoneyFreeze",
+    "Pledge",
+    "PledgeMove",
+    "Posting",
+    "TopUp",
+]

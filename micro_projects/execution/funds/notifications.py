@@ -19,7 +19,7 @@ OF_PREDECESSOR = N_(
 )
 
 
-def sent_back(
+def notify_rejected(
     by: Actor,
     to: int | None,
     words: Sentence,

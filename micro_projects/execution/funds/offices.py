@@ -15,7 +15,7 @@ OTHER_OFFICE = Refusal(
 )
 
 
-def first(by: Actor, path: str) -> str:
+def recording_office(by: Actor, path: str) -> str:
     """Return the department (`district` or `finance`) under which `by` records a funds entry in the area `path`;
     the other department must confirm it.
     """
@@ -29,7 +29,7 @@ def may_confirm(by: Actor, path: str, office: str, person_id: int) -> bool:
     return by.id != person_id and by.holds(frozenset(OFFICES) - {office}, path)
 
 
-def second(by: Actor, path: str, office: str, person_id: int) -> str:
+def confirming_office(by: Actor, path: str, office: str, person_id: int) -> str:
     """Return the department (`district` or `finance`) under which `by` confirms a funds entry that `person_id`
     recorded for `office`.
 

@@ -36,7 +36,7 @@ def commit(
         post(by, "commit", project, [("urgent_reserve", "committed", cost)], words, now)
         return
     reserved = queries.balance(project.cycle_id, "reserved")
-    overshoot = rules.beyond(cost, reserved, queries.allowance_left(project.cycle_id))
+    overshoot = rules.allowed_shortfall(cost, reserved, queries.allowance_left(project.cycle_id))
     if overshoot:
         overshoot_message = build_message(OVER, code=project.code, amount=overshoot)
         post(by, "overshoot", project, [("urgent_reserve", "reserved", overshoot)], overshoot_message, now)
@@ -56,7 +56,9 @@ def contract(
         balance=committed,
         amount=amount,
     )
-    moves, refund_facts = pledge_actions.back(project, "contract", [("committed", committed - amount)], now)
+    moves, refund_facts = pledge_actions.split_refund(
+        project, "contract", [("committed", committed - amount)], now
+    )
     moves.insert(0, Move("committed", "contracted", amount))
     post(by, "contract", project, moves, words, now, facts={**(facts or {}), **refund_facts})
 
@@ -67,7 +69,7 @@ def vary(by: Actor, project: SubjectRow, delta: Money, words: Sentence, facts: F
         moves = [Move("variation_reserve", "contracted", delta)]
         post(by, "supplement", project, moves, words, now, facts=facts)
     else:
-        _give_back(by, "reduce", project, [("contracted", -delta)], words, facts, now)
+        _refund_to_sources(by, "reduce", project, [("contracted", -delta)], words, facts, now)
 
 
 def add(by: Actor, project: SubjectRow, amount: Money, words: Sentence, facts: Facts, now: datetime) -> None:
@@ -103,17 +105,19 @@ def settle(
 
     Money still `owed` to contractors stays in the `contracted` account.
     """
-    return _give_back(by, "settle", project, _rest(project, owed), words, facts, now)
+    return _refund_to_sources(by, "settle", project, _get_unused_balances(project, owed), words, facts, now)
 
 
 def terminate(
     by: Actor, project: SubjectRow, words: Sentence, facts: Facts, now: datetime, owed: Money = ZERO
 ) -> Money:
     """Return a terminated project's unused money, less what is `owed`, to its sources and return the total."""
-    return _give_back(by, "terminate", project, _rest(project, owed), words, facts, now)
+    return _refund_to_sources(
+        by, "terminate", project, _get_unused_balances(project, owed), words, facts, now
+    )
 
 
-def _rest(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
+def _get_unused_balances(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
     """Return the balances of the project's contracted and committed accounts, holding `owed` back from the first."""
     balances = queries.balances(project.id)
     remaining = balances | {"contracted": balances.get("contracted", ZERO) - owed}
@@ -131,10 +135,10 @@ def reclaim(
     by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime, facts: Facts = None
 ) -> None:
     """Post a repaid advance or money recovered on a finding, returning it to the project's sources."""
-    _give_back(by, "reclaim", project, [("paid", amount)], words, facts, now)
+    _refund_to_sources(by, "reclaim", project, [("paid", amount)], words, facts, now)
 
 
-def _give_back(
+def _refund_to_sources(
     by: Actor,
     act: str,
     project: SubjectRow,
@@ -144,13 +148,15 @@ def _give_back(
     now: datetime,
 ) -> Money:
     """Post a proportional refund to the pool and the contributors, and return the total."""
-    moves, refund_facts = pledge_actions.back(project, act, amounts, now)
+    moves, refund_facts = pledge_actions.split_refund(project, act, amounts, now)
     post(by, act, project, moves, message, now, facts={**(facts or {}), **refund_facts})
-    _hand_on(by, project, Money.sum(move.amount for move in moves if move.receives == "pool"), now)
+    _return_to_treasury_if_closed(
+        by, project, Money.sum(move.amount for move in moves if move.receives == "pool"), now
+    )
     return Money.sum(amount for _, amount in amounts)
 
 
-def _hand_on(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> None:
+def _return_to_treasury_if_closed(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> None:
     """Pass refunded money on to the treasury if the year is closed, since its pool can no longer be used."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     if cycle.state == "ended" and is_closed(cycle.id):
@@ -195,4 +201,4 @@ def reverse(
 
 def give_back(by: Actor, project: SubjectRow, amount: Money, words: Sentence, now: datetime) -> None:
     """Return to the project's sources money that came back after the contract ended and is no longer owed."""
-    _give_back(by, "settle", project, [("contracted", amount)], words, None, now)
+    _refund_to_sources(by, "settle", project, [("contracted", amount)], words, None, now)

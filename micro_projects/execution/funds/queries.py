@@ -42,11 +42,11 @@ WAITING = ("on_ballot", "selected", "refused", "reconsidering")
 
 def account(owner_id: int, kind: str) -> LedgerAccount | None:
     """Return a cycle's or project's account of this kind, freshly loaded, or None."""
-    return db.session.scalars(*_account(owner_id, kind)).first()
+    return db.session.scalars(*_select_account(owner_id, kind)).first()
 
 
 @built_once
-def _account(owner_id: int, kind: str) -> Select[LedgerAccount]:
+def _select_account(owner_id: int, kind: str) -> Select[LedgerAccount]:
     """Build the query for an owner's ledger account of this kind, refreshing any copy already loaded."""
     query = select(LedgerAccount).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
     return query.execution_options(populate_existing=True)
@@ -54,11 +54,11 @@ def _account(owner_id: int, kind: str) -> Select[LedgerAccount]:
 
 def balance(owner_id: int, kind: str) -> Money:
     """Return the balance of a cycle's or project's account; zero if it does not exist."""
-    return db.session.scalar(*_balance(owner_id, kind)) or ZERO
+    return db.session.scalar(*_select_balance(owner_id, kind)) or ZERO
 
 
 @built_once
-def _balance(owner_id: int, kind: str) -> Select[Money]:
+def _select_balance(owner_id: int, kind: str) -> Select[Money]:
     """Build the query for the balance of an owner's ledger account of this kind."""
     return select(LedgerAccount.balance).where(LedgerAccount.owner_id == owner_id, LedgerAccount.kind == kind)
 
@@ -92,7 +92,7 @@ def overshot(cycle_id: int) -> Money:
     voided rounds included.
     """
     taken = select(func.sum(Posting.amount)).where(Posting.cycle_id == cycle_id, Posting.act == "overshoot")
-    return Money(_fen(db.session.scalar(taken) or 0))
+    return Money(_to_fen(db.session.scalar(taken) or 0))
 
 
 def balances(owner_id: int) -> dict[str, Money]:
@@ -108,22 +108,24 @@ def _select_balances(owner_id: int) -> Select[str, Money]:
 
 def balances_by_kind(cycle_id: int) -> dict[str, Money]:
     """Return a cycle's balances by account kind, including the accounts of its projects."""
-    return {row[0]: Money(int(_fen(row[1]))) for row in db.session.execute(*_by_kind(cycle_id))}
+    return {
+        row[0]: Money(int(_to_fen(row[1]))) for row in db.session.execute(*_select_balances_by_kind(cycle_id))
+    }
 
 
 @built_once
-def _by_kind(cycle_id: int) -> Select[str, Money]:
+def _select_balances_by_kind(cycle_id: int) -> Select[str, Money]:
     """Build the query for a cycle's total balance per account kind."""
     query = select(LedgerAccount.kind, func.sum(LedgerAccount.balance))
     return query.where(LedgerAccount.cycle_id == cycle_id).group_by(LedgerAccount.kind)
 
 
-def _fen(value: object) -> int:
+def _to_fen(value: object) -> int:
     """Return a `Money` or numeric amount as integer fen."""
     return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
 
-class Line(NamedTuple):
+class LedgerLine(NamedTuple):
     """A posting with its account kinds and subject, for display."""
 
     number: int
@@ -137,7 +139,7 @@ class Line(NamedTuple):
 
 
 @cache
-def _lines() -> Any:
+def _select_ledger_lines() -> Any:
     """Build the base query for ledger postings: (number, time, transaction kind, source account kind, destination
     account kind, amount, subject kind, subject code).
     """
@@ -166,64 +168,71 @@ def postings(
     limit: int = 31,
     about: str = "",
     span: tuple[datetime, datetime] | None = None,
-) -> Sequence[Line]:
+) -> Sequence[LedgerLine]:
     """Return a page of a cycle's postings, newest first, numbered below `before` (0 for the first page).
 
     `about` filters by project code and `span` by a half-open time range.
     """
-    query, params = _newest(cycle_id, limit)
+    query, params = _select_newest_lines(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)
     if about:
         query = query.where(SubjectRow.kind == "project", SubjectRow.code == about)
     if span:
         query = query.where(Posting.at >= span[0], Posting.at < span[1])
-    return [Line(*row) for row in db.session.execute(query, params)]
+    return [LedgerLine(*row) for row in db.session.execute(query, params)]
 
 
 @built_once
-def _newest(cycle_id: int, limit: int) -> Any:
+def _select_newest_lines(cycle_id: int, limit: int) -> Any:
     """Build the query for a cycle's latest ledger lines, newest first."""
-    return _lines().where(Posting.cycle_id == cycle_id).order_by(Posting.number.desc()).limit(limit)
+    return (
+        _select_ledger_lines()
+        .where(Posting.cycle_id == cycle_id)
+        .order_by(Posting.number.desc())
+        .limit(limit)
+    )
 
 
-def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[Line]:
+def between(cycle_id: int, since: datetime, until: datetime) -> Sequence[LedgerLine]:
     """Return a cycle's postings from `since` to before `until`, oldest first."""
-    query = _lines().where(Posting.cycle_id == cycle_id, Posting.at >= since, Posting.at < until)
+    query = _select_ledger_lines().where(
+        Posting.cycle_id == cycle_id, Posting.at >= since, Posting.at < until
+    )
     query = query.order_by(Posting.number)
-    return [Line(*row) for row in db.session.execute(query)]
+    return [LedgerLine(*row) for row in db.session.execute(query)]
 
 
-def stretch(cycle_id: int) -> tuple[datetime, datetime] | None:
+def posting_time_range(cycle_id: int) -> tuple[datetime, datetime] | None:
     """Return the times of a cycle's first and latest postings, or None if it has none."""
-    row: Any = db.session.execute(*_stretch(cycle_id)).one()
+    row: Any = db.session.execute(*_select_posting_time_range(cycle_id)).one()
     return None if row[0] is None else (row[0], row[1])
 
 
 @built_once
-def _stretch(cycle_id: int) -> Select[datetime, datetime]:
+def _select_posting_time_range(cycle_id: int) -> Select[datetime, datetime]:
     """Build the query for the times of a cycle's first and last postings."""
     return select(func.min(Posting.at), func.max(Posting.at)).where(Posting.cycle_id == cycle_id)
 
 
 def next_number(cycle_id: int) -> int:
     """Return the number for a cycle's next posting."""
-    return (db.session.scalar(*_next_number(cycle_id)) or 0) + 1
+    return (db.session.scalar(*_select_last_posting_number(cycle_id)) or 0) + 1
 
 
 @built_once
-def _next_number(cycle_id: int) -> Select[int]:
+def _select_last_posting_number(cycle_id: int) -> Select[int]:
     """Build the query for the highest posting number used so far in a cycle."""
     return select(func.max(Posting.number)).where(Posting.cycle_id == cycle_id)
 
 
 def total(subject_id: int, *acts: str) -> Money:
     """Return the sum of a subject's postings of the given transaction kinds."""
-    return Money(_fen(db.session.scalar(*_total(subject_id, acts)) or 0))
+    return Money(_to_fen(db.session.scalar(*_select_total(subject_id, acts)) or 0))
 
 
 @built_once
-def _total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
+def _select_total(subject_id: int, acts: Sequence[str]) -> Select[Money]:
     """Build the query for the sum of a subject's postings of the given transaction types."""
     return select(func.sum(Posting.amount)).where(Posting.subject_id == subject_id, Posting.act.in_(acts))
 
@@ -235,23 +244,27 @@ def disclosed_months() -> frozenset[str]:
 
 def newest_posting(now: datetime) -> int | None:
     """Return the id of the latest posting before `now`, or None."""
-    newest: int | None = db.session.scalar(*_newest_posting(now))
+    newest: int | None = db.session.scalar(*_select_newest_posting(now))
     return newest
 
 
 @built_once
-def _newest_posting(now: datetime) -> Select[int]:
+def _select_newest_posting(now: datetime) -> Select[int]:
     """Build the query for the id of the latest posting before `now`."""
     return select(Posting.id).where(Posting.at < now).order_by(Posting.id.desc()).limit(1)
 
 
 def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
     """Return (cycle id, first posting time, last posting time) for each cycle with postings before `now`."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_months(now)) if row[1] is not None]
+    return [
+        (row[0], row[1], row[2])
+        for row in db.session.execute(*_select_posting_ranges(now))
+        if row[1] is not None
+    ]
 
 
 @built_once
-def _months(now: datetime) -> Select[int, datetime | None, datetime]:
+def _select_posting_ranges(now: datetime) -> Select[int, datetime | None, datetime]:
     """Build the query for the times of each cycle's first and last postings before `now`."""
     first, last = (
         select(aggregate(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
@@ -260,7 +273,7 @@ def _months(now: datetime) -> Select[int, datetime | None, datetime]:
     return select(Cycle.id, Nullable(first), last).order_by(Cycle.id)
 
 
-class Rest(NamedTuple):
+class UnclaimedBudget(NamedTuple):
     """An unclaimed round budget: its cycle, the id of its last `reserve` posting and when it became releasable."""
 
     cycle_id: int
@@ -268,13 +281,17 @@ class Rest(NamedTuple):
     due_at: datetime
 
 
-def rests() -> Sequence[Rest]:
+def unclaimed_budgets() -> Sequence[UnclaimedBudget]:
     """Return (cycle id, id of the reserving posting, time it became due) for each voting round's unspent budget
     that can be released.
 
     The round must be void or its public notice D3 over, with no proposal still pending and the funds not frozen.
     """
-    return [Rest(row[0], row[1], row[2]) for row in db.session.execute(*_rests()) if row[2] is not None]
+    return [
+        UnclaimedBudget(row[0], row[1], row[2])
+        for row in db.session.execute(*_select_unclaimed_budgets())
+        if row[2] is not None
+    ]
 
 
 def any_rest() -> Exists:
@@ -290,12 +307,12 @@ def any_rest() -> Exists:
 
 def has_rest(cycle_id: int) -> bool:
     """Return whether the cycle has an unclaimed round budget that can be released."""
-    query, _ = _rests()
+    query, _ = _select_unclaimed_budgets()
     return db.session.execute(query.where(LedgerAccount.owner_id == cycle_id)).first() is not None
 
 
 @built_once
-def _rests() -> Select[int, int, datetime | None]:
+def _select_unclaimed_budgets() -> Select[int, int, datetime | None]:
     """Build the query for cycles with leftover reserved funds that can be released.
 
     Rows are (cycle id, id of the reserving posting, time the hold ended); frozen cycles and those with waiting
@@ -396,7 +413,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     return or_(query.exists(), frozen(cycle_id))
 
 
-class Wrong(NamedTuple):
+class BalanceMismatch(NamedTuple):
     """An account whose balance is invalidly negative or differs from the sum of its postings."""
 
     account_id: int
@@ -406,7 +423,7 @@ class Wrong(NamedTuple):
     sum: int
 
 
-def reconcile() -> list[Wrong]:
+def reconcile() -> list[BalanceMismatch]:
     """Recompute every balance from its postings and return the accounts that are wrong (invariant 8)."""
     debits = select(Posting.debit_id.label("account"), Posting.amount.label("fen"))
     credits_ = select(Posting.credit_id, -Posting.amount)
@@ -425,13 +442,18 @@ def reconcile() -> list[Wrong]:
         .outerjoin(sums, sums.c.account == LedgerAccount.id)
         .order_by(LedgerAccount.id)
     )
-    rows = [Wrong(row[0], row[1], row[2], _fen(row[3]), _fen(row[4])) for row in db.session.execute(query)]
+    rows = [
+        BalanceMismatch(row[0], row[1], row[2], _to_fen(row[3]), _to_fen(row[4]))
+        for row in db.session.execute(query)
+    ]
     return [row for row in rows if row.balance != row.sum or (row.sum < 0 and row.kind not in SOURCES)]
 
 
-def all_of(subject_id: int) -> Sequence[Line]:
+def all_of(subject_id: int) -> Sequence[LedgerLine]:
     """Return all postings about a subject, oldest first."""
     return [
-        Line(*row)
-        for row in db.session.execute(_lines().where(Posting.subject_id == subject_id).order_by(Posting.id))
+        LedgerLine(*row)
+        for row in db.session.execute(
+            _select_ledger_lines().where(Posting.subject_id == subject_id).order_by(Posting.id)
+        )
     ]

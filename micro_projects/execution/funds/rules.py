@@ -154,7 +154,7 @@ GROUNDS_NEEDED = Refusal(
 )
 
 
-def beyond(cost: Money, reserved: Money, allowance: Money) -> Money:
+def allowed_shortfall(cost: Money, reserved: Money, allowance: Money) -> Money:
     """Return the shortfall of `reserved` against `cost` if `allowance` covers it, otherwise zero."""
     shortfall = cost - reserved
     return shortfall if ZERO < shortfall <= allowance else ZERO

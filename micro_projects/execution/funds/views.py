@@ -15,7 +15,7 @@ from micro_projects.execution.funds.freezes import queries as freeze_queries
 from micro_projects.execution.funds.freezes import rules as freeze_rules
 from micro_projects.execution.funds.statement import closing_queries, total_queries
 from micro_projects.execution.funds.statement.adding_up import add_up
-from micro_projects.execution.funds.statement.words import describe_unconfirmed, picture, where
+from micro_projects.execution.funds.statement.words import describe_unconfirmed, describe_use, flow_chart_data
 from micro_projects.execution.funds.top_ups import queries as top_up_queries
 from micro_projects.kernel.batch import Slug
 from micro_projects.web import formatting, paging
@@ -31,14 +31,14 @@ NEWEST = 5
 def money(place: str, year: Slug) -> Any:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
     community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
-    statement = add_up(closing_queries.moved(cycle.id))
+    statement = add_up(closing_queries.flow_totals(cycle.id))
     return render_template(
         "execution/funds/money.html",
         place=community,
         cycle=cycle,
-        where=where(statement, year),
+        where=describe_use(statement, year),
         unconfirmed=describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id)),
-        picture=picture(statement),
+        picture=flow_chart_data(statement),
         freezes=[row for row in freeze_queries.of_cycle(cycle.id) if row.freeze.confirmed_by],
         in_force=freeze_rules.IN_FORCE,
         closings=closing_queries.closings(cycle.id),
@@ -58,7 +58,7 @@ def postings(place: str, year: Slug) -> Any:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     month, project_code = request.args.get("month", ""), request.args.get("project", "")[:80]
-    span, before = months.named(month), paging.after_id("before")
+    span, before = months.parse_month(month), paging.after_id("before")
     rows = queries.postings(cycle.id, before=before, limit=paging.SIZE + 1, about=project_code, span=span)
     page = paging.page(rows, key=lambda line: line.number)
     url_args: dict[str, Any] = {
@@ -67,7 +67,7 @@ def postings(place: str, year: Slug) -> Any:
         "month": month if span else None,
         "project": project_code or None,
     }
-    time_range = queries.stretch(cycle.id)
+    time_range = queries.posting_time_range(cycle.id)
     return render_template(
         "execution/funds/postings.html",
         trail=build_breadcrumbs(community, year),

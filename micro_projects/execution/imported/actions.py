@@ -28,7 +28,7 @@ WITHDRAWN = N_("撤回导入的项目%(code)s。")
 def import_projects(by: Actor, plan: Plan, now: datetime) -> int:
     """Store and disclose a plan's new projects and return their number. Make the plan in the same transaction."""
     require(not plan.read.faults, rules.HAS_FAULTS)
-    grouped: defaultdict[Place, list[rules.Line]] = defaultdict(list)
+    grouped: defaultdict[Place, list[rules.ImportedLine]] = defaultdict(list)
     for place, line in plan.new:
         grouped[place].append(line)
     for place, lines in grouped.items():
@@ -38,7 +38,7 @@ def import_projects(by: Actor, plan: Plan, now: datetime) -> int:
     return len(plan.new)
 
 
-def _store_lines(by: Actor, place: Place, lines: Sequence[rules.Line], now: datetime) -> None:
+def _store_lines(by: Actor, place: Place, lines: Sequence[rules.ImportedLine], now: datetime) -> None:
     """Store one community's lines and disclose them in one log entry."""
     rows = [
         ImportedProject(

@@ -6,17 +6,17 @@ from datetime import datetime
 
 from micro_projects.execution.imported import queries
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.kernel.refusal import N_
 
 CONFIRM = N_("核对导入项目“%(title)s”的期初余额")
 
 
-def list_opening_tasks(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_opening_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the imported projects whose balances an officer or finance officer can check."""
     paths = actor.paths("officer", "finance")
     rows = queries.list_waiting(paths, MOST, for_person=actor.id) if paths else ()
     return [
-        DeskItem(CONFIRM, "projects.show_imported", {"code": row.code}, None, {"title": row.title})
+        TaskItem(CONFIRM, "projects.show_imported", {"code": row.code}, None, {"title": row.title})
         for row in rows
     ]

@@ -7,13 +7,13 @@ from datetime import date, datetime
 from typing import Any
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.people.actions import require_own_hand
+from micro_projects.community.people.actions import require_independent_signer
 from micro_projects.community.places import queries as places
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.actions import add_milestones, build_contract_facts
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.contracts.template import Part
+from micro_projects.execution.contracts.template import PlannedMilestone
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import actions as funds
 from micro_projects.execution.imported import queries, rules
@@ -39,7 +39,7 @@ REMAINING_WORK, EVIDENCE = N_("完成合同约定的其余工作"), N_("照片�
 
 
 @dataclass(frozen=True, slots=True)
-class Terms:
+class OpeningTerms:
     """What a ledger does not say about a running contract. `retention` is in basis points."""
 
     contractor: Contractor
@@ -58,7 +58,7 @@ def vouch_for_balances(by: Actor, row: ImportedProject, now: datetime) -> None:
 
 
 def confirm_balances(
-    by: Actor, row: ImportedProject, terms: Terms | None, now: datetime, *, from_budget: bool
+    by: Actor, row: ImportedProject, terms: OpeningTerms | None, now: datetime, *, from_budget: bool
 ) -> Project:
     """Create the project at its stage in an open cycle and post its opening balances.
 
@@ -67,7 +67,7 @@ def confirm_balances(
     permit(by, "project.confirm_opening", row.place_id, row.path)
     require(row.is_waiting, rules.NOT_WAITING)
     require(row.vouched_by not in (None, by.id), rules.SAME_PERSON)
-    require_own_hand(by, now)
+    require_independent_signer(by, now)
     cycle = require_found(queries.find_open_cycle(row), rules.NO_OPEN_CYCLE)
     project = _create_project(row, cycle, now)
     row.confirmed_by, row.confirmed_at, row.project_id = by.id, now, project.id
@@ -117,7 +117,7 @@ def _create_project(row: ImportedProject, cycle: Cycle, now: datetime) -> Projec
 
 
 def _continue_contract(
-    by: Actor, project: Project, row: ImportedProject, terms: Terms, now: datetime
+    by: Actor, project: Project, row: ImportedProject, terms: OpeningTerms, now: datetime
 ) -> dict[str, Any]:
     """Record the existing contract with one milestone for the unpaid rest, and return its public facts."""
     require(terms.signed_on <= now.astimezone(ZONE).date() <= terms.ends_on, rules.WRONG_DATES)
@@ -141,7 +141,7 @@ def _continue_contract(
     db.session.add(contract)
     db.session.flush()
     parts, due = (
-        [Part(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)],
+        [PlannedMilestone(REMAINING_WORK, EVIDENCE, 100, row.unpaid, terms.ends_on)],
         waiting.end_of(terms.ends_on),
     )
     add_milestones(project, contract, parts, now)

@@ -11,10 +11,10 @@ from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.execution.imported import queries
 from micro_projects.execution.imported.reading import Entry, Ledger, list_notes
-from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, Line, fold_name
+from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, ImportedLine, fold_name
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
-from micro_projects.tables import Read
+from micro_projects.tables import ParsedTable
 from micro_projects.tables.rows import Fault
 
 NO_COMMUNITY = N_("没有写是哪个社区的项目，请选择。")
@@ -28,9 +28,9 @@ CONTRACT_ASSUMED = N_("第 %(rows)s 行已经在办，但没有合同金额，�
 class Plan:
     """What an import would add. One whose `read` has faults is never applied."""
 
-    new: Sequence[tuple[Place, Line]]
+    new: Sequence[tuple[Place, ImportedLine]]
     known: int
-    read: Read
+    read: ParsedTable
 
     def count_running(self) -> int:
         """Return how many new projects will wait for their opening balances to be confirmed."""
@@ -88,14 +88,14 @@ def _match_communities(
 
 def _select_new(
     placed: Sequence[tuple[Place, Entry]], rows_by_note: defaultdict[str, list[int]]
-) -> Iterator[tuple[Place, Line]]:
+) -> Iterator[tuple[Place, ImportedLine]]:
     """Yield the lines that are not in the database, and note those that are there in another form."""
     place_ids = {place.id for place, _ in placed}
     in_file = {(place.id, entry.line.compute_key()): (place, entry) for place, entry in placed}
-    unmatched: defaultdict[tuple[int, str], list[Line]] = defaultdict(list)
+    unmatched: defaultdict[tuple[int, str], list[ImportedLine]] = defaultdict(list)
     for row in queries.list_current(place_ids):
         if in_file.pop((row.place_id, row.key), None) is None:
-            stored = Line(*(getattr(row, field.name) for field in fields(Line)))
+            stored = ImportedLine(*(getattr(row, field.name) for field in fields(ImportedLine)))
             unmatched[row.place_id, fold_name(row.title)].append(stored)
     native_titles = {
         (place_id, year, fold_name(title)) for place_id, year, title in queries.list_own_titles(place_ids)

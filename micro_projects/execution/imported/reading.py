@@ -9,12 +9,12 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import Any, NamedTuple
 
-from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, Line
+from micro_projects.execution.imported.rules import RUNNING, UNDER_CONTRACT, ImportedLine
 from micro_projects.execution.imported.table import LEDGER, NOTHING, YEAR
 from micro_projects.kernel import pii
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Choices, Note, Read, headings, kinds, read_workbook
+from micro_projects.tables import Choices, Note, ParsedTable, headings, kinds, read_workbook
 from micro_projects.tables.columns import CellError
 from micro_projects.tables.reading import is_total, read_below
 from micro_projects.tables.rows import Fault, Row, format_rows
@@ -49,7 +49,7 @@ class Entry(NamedTuple):
 
     row: int
     community: str
-    line: Line
+    line: ImportedLine
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class Ledger:
     """A parsed ledger. `read` holds all notes and faults; `title` is the sheet's name and the text above the table."""
 
     entries: Sequence[Entry]
-    read: Read
+    read: ParsedTable
     title: str
 
 
@@ -87,7 +87,7 @@ def read_ledger(data: bytes, choices: Choices) -> Ledger:
             header.below, WHICH_UNIT, key="unit", options=tuple(LEDGER.by_key["unit"].kind.words)
         )
         return Ledger([], replace(read, rows=[], faults=[question]), title)
-    reader = _Reader(title, unit)
+    reader = _LineReader(title, unit)
     for row in read.rows:
         reader.add(row)
     faults = sorted([*read.faults, *reader.faults], key=lambda fault: fault.line)
@@ -116,7 +116,7 @@ def _is_unit_doubtful(header: headings.Headings, column: int) -> bool:
     return 2 * sum(100 * number < LEAST_IN_YUAN.fen for number in numbers) > len(numbers)
 
 
-def _compare_totals(header: headings.Headings, read: Read) -> Iterator[Note]:
+def _compare_totals(header: headings.Headings, read: ParsedTable) -> Iterator[Note]:
     """Yield a note for each amount whose rows do not add up to the sheet's only total."""
     totals = [row for row in header.sheet.rows[header.below :] if any(map(is_total, row[:2]))]
     for key in AMOUNTS if len(totals) == 1 else ():
@@ -130,7 +130,7 @@ def _compare_totals(header: headings.Headings, read: Read) -> Iterator[Note]:
             yield Note(TOTAL_DIFFERS, {"column": header.written[column], "stated": stated, "sum": added})
 
 
-class _Reader:
+class _LineReader:
     """Turns parsed rows into lines, noting whatever it fills in."""
 
     def __init__(self, title: str, unit: str) -> None:
@@ -141,7 +141,7 @@ class _Reader:
         self.entries: list[Entry] = []
         self.faults: list[Fault] = []
         self.noted: defaultdict[str, list[int]] = defaultdict(list)
-        self.seen: dict[tuple[str, Line], int] = {}
+        self.seen: dict[tuple[str, ImportedLine], int] = {}
 
     def add(self, row: Row) -> None:
         """Record a row's line, or its faults."""
@@ -164,12 +164,12 @@ class _Reader:
                 self.noted[message].append(row.line)
         self.entries.append(Entry(row.line, self.community, line))
 
-    def _build_line(self, row: Row) -> Line:
+    def _build_line(self, row: Row) -> ImportedLine:
         """Return what a row says."""
         cells, title = row.cells, row.cells["title"]
         dated = YEAR.search(f"{cells.get('batch')} {cells.get('approved_on')}")
         contracted, paid, stage = cells.get("contracted") or None, cells.get("paid"), cells["stage"]
-        return Line(
+        return ImportedLine(
             year=cells.get("year") or (int(dated[0]) if dated else self.year),
             batch=_get_text(cells, "batch"),
             title=title,
@@ -185,7 +185,7 @@ class _Reader:
             finished_on=None if stage in RUNNING else _get_date(cells, "finished_on"),
         )
 
-    def _check(self, row: Row, line: Line) -> Iterator[Fault]:
+    def _check(self, row: Row, line: ImportedLine) -> Iterator[Fault]:
         """Yield what keeps a line from being imported."""
         if not line.year:
             yield Fault(row.line, NO_YEAR, key="year")

@@ -51,7 +51,7 @@ WRONG_DATES = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class ImportedLine:
     """What a ledger says about one project. The fields are those of `ImportedProject`."""
 
     year: int
@@ -71,7 +71,7 @@ class Line:
         """Return a digest of everything the line says."""
         return hashlib.sha256(repr(astuple(self)).encode()).hexdigest()[:32]
 
-    def may_update(self, earlier: Line) -> bool:
+    def may_update(self, earlier: ImportedLine) -> bool:
         """Return whether this can be a later state of a line with the same title: nothing tells them apart."""
         pairs = (
             (fold_name(self.batch), fold_name(earlier.batch)),

@@ -85,7 +85,7 @@ def _read_year(typed: str) -> int:
     raise CellError(NOT_YEAR, typed)
 
 
-def _combine(first: str, second: str) -> str:
+def _combine_words(first: str, second: str) -> str:
     """Return each of the `first` words followed by each of the `second`."""
     return " ".join(prefix + suffix for prefix in first.split() for suffix in second.split())
 
@@ -98,7 +98,7 @@ LEDGER = Table(
             "title",
             "项目名称",
             kinds.TEXT,
-            _combine("项目 实事 微实事 民生微实事 实事项目 事项 工程 活动", "名称")
+            _combine_words("项目 实事 微实事 民生微实事 实事项目 事项 工程 活动", "名称")
             + " 项目 事项 名称 项目内容 实事内容",
             required=True,
         ),
@@ -112,7 +112,7 @@ LEDGER = Table(
         Column(
             "year",
             "年度",
-            kinds.checked(_read_year, None),
+            kinds.make_validated_type(_read_year, None),
             "年份 项目年度 立项年度 实施年度 所属年度 预算年度",
         ),
         Column(
@@ -134,7 +134,7 @@ LEDGER = Table(
             kinds.AMOUNT,
             "立项金额 批复金额 批准金额 核定金额 审批金额 "
             "批复预算 立项预算 项目预算 预算 概算 计划投资 总投资 "
-            + _combine(
+            + _combine_words(
                 "预算 项目预算 批复预算 立项预算 资金预算 概算 计划投资 总投资 投资 批复 核定 立项", _MONEY
             )
             + " 批复资金 安排资金 计划资金 计划金额 申报金额 申请金额 项目金额 项目资金 项目经费 金额",
@@ -145,23 +145,25 @@ LEDGER = Table(
             "contracted",
             "合同金额",
             kinds.AMOUNT,
-            _combine("合同 签约 中标 成交 中选", _MONEY) + " 合同总价 合同价款 合同总金额 采购金额",
+            _combine_words("合同 签约 中标 成交 中选", _MONEY) + " 合同总价 合同价款 合同总金额 采购金额",
         ),
         Column(
             "paid",
             "已支付",
             kinds.AMOUNT,
-            _combine("累计支付 累计已付 累计已支付 累计拨付 累计付款 累计支出 已支付 已付 已拨付", _MONEY)
+            _combine_words(
+                "累计支付 累计已付 累计已支付 累计拨付 累计付款 累计支出 已支付 已付 已拨付", _MONEY
+            )
             + " 累计支付 累计已付 累计已支付 累计拨付 累计付款 "
             "已付 已拨付 已支出 实际支付 实际支出 实付 "
-            + _combine("已拨 已付款 已支出 已使用 实际支付 实际支出 实付 支付 拨付 支出", _MONEY),
+            + _combine_words("已拨 已付款 已支出 已使用 实际支付 实际支出 实付 支付 拨付 支出", _MONEY),
         ),
         Column(
             "contractor",
             "承接单位",
             kinds.TEXT,
             "供应商 供应商名称 中标单位 中标供应商 成交供应商 乙方 服务机构 服务商 "
-            + _combine("承接 承建 承包 施工 供货 承办 实施 执行", _BODY),
+            + _combine_words("承接 承建 承包 施工 供货 承办 实施 执行", _BODY),
             looks=re.compile(r".{2,40}(公司|服务中心|服务社|协会|商行|事务所)").fullmatch,
         ),
         Column(
@@ -174,13 +176,13 @@ LEDGER = Table(
             "approved_on",
             "立项时间",
             Kind(_read_date),
-            _combine("立项 批复 批准 审批 审定 审议通过 表决通过", _WHEN),
+            _combine_words("立项 批复 批准 审批 审定 审议通过 表决通过", _WHEN),
         ),
         Column(
             "finished_on",
             "完成时间",
             Kind(_read_date),
-            _combine("实际完成 完工 竣工 办结 结项", _WHEN) + " 完成日期 验收时间 验收日期",
+            _combine_words("实际完成 完工 竣工 办结 结项", _WHEN) + " 完成日期 验收时间 验收日期",
         ),
         Column(
             "stage",

@@ -62,7 +62,7 @@ def confirm_opening(code: str) -> Any:
                 award_queries.contractor(form.contractor.data),
                 100 * (form.data.get("retention") or 0),
             )
-            terms = opening_actions.Terms(
+            terms = opening_actions.OpeningTerms(
                 contractor, form.number.data, form.signed_on.data, form.ends_on.data, retention
             )
         project = opening_actions.confirm_balances(

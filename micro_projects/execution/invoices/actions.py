@@ -8,7 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.invoices import queries, rules
 from micro_projects.execution.invoices.models import Invoice, InvoiceCorrection
-from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.refusals import REASON_NEEDED
@@ -20,9 +20,9 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 
-def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
+def store(request: PaymentRequest, firm: Contractor, details: InvoiceDetails, now: datetime) -> None:
     """Store a payment request's invoice details. Raises `Refused` if they do not match the request."""
-    _require_fitting(request, firm, details, now)
+    _require_matching_invoice(request, firm, details, now)
     db.session.add(
         Invoice(
             payment_id=request.id,
@@ -39,8 +39,8 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
     db.session.flush()
 
 
-def _require_fitting(
-    request: PaymentRequest, contractor: Contractor, details: Details, now: datetime
+def _require_matching_invoice(
+    request: PaymentRequest, contractor: Contractor, details: InvoiceDetails, now: datetime
 ) -> None:
     """Raise `Refused` if the invoice does not match the contractor and request, or predates the award or repair
     order.
@@ -53,25 +53,27 @@ def _require_fitting(
 
 
 def correct(
-    by: Actor, project: Project, request: PaymentRequest, details: Details, reason: str, now: datetime
+    by: Actor, project: Project, request: PaymentRequest, details: InvoiceDetails, reason: str, now: datetime
 ) -> None:
     """Add a correction to a manually entered invoice's date and tax; the original values are retained."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    invoice = queries.of(request).invoice
+    invoice = queries.of_request(request).invoice
     require(invoice is not None and not invoice.is_read, rules.NOT_TYPED)
     require(reason.strip(), REASON_NEEDED)
-    _require_fitting(request, queries.firm(request), details, now)
+    _require_matching_invoice(request, queries.issuer(request), details, now)
     values = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
     db.session.add(InvoiceCorrection(payment_id=request.id, **values, by_id=by.id, at=now))
     db.session.flush()
     journal.write_audit_entry(by, "project.correct_invoice", project.ref, now, number=request.number)
 
 
-def complete(by: Actor, project: Project, request: PaymentRequest, details: Details, now: datetime) -> None:
+def complete(
+    by: Actor, project: Project, request: PaymentRequest, details: InvoiceDetails, now: datetime
+) -> None:
     """Store the invoice date and tax that the contractor omitted, entered by staff checking the request."""
     permit(by, "project.complete_invoice", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    require(not request.used_before and queries.of(request).invoice is None, rules.KNOWN)
-    keep(request, queries.firm(request), details, now)
+    require(not request.used_before and queries.of_request(request).invoice is None, rules.KNOWN)
+    store(request, queries.issuer(request), details, now)
     journal.write_audit_entry(by, "project.complete_invoice", project.ref, now, number=request.number)

@@ -11,10 +11,10 @@ from wtforms.validators import Optional, StopValidation
 from micro_projects.community.files import preparing, storage
 from micro_projects.community.files.forms import UploadField
 from micro_projects.community.files.models import OFD, XML
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.files.rules import MOST_BYTES, TOO_BIG
-from micro_projects.execution.invoices.reading import Said, read
-from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.invoices.reading import ParsedInvoice, read
+from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.kernel.refusal import require
 from micro_projects.web.forms import (
     Form,
@@ -26,7 +26,7 @@ from micro_projects.web.forms import (
 )
 
 
-def prepare_invoice(stream: IO[bytes]) -> Prepared:
+def prepare_invoice(stream: IO[bytes]) -> StoredUpload:
     """Store an uploaded invoice and return it as a prepared file.
 
     An XML or OFD invoice is stored unchanged, extracted from its ZIP if need be; photos and PDFs are handled like
@@ -50,7 +50,7 @@ class InvoiceField(UploadField):
     hint = _l(
         "最好上传电子税务局下载的 XML、OFD 或 ZIP 原文件，号码、日期、金额、税额会自动读出来。没有的，上传 PDF 或照片。"
     )
-    said: Said | None = None
+    said: ParsedInvoice | None = None
 
     def pre_validate(self, form: Any) -> None:
         """Store the upload and parse it if it is an electronic invoice."""
@@ -59,7 +59,7 @@ class InvoiceField(UploadField):
             self.said = read(storage.read(self.prepared.token, "document"))[0]
 
 
-class _InvoiceNumber:
+class _InvoiceNumberValidator:
     """A validator that requires an invoice number except for retention, which reuses earlier invoices."""
 
     field_flags: ClassVar[dict[str, bool]] = {"required": True}
@@ -83,7 +83,7 @@ class RequestPayment(Form):
     )
     number = StringField(
         _l("发票号码"),
-        [_InvoiceNumber(), at_most(200)],
+        [_InvoiceNumberValidator(), at_most(200)],
         description=_l("一张发票只用于一笔请款，发票金额就是请款金额；分几次付的，每次另开发票。"),
     )
     issued_on = DateField(_l("开票日期"), [Optional()])
@@ -116,11 +116,11 @@ class RequestPayment(Form):
             return False
         return bool(valid) and not self.is_filled
 
-    def details(self) -> Details | None:
+    def details(self) -> InvoiceDetails | None:
         """Return the invoice's date, tax and parsed data, or None if the date or tax is missing."""
         if self.issued_on.data is None or self.tax.data is None:
             return None
-        return Details(self.issued_on.data, self.tax.data, self.invoice.said)
+        return InvoiceDetails(self.issued_on.data, self.tax.data, self.invoice.said)
 
 
 class CompleteInvoice(Form):

@@ -26,7 +26,7 @@ class InvoiceCorrection(Base):
     at: Mapped[datetime]
 
 
-def _newest(column: Any, payment_id: Any) -> Any:
+def _select_latest_correction(column: Any, payment_id: Any) -> Any:
     """Return a subquery for `column` of a payment's latest invoice correction."""
     query = (
         select(column).where(InvoiceCorrection.payment_id == payment_id).correlate_except(InvoiceCorrection)
@@ -53,12 +53,16 @@ class Invoice(Base):
     is_read: Mapped[bool]
     """True if parsed from an electronic invoice, False if entered by hand."""
     at: Mapped[datetime]
-    corrected_because: Mapped[str | None] = column_property(_newest(InvoiceCorrection.reason, payment_id))
+    corrected_because: Mapped[str | None] = column_property(
+        _select_latest_correction(InvoiceCorrection.reason, payment_id)
+    )
     right_day: Mapped[date] = column_property(
-        func.coalesce(_newest(InvoiceCorrection.issued_on, payment_id), issued_on)
+        func.coalesce(_select_latest_correction(InvoiceCorrection.issued_on, payment_id), issued_on)
     )
     """`issued_on` after the latest correction."""
-    right_tax: Mapped[Money] = column_property(func.coalesce(_newest(InvoiceCorrection.tax, payment_id), tax))
+    right_tax: Mapped[Money] = column_property(
+        func.coalesce(_select_latest_correction(InvoiceCorrection.tax, payment_id), tax)
+    )
 
 
 append_only("invoice")

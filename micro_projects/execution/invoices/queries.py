@@ -23,26 +23,26 @@ from micro_projects.execution.invoices.rules import PayingBody
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 
 
-class Known(NamedTuple):
+class InvoiceWithFile(NamedTuple):
     """A payment request's invoice details and uploaded file; either may be None."""
 
     invoice: Invoice | None
     file: File | None
 
 
-def of(request: PaymentRequest) -> Known:
+def of_request(request: PaymentRequest) -> InvoiceWithFile:
     """Return a payment request's invoice details and uploaded file."""
-    return Known(*db.session.execute(*_select_of(request.id)).one())
+    return InvoiceWithFile(*db.session.execute(*_select_invoice_with_file(request.id)).one())
 
 
 @built_once
-def _select_of(request_id: int) -> Select[Invoice, File]:
+def _select_invoice_with_file(request_id: int) -> Select[Invoice, File]:
     """Build the query for a payment request's invoice details and file; either may be NULL."""
     return (
         select(Invoice, File)
@@ -60,7 +60,7 @@ class Buyer(NamedTuple):
     code: str = ""
 
 
-def read_buyer(known: Known) -> Buyer:
+def read_buyer(known: InvoiceWithFile) -> Buyer:
     """Return the buyer of an electronic invoice; empty if it was entered by hand or cannot be read.
 
     Invoices from before schema 0051 have no stored buyer, so their file is parsed again.
@@ -97,7 +97,7 @@ def find_paying_bodies(path: str) -> list[PayingBody]:
     return with_account[-1:] or [body for level, body in bodies if level in ("subdistrict", "community")]
 
 
-def firm(request: PaymentRequest) -> Contractor:
+def issuer(request: PaymentRequest) -> Contractor:
     """Return the contractor that issued a payment request's invoice."""
     return db.session.scalars(
         select(Contractor).where(Contractor.credit_code == request.invoice_issuer)
@@ -107,7 +107,7 @@ def firm(request: PaymentRequest) -> Contractor:
 def awarded_at(request: PaymentRequest) -> datetime:
     """Return when the work behind a payment request was assigned, by award or repair order."""
     if request.mending_id is not None:
-        return db.session.get_one(Mending, request.mending_id).at
+        return db.session.get_one(RepairOrder, request.mending_id).at
     query = select(Award.at).join(Contract, Contract.award_id == Award.id)
     return db.session.scalars(query.where(Contract.id == request.contract_id)).one()
 
@@ -120,7 +120,7 @@ def find_assignment_date(request: PaymentRequest) -> date:
     return awarded_at(request).astimezone(ZONE).date()
 
 
-class Registered(NamedTuple):
+class RegisterRow(NamedTuple):
     """A row of the invoice register."""
 
     request: PaymentRequest
@@ -130,7 +130,7 @@ class Registered(NamedTuple):
     title: str
 
 
-def register(path: str, since: datetime, until: datetime) -> Sequence[Registered]:
+def register(path: str, since: datetime, until: datetime) -> Sequence[RegisterRow]:
     """Return the invoices submitted at or below the area `path` from `since` to before `until`.
 
     A resubmitted invoice appears once, with its newest request.
@@ -149,6 +149,6 @@ def register(path: str, since: datetime, until: datetime) -> Sequence[Registered
         )
         .order_by(PaymentRequest.id)
     )
-    entries = (Registered(*row) for row in db.session.execute(query))
+    entries = (RegisterRow(*row) for row in db.session.execute(query))
     newest = {(entry.request.invoice_issuer, entry.request.invoice_number): entry for entry in entries}
     return sorted(newest.values(), key=lambda entry: entry.request.id)

@@ -56,7 +56,7 @@ _NEGATIVE = re.compile(r"[¥￥\s]*[-−－]")
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class ParsedInvoice:
     """The fields parsed from an electronic invoice."""
 
     number: str
@@ -69,7 +69,7 @@ class Said:
     buyer_code: str = ""
 
 
-def read(body: bytes) -> tuple[Said, bytes]:
+def read(body: bytes) -> tuple[ParsedInvoice, bytes]:
     """Parse an XML, OFD or ZIP invoice and return its fields and the invoice file itself (unzipped).
 
     Raises `Refused` (422) if it is not an invoice or is a red (negative) invoice.
@@ -77,11 +77,11 @@ def read(body: bytes) -> tuple[Said, bytes]:
     try:
         if not body.startswith(b"PK"):
             require(len(body) <= LARGEST_PART, NOT_AN_INVOICE)
-            return _said(_texts(parse(body)[1])), body
+            return _build_invoice(_collect_texts(parse(body)[1])), body
         with ZipFile(BytesIO(body)) as archive:
-            if any(member.filename == "OFD.xml" for member in _listed(archive)):
-                return _of_ofd(archive), body
-            return _of_package(archive)
+            if any(member.filename == "OFD.xml" for member in _list_zip_members(archive)):
+                return _parse_ofd(archive), body
+            return _parse_zip_package(archive)
     except (BadZipFile, zlib.error, EOFError, RuntimeError, NotImplementedError, ValueError) as error:
         raise Refused(NOT_AN_INVOICE) from error
     except Refused as refused:
@@ -90,14 +90,14 @@ def read(body: bytes) -> tuple[Said, bytes]:
         raise Refused(NOT_AN_INVOICE) from refused
 
 
-def _listed(archive: ZipFile) -> list[ZipInfo]:
+def _list_zip_members(archive: ZipFile) -> list[ZipInfo]:
     """Return the archive's entries; raises `Refused` if there are more than `MOST_PARTS`."""
     members = archive.infolist()
     require(len(members) <= MOST_PARTS, NOT_AN_INVOICE)
     return members
 
 
-def _part(archive: ZipFile, member: ZipInfo) -> bytes:
+def _read_zip_member(archive: ZipFile, member: ZipInfo) -> bytes:
     """Return a ZIP member's bytes; raise `Refused` rather than unpack more than `LARGEST_PART`."""
     with archive.open(member) as stream:
         body = stream.read(LARGEST_PART + 1)
@@ -105,21 +105,21 @@ def _part(archive: ZipFile, member: ZipInfo) -> bytes:
     return body
 
 
-def _of_package(archive: ZipFile) -> tuple[Said, bytes]:
+def _parse_zip_package(archive: ZipFile) -> tuple[ParsedInvoice, bytes]:
     """Return the fields and bytes of the first invoice in a ZIP, preferring the original XML to the OFD."""
     candidates = [
         member
         for suffix in (".xml", ".xbrl", ".ofd")
-        for member in _listed(archive)
+        for member in _list_zip_members(archive)
         if member.filename.lower().endswith(suffix)
     ]
     for member in candidates[:4]:
-        body = _part(archive, member)
+        body = _read_zip_member(archive, member)
         try:
             if not body.startswith(b"PK"):
-                return _said(_texts(parse(body)[1])), body
+                return _build_invoice(_collect_texts(parse(body)[1])), body
             with ZipFile(BytesIO(body)) as inner:
-                return _of_ofd(inner), body
+                return _parse_ofd(inner), body
         except BadZipFile:
             continue
         except Refused as refused:
@@ -128,21 +128,21 @@ def _of_package(archive: ZipFile) -> tuple[Said, bytes]:
     raise Refused(NOT_AN_INVOICE)
 
 
-def _of_ofd(archive: ZipFile) -> Said:
+def _parse_ofd(archive: ZipFile) -> ParsedInvoice:
     """Extract the invoice fields from an OFD archive's embedded XML, or else from its tagged page text.
 
     Raises `Refused` if it is not an invoice or is a credit note.
     """
-    members = _listed(archive)
+    members = _list_zip_members(archive)
     original = next((member for member in members if member.filename.endswith("/original_invoice.xml")), None)
     if original is not None:
-        return _said(_texts(parse(_part(archive, original))[1]))
+        return _build_invoice(_collect_texts(parse(_read_zip_member(archive, original))[1]))
     attached = [member for member in members if re.search(r"/Attachs/[^/]+\.(xml|xbrl)$", member.filename)]
     for member in attached[:4]:
         try:
-            root = parse(_part(archive, member))[1]
+            root = parse(_read_zip_member(archive, member))[1]
             if root.name == "xbrl":
-                return _said(_texts(root))
+                return _build_invoice(_collect_texts(root))
         except Refused as refused:
             if refused.refusal is RED_INVOICE:
                 raise
@@ -152,23 +152,25 @@ def _of_ofd(archive: ZipFile) -> Said:
     pages = [member for member in members if re.search(r"/Pages/[^/]+/Content\.xml$", member.filename)]
     texts_by_id: dict[str, str] = {}
     for page in pages[:3]:  # The fields needed are on the first page.
-        for element in _every(parse(_part(archive, page))[1]):
+        for element in _walk_elements(parse(_read_zip_member(archive, page))[1]):
             if element.name == "TextObject":
-                texts_by_id.setdefault(element.attributes.get("ID", ""), "".join(_codes(element)))
+                texts_by_id.setdefault(
+                    element.attributes.get("ID", ""), "".join(_iter_text_fragments(element))
+                )
     texts: dict[str, str] = {}
-    for element in _every(parse(_part(archive, tags))[1]):
+    for element in _walk_elements(parse(_read_zip_member(archive, tags))[1]):
         text = "".join(texts_by_id.get(reference.text, "") for reference in element.all("ObjectRef"))
         if text:
             texts.setdefault(element.name, text)
-    return _said(texts)
+    return _build_invoice(texts)
 
 
-def _codes(text: Element) -> Iterator[str]:
+def _iter_text_fragments(text: Element) -> Iterator[str]:
     """Yield the text fragments of an OFD text object."""
     return (fragment.text for fragment in text.all("TextCode"))
 
 
-def _every(element: Element) -> Iterator[Element]:
+def _walk_elements(element: Element) -> Iterator[Element]:
     """Yield the element and all its descendants in document order, without recursion."""
     stack = [element]
     while stack:
@@ -177,16 +179,16 @@ def _every(element: Element) -> Iterator[Element]:
         stack.extend(reversed(current.parts))
 
 
-def _texts(root: Element) -> dict[str, str]:
+def _collect_texts(root: Element) -> dict[str, str]:
     """Return the first non-empty text of each element name in the tree."""
     texts: dict[str, str] = {}
-    for element in _every(root):
+    for element in _walk_elements(root):
         if element.text:
             texts.setdefault(element.name, element.text)
     return texts
 
 
-def _said(texts: dict[str, str]) -> Said:
+def _build_invoice(texts: dict[str, str]) -> ParsedInvoice:
     """Build the invoice fields from element texts. Raises `Refused` if a mandatory field is missing."""
     values = {
         field: next((texts[name] for name in names if name in texts), "") for field, names in FIELDS.items()
@@ -198,7 +200,7 @@ def _said(texts: dict[str, str]) -> Said:
     # Tax-exempt invoices show *** or 免税.
     tax = Money.parse(values["tax"]) if re.search(r"\d", values["tax"]) else ZERO
     year, month, of_month = (int(part) for part in day.groups())
-    return Said(
+    return ParsedInvoice(
         re.sub(r"\s", "", values["number"]),
         date(year, month, of_month),
         values["seller"],

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from micro_projects.execution.bank.rules import plain_name
-from micro_projects.execution.invoices.reading import Said
+from micro_projects.execution.invoices.reading import ParsedInvoice
 from micro_projects.execution.payments.rules import Condition, invoice_number
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
@@ -60,15 +60,15 @@ NOT_TYPED = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Details:
+class InvoiceDetails:
     """An invoice's date and tax as confirmed by the user; `said` is the parsed electronic invoice, if any."""
 
     issued_on: date
     tax: Money
-    said: Said | None = None
+    said: ParsedInvoice | None = None
 
 
-def compare(details: Details, firm: tuple[str, str], number: str, amount: Money, today: date) -> None:
+def compare(details: InvoiceDetails, firm: tuple[str, str], number: str, amount: Money, today: date) -> None:
     """Raise `Refused` if the invoice's seller, number, total, date or tax does not fit the payment request.
 
     `firm` is the contractor's (name, credit code).

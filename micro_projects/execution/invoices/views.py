@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.invoices import actions
 from micro_projects.execution.invoices.forms import CompleteInvoice, CorrectInvoice
-from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import handle_project_form
 from micro_projects.kernel.money import ZERO
@@ -30,7 +30,7 @@ def complete_invoice(code: str, number: int) -> Any:
         "project.complete_invoice",
         form,
         lambda at: actions.complete(
-            get_actor(), project, request, Details(form.issued_on.data, form.tax.data or ZERO), at
+            get_actor(), project, request, InvoiceDetails(form.issued_on.data, form.tax.data or ZERO), at
         ),
         title=_("补填第%(n)d号请款的发票", n=number),
         lede=_(
@@ -50,7 +50,7 @@ def correct_invoice(code: str, number: int) -> Any:
 
     def apply_correction(at: datetime) -> None:
         """Correct the invoice's date and tax with the submitted values."""
-        details = Details(form.issued_on.data, form.tax.data or ZERO)
+        details = InvoiceDetails(form.issued_on.data, form.tax.data or ZERO)
         actions.correct(get_actor(), project, request, details, form.reason.data or "", at)
 
     return handle_project_form(

@@ -9,7 +9,7 @@ from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.kinds import queries, rules
 from micro_projects.execution.kinds.models import DeliveryLine
-from micro_projects.execution.kinds.rules import Feedback, Line
+from micro_projects.execution.kinds.rules import DeliveredItem, Feedback
 from micro_projects.execution.milestones.models import Evidence
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.disclosing import disclose
@@ -26,7 +26,7 @@ DELIVERED = {
 
 
 def record_lines(
-    project: Project, contract: Contract, evidence: Evidence, lines: Sequence[Line], now: datetime
+    project: Project, contract: Contract, evidence: Evidence, lines: Sequence[DeliveredItem], now: datetime
 ) -> None:
     """Store and publish the sessions or items of a submitted milestone.
 

@@ -18,7 +18,7 @@ from wtforms import (
 )
 from wtforms.validators import InputRequired, NumberRange
 
-from micro_projects.execution.kinds.rules import LINE_LABELS, Feedback, Line
+from micro_projects.execution.kinds.rules import LINE_LABELS, DeliveredItem, Feedback
 from micro_projects.execution.project.forms import Accept, Deliver
 from micro_projects.web.forms import (
     Form,
@@ -80,9 +80,9 @@ class DeliverLines(Deliver):
             for field in row:
                 field.label.text = _(getattr(LINE_LABELS[kind], field.short_name))
 
-    def read_lines(self) -> list[Line]:
+    def read_lines(self) -> list[DeliveredItem]:
         """Return the rows that were filled in."""
-        return [Line(**row.data) for row in self.lines if not row.form.is_blank()]
+        return [DeliveredItem(**row.data) for row in self.lines if not row.form.is_blank()]
 
 
 class FeedbackFields(Form):

@@ -6,12 +6,12 @@ from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal
 
 
-class Line(NamedTuple):
+class DeliveredItem(NamedTuple):
     """A session with its attendance, or a delivered item with its count."""
 
     delivered_on: date
@@ -72,23 +72,23 @@ SKIP_REASON_NEEDED = Refusal(
 )
 
 
-def explain_no_retention(kind: str, cost: Money, pack: Pack) -> str:
+def explain_no_retention(kind: str, cost: Money, pack: Ruleset) -> str:
     """Return why retention does not apply to such a project, or an empty string if it does."""
     if kind == "service":
         return N_("服务没有需要保修的实物，质保金不适用。")
     return N_("小额货物由商家保修，质保金不适用。") if kind == "goods" and pack.is_small(cost) else ""
 
 
-def adapt_rules(kind: str, cost: Money, pack: Pack) -> Pack:
+def adapt_rules(kind: str, cost: Money, pack: Ruleset) -> Ruleset:
     """Return the cycle's rules as they apply to the contract of such a project."""
     return replace(pack, retention=0) if explain_no_retention(kind, cost, pack) else pack
 
 
-def may_purchase(kind: str, cost: Money, pack: Pack) -> bool:
+def may_purchase(kind: str, cost: Money, pack: Ruleset) -> bool:
     """Return whether staff may buy or run such a project themselves."""
     return kind != "works" and pack.is_small(cost)
 
 
-def is_poorly_rated(asked: int | None, satisfied: int | None, pack: Pack) -> bool:
+def is_poorly_rated(asked: int | None, satisfied: int | None, pack: Ruleset) -> bool:
     """Return whether too few participants were satisfied to accept a service without giving a reason."""
     return (satisfied or 0) * 10_000 < (asked or 0) * pack.solved

@@ -14,15 +14,15 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.kinds.actions import record_lines
-from micro_projects.execution.kinds.rules import Line
+from micro_projects.execution.kinds.rules import DeliveredItem
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.models import Evidence, Milestone, MilestoneCheck
-from micro_projects.execution.milestones.report import Month, report
+from micro_projects.execution.milestones.report import MonthProgress, report
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.project import award_queries, parties, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MILESTONE
 from micro_projects.execution.project.models import Project
@@ -40,7 +40,12 @@ NOT_PASSED = N_("项目%(code)s“%(title)s”节点“%(milestone)s”查验没
 
 
 def deliver(
-    by: Actor, project: Project, milestone: Milestone, text: str, now: datetime, lines: Sequence[Line] = ()
+    by: Actor,
+    project: Project,
+    milestone: Milestone,
+    text: str,
+    now: datetime,
+    lines: Sequence[DeliveredItem] = (),
 ) -> Evidence:
     """Submit a milestone with its uploaded files as the contractor, notify the supervisors and return the evidence.
 
@@ -62,7 +67,7 @@ def deliver(
         record_lines(project, contract, evidence, lines, now)
     if project.purchase:  # inspected together with the acceptance checklist
         return evidence
-    due = places.due_after(now, pack_of(project).inspect_days)
+    due = places.due_after(now, get_ruleset(project).inspect_days)
     waiting.open_task(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
     )
@@ -94,11 +99,11 @@ def inspect(
     require(passed or text.strip(), refusals.REASON_NEEDED)
     waiting.complete_task(project, "inspect", now, milestone.id)
     if not passed:
-        _check(by, milestone, "inspection", False, text, file_id, now)
-        _return(by, project, milestone, text, untrue, now)
+        _record_check(by, milestone, "inspection", False, text, file_id, now)
+        _return_for_rework(by, project, milestone, text, untrue, now)
         return
     mark_inspected(by, project, milestone, text, file_id, now)
-    due = places.due_after(now, pack_of(project).verify_days)
+    due = places.due_after(now, get_ruleset(project).verify_days)
     waiting.open_task(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
     workers = [holder.person_id for holder in people.holders(project.path, now, ("worker",))]
     message = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
@@ -109,7 +114,7 @@ def mark_inspected(
     by: Actor, project: Project, milestone: Milestone, text: str, file_id: int | None, now: datetime
 ) -> None:
     """Record that a milestone passed inspection. The caller checks permissions."""
-    _check(by, milestone, "inspection", True, text, file_id, now)
+    _record_check(by, milestone, "inspection", True, text, file_id, now)
     milestone.inspected_at, milestone.inspected_by = now, by.id
     apply_transition(milestone, MILESTONE, "inspect", by=by, at=now, project=project.id)
 
@@ -137,17 +142,17 @@ def verify(
     MILESTONE.target(milestone.state, "verify")
     waiting.complete_task(project, "verify", now, milestone.id)
     if not passed:
-        _check(by, milestone, "verification", False, text, None, now)
-        _return(by, project, milestone, text, untrue, now)
+        _record_check(by, milestone, "verification", False, text, None, now)
+        _return_for_rework(by, project, milestone, text, untrue, now)
         return
     mark_verified(by, project, milestone, text, now)
-    _tell_to_ask(project, milestone, now)
+    _notify_payment_available(project, milestone, now)
 
 
 def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, now: datetime) -> None:
     """Record and publish that an inspected milestone is verified. The caller checks permissions."""
     require(by.id not in (milestone.delivered_by, milestone.inspected_by), refusals.OWN_WORK)
-    _check(by, milestone, "verification", True, text, None, now)
+    _record_check(by, milestone, "verification", True, text, None, now)
     milestone.verified_at, milestone.verified_by = now, by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
     percent = queries.progress(milestone.contract_id)
@@ -163,18 +168,18 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     disclose(project, "milestone", message, now, facts)
 
 
-def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
+def _notify_payment_available(project: Project, milestone: Milestone, now: datetime) -> None:
     """Notify the contractor that payment for the milestone may be requested, if anything is payable."""
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
         message = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
-        representative_id = award_queries.firm_person(
+        representative_id = award_queries.get_representative_id(
             db.session.get_one(Contract, milestone.contract_id).contractor_id
         )
         inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
 
 
-def _check(
+def _record_check(
     by: Actor, milestone: Milestone, kind: str, passed: bool, text: str, file_id: int | None, now: datetime
 ) -> None:
     """Store the result of a milestone's inspection or verification."""
@@ -191,7 +196,7 @@ def _check(
     )
 
 
-def _return(
+def _return_for_rework(
     by: Actor, project: Project, milestone: Milestone, reason: str, untrue: bool, now: datetime
 ) -> None:
     """Send a milestone back to the contractor for rework and publish why.
@@ -211,7 +216,7 @@ def _return(
         title=milestone.title,
     )
     message = build_message(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
-    representative_id = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
+    representative_id = award_queries.get_representative_id(parties.contract_in_force(project).contractor_id)
     inbox.send_notification([representative_id], message, url(project), now)
     message = build_message(
         NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason
@@ -232,13 +237,13 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
         return
     balances = ledger.balances(project.id)
     paid = balances.get("paid", ZERO) + balances.get("retention", ZERO)
-    month = Month(
+    month = MonthProgress(
         project=project,
         contract=contract,
         milestones=queries.milestones(contract.id),
         since=start,
         until=end,
-        late=queries.late(project.id, now),
+        late=queries.list_overdue_tasks(project.id, now),
         reported=queries.reported_in(contract.id, start, end),
         pause=queries.pause(project.id),
         paid_now=payment_queries.paid_between(project.id, start, end),

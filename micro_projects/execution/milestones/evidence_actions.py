@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.exif import Told
+from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone
@@ -27,9 +27,9 @@ def add(
     by: Actor,
     project: Project,
     milestone: Milestone,
-    prepared: Prepared,
+    prepared: StoredUpload,
     alt: str,
-    told: Told,
+    told: ExifData,
     show_spot: bool,
     now: datetime,
 ) -> EvidenceFile:
@@ -37,8 +37,8 @@ def add(
 
     The photo's GPS position from `told` is stored only if `show_spot` is set.
     """
-    _permit(by, project, milestone)
-    file_count = len(evidence_queries.gathered(milestone.id))
+    _require_can_edit_evidence(by, project, milestone)
+    file_count = len(evidence_queries.draft_files(milestone.id))
     require(file_count < MOST, refusals.ENOUGH_FILES, most=MOST)
     file = file_actions.attach_file(
         by, prepared, project.ref, project.place_id, project.path, alt, now, public=False
@@ -60,15 +60,15 @@ def add(
 
 def withdraw(by: Actor, project: Project, milestone: Milestone, token: str, now: datetime) -> None:
     """Remove a file from a milestone's draft evidence. Raises `Refused` (404) if it is not in the draft."""
-    _permit(by, project, milestone)
-    rows = {file.token: row for row, file in evidence_queries.gathered(milestone.id)}
+    _require_can_edit_evidence(by, project, milestone)
+    rows = {file.token: row for row, file in evidence_queries.draft_files(milestone.id)}
     row = require_found(rows.get(token), refusals.NO_SUCH_PART)
     row.withdrawn_at = now
     db.session.flush()
     journal.write_audit_entry(by, "project.withdraw_file", project.ref, now, file=row.file_id)
 
 
-def _permit(by: Actor, project: Project, milestone: Milestone) -> None:
+def _require_can_edit_evidence(by: Actor, project: Project, milestone: Milestone) -> None:
     """Raise `Refused` unless `by` represents the contractor, work is under way and the milestone is not yet
     submitted.
     """
@@ -81,7 +81,7 @@ def _permit(by: Actor, project: Project, milestone: Milestone) -> None:
 def hand_in(evidence: Evidence) -> list[File]:
     """Attach the milestone's draft files to the submitted evidence, make them public and return them."""
     submitted = []
-    for row, file in evidence_queries.gathered(evidence.milestone_id):
+    for row, file in evidence_queries.draft_files(evidence.milestone_id):
         row.evidence_id, file.public = evidence.id, True
         submitted.append(file)
     db.session.flush()

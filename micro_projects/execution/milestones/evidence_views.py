@@ -14,7 +14,7 @@ from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import evidence_actions as milestone_evidence_actions
 from micro_projects.execution.milestones import queries as evidence_queries
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.answering import handle_project_form, require_theirs
+from micro_projects.execution.project.answering import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Deliver, EvidenceForm
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow
@@ -30,10 +30,10 @@ from micro_projects.web.transactions import begin_create, begin_write
 def deliver(code: str, number: int) -> Any:
     """Show a milestone's draft evidence and handle its submission by the contractor."""
     project = queries.project(code)
-    require_theirs(project, "project.deliver")
+    require_project_permission(project, "project.deliver")
     form = Deliver() if project.paperwork == "works" else DeliverLines(project.paperwork)
     milestone = queries.milestone(project.id, number)
-    attached = evidence_queries.gathered(milestone.id)
+    attached = evidence_queries.draft_files(milestone.id)
     return handle_project_form(
         project,
         "project.deliver",
@@ -63,7 +63,7 @@ def add_file(code: str, number: int) -> Any:
     """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
     project, form = queries.project(code), EvidenceForm()
     milestone = queries.milestone(project.id, number)
-    require_theirs(project, "project.deliver")
+    require_project_permission(project, "project.deliver")
 
     def render_page(refused: Refused | None) -> str:
         """Render the form for uploading an evidence file, with any error."""

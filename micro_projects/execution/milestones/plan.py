@@ -18,22 +18,22 @@ def count_days_late(due_on: date, completed_at: datetime) -> int:
     return max(0, (completed_at.astimezone(ZONE).date() - due_on).days)
 
 
-class Stretch(NamedTuple):
+class TimelineBar(NamedTuple):
     """A segment of the timeline: its start and width in percent."""
 
     x: float
     width: float
 
 
-class Row(NamedTuple):
+class TimelineRow(NamedTuple):
     """One milestone's row in the timeline."""
 
     milestone: Milestone
-    planned: Stretch
+    planned: TimelineBar
     """From the previous milestone to this one's due date as signed."""
-    moved: Stretch | None
+    moved: TimelineBar | None
     """The extension from variations and pauses."""
-    over: Stretch | None
+    over: TimelineBar | None
     """The overrun, from the due date until verification or today."""
     done: float | None
     """The position of the verification date."""
@@ -67,7 +67,7 @@ class Plan(NamedTuple):
     begins: date
     ends: date
     today: float | None
-    rows: list[Row]
+    rows: list[TimelineRow]
 
 
 def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> Plan:
@@ -96,10 +96,10 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
         """Return a date's position on the timeline, clamped to 0-100 percent."""
         return round(100 * min(max((day - begins).days, 0), length) / length, 2)
 
-    def build_bar(since: date, until: date) -> Stretch | None:
+    def build_bar(since: date, until: date) -> TimelineBar | None:
         """Return the timeline bar between two dates, or None if the period is empty."""
         return (
-            Stretch(get_position(since), round(get_position(until) - get_position(since), 2))
+            TimelineBar(get_position(since), round(get_position(until) - get_position(since), 2))
             if until > since
             else None
         )
@@ -110,10 +110,10 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
         reached = verified_on.get(milestone.id, today)
         is_active = milestone.state != "dropped"
         rows.append(
-            Row(
+            TimelineRow(
                 milestone,
                 build_bar(min(previous_due, original_due), original_due)
-                or Stretch(get_position(original_due), 1),
+                or TimelineBar(get_position(original_due), 1),
                 build_bar(original_due, milestone.due_on),
                 build_bar(milestone.due_on, reached) if is_active else None,
                 get_position(reached) if milestone.id in verified_on else None,
@@ -124,7 +124,7 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
     return Plan(begins, ends, get_position(today) if running and today >= begins else None, rows)
 
 
-def shortened(rows: Sequence[Row], most: int) -> list[Row]:
+def shortened(rows: Sequence[TimelineRow], most: int) -> list[TimelineRow]:
     """Return at most `most` timeline rows in order, preferring late, then upcoming, then recently finished ones."""
     upcoming = [row for row in rows if not row.is_late and row.milestone.state not in ("verified", "dropped")]
     finished = [row for row in rows if row.milestone.state in ("verified", "dropped")]

@@ -18,14 +18,14 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 
 
-class Attached(NamedTuple):
+class AttachedFile(NamedTuple):
     """An evidence file's metadata row with its stored file."""
 
     row: EvidenceFile
     file: File
 
 
-class Shown(NamedTuple):
+class HistoryEntry(NamedTuple):
     """An entry in a milestone's history: a submission, inspection or verification."""
 
     at: datetime
@@ -36,11 +36,11 @@ class Shown(NamedTuple):
     by: str
     photo: File | None
     """The photo taken at an inspection."""
-    files: Sequence[Attached] = ()
+    files: Sequence[AttachedFile] = ()
     """The files of a submission."""
 
 
-def gathered(milestone_id: int) -> Sequence[Attached]:
+def draft_files(milestone_id: int) -> Sequence[AttachedFile]:
     """Return a milestone's draft evidence files, in upload order."""
     query = (
         select(EvidenceFile, File)
@@ -52,27 +52,27 @@ def gathered(milestone_id: int) -> Sequence[Attached]:
         )
         .order_by(File.id)
     )
-    return [Attached(*row) for row in db.session.execute(query)]
+    return [AttachedFile(*row) for row in db.session.execute(query)]
 
 
-def shown(milestone_id: int) -> Sequence[Shown]:
+def history(milestone_id: int) -> Sequence[HistoryEntry]:
     """Return a milestone's submissions, inspections and verifications, oldest first (three queries)."""
-    attached: dict[int | None, list[Attached]] = defaultdict(list)
-    for row in db.session.execute(*_attached(milestone_id)):
-        attached[row[0].evidence_id].append(Attached(*row))
+    attached: dict[int | None, list[AttachedFile]] = defaultdict(list)
+    for row in db.session.execute(*_select_submitted_files(milestone_id)):
+        attached[row[0].evidence_id].append(AttachedFile(*row))
     rows = [
-        Shown(evidence.at, "evidence", None, evidence.text, name, None, attached[evidence.id])
-        for evidence, name in db.session.execute(*_evidence(milestone_id))
+        HistoryEntry(evidence.at, "evidence", None, evidence.text, name, None, attached[evidence.id])
+        for evidence, name in db.session.execute(*_select_submissions(milestone_id))
     ]
     rows += [
-        Shown(check.at, check.kind, check.passed, check.text, name, photo)
-        for check, name, photo in db.session.execute(*_checks(milestone_id))
+        HistoryEntry(check.at, check.kind, check.passed, check.text, name, photo)
+        for check, name, photo in db.session.execute(*_select_checks(milestone_id))
     ]
     return sorted(rows, key=lambda row: row.at)
 
 
 @built_once
-def _attached(milestone_id: int) -> Select[EvidenceFile, File]:
+def _select_submitted_files(milestone_id: int) -> Select[EvidenceFile, File]:
     """Build the query for the files submitted as a milestone's evidence."""
     return (
         select(EvidenceFile, File)
@@ -83,7 +83,7 @@ def _attached(milestone_id: int) -> Select[EvidenceFile, File]:
 
 
 @built_once
-def _evidence(milestone_id: int) -> Select[Evidence, str]:
+def _select_submissions(milestone_id: int) -> Select[Evidence, str]:
     """Build the query for a milestone's evidence submissions with their submitters' names."""
     return (
         select(Evidence, Person.public_name)
@@ -93,7 +93,7 @@ def _evidence(milestone_id: int) -> Select[Evidence, str]:
 
 
 @built_once
-def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
+def _select_checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
     """Build the query for a milestone's inspections and verifications, with names and photos."""
     return (
         select(MilestoneCheck, Person.public_name, File)
@@ -103,16 +103,16 @@ def _checks(milestone_id: int) -> Select[MilestoneCheck, str, File]:
     )
 
 
-def handed_in(milestone_id: int) -> int:
+def count_submissions(milestone_id: int) -> int:
     """Count the submissions for this milestone number under all of the project's contracts.
 
     Inspection forms use the count as a version, so that they always refer to the latest submission.
     """
-    return db.session.scalar(*_select_handed_in(milestone_id)) or 0
+    return db.session.scalar(*_select_submission_count(milestone_id)) or 0
 
 
 @built_once
-def _select_handed_in(milestone_id: int) -> Select[int]:
+def _select_submission_count(milestone_id: int) -> Select[int]:
     """Build the query counting evidence submissions for this milestone number across the project's contracts."""
     current = get_alias(Milestone, "this")
     query = (
@@ -145,7 +145,7 @@ def _select_fingerprints(milestone_id: int) -> Select[File]:
     return query.order_by(File.id)
 
 
-class Use(NamedTuple):
+class PhotoUse(NamedTuple):
     """The project and milestone for which a photo was first submitted."""
 
     code: str
@@ -154,7 +154,7 @@ class Use(NamedTuple):
     milestone: str
 
 
-def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
+def used_before(attached: Iterable[AttachedFile]) -> Mapping[int, PhotoUse]:
     """Return the first use of each photo that was already submitted in any project, keyed by file id.
 
     Photos are compared by content hash.
@@ -162,9 +162,9 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
     photos = [attachment.file for attachment in attached if attachment.file.is_photo]
     if not photos:
         return {}
-    firsts: dict[bytes, tuple[int, Use]] = {}
+    firsts: dict[bytes, tuple[int, PhotoUse]] = {}
     for row in db.session.execute(*_select_used_before([photo.sha256 for photo in photos])):
-        firsts.setdefault(row[1], (row[0], Use(*row[2:])))
+        firsts.setdefault(row[1], (row[0], PhotoUse(*row[2:])))
     first_uses = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
     return {file_id: first[1] for file_id, first in first_uses if first and first[0] != file_id}
 

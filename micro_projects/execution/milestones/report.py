@@ -13,8 +13,8 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.contracts.pause_models import Pause
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.project import rules
-from micro_projects.execution.project.disclosing import on
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.disclosing import to_date_argument
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -41,7 +41,7 @@ MOST_LATE = 3
 
 
 @dataclass(frozen=True, slots=True)
-class Month:
+class MonthProgress:
     """The data for one month's progress notice."""
 
     project: Project
@@ -49,7 +49,7 @@ class Month:
     milestones: Sequence[Milestone]
     since: datetime
     until: datetime
-    late: Sequence[Wait]
+    late: Sequence[ProjectTask]
     reported: bool
     """Whether the contractor submitted anything during the month."""
     pause: Pause | None
@@ -64,7 +64,7 @@ class Month:
         return rules.progress([(milestone.weight, milestone.state) for milestone in self.milestones])
 
 
-def report(month: Month) -> Sentence:
+def report(month: MonthProgress) -> Sentence:
     """Build the message of a monthly progress notice. `month.since` must be in local time."""
     project = month.project
     return build_message(
@@ -73,16 +73,21 @@ def report(month: Month) -> Sentence:
         title=project.title,
         year=month.since.year,
         month=month.since.month,
-        told=[*_work(month), *_late(month), _money(month), *_next(month)],
+        told=[
+            *_describe_work(month),
+            *_describe_overdue_tasks(month),
+            _describe_payments(month),
+            *_describe_next_step(month),
+        ],
     )
 
 
-def _names(milestones: Sequence[Milestone]) -> dict[str, list[str]]:
+def _quote_titles(milestones: Sequence[Milestone]) -> dict[str, list[str]]:
     """Return the milestones' quoted titles as a list parameter for a message."""
     return {"names": [f"“{milestone.title}”" for milestone in milestones]}
 
 
-def _work(month: Month) -> Iterator[Sentence]:
+def _describe_work(month: MonthProgress) -> Iterator[Sentence]:
     """Yield the sentences on the month's progress: milestones verified or submitted, a pause or a missing report."""
     verified = [
         milestone
@@ -91,20 +96,20 @@ def _work(month: Month) -> Iterator[Sentence]:
     ]
     submitted = [milestone for milestone in month.milestones if milestone.state in ("delivered", "inspected")]
     if verified:
-        yield build_message(DONE, names=_names(verified), percent=month.percent)
+        yield build_message(DONE, names=_quote_titles(verified), percent=month.percent)
     else:
         yield build_message(NOT_DONE, percent=month.percent)
     if submitted:
-        yield build_message(SHOWN, names=_names(submitted))
+        yield build_message(SHOWN, names=_quote_titles(submitted))
     if month.pause:
         since = month.pause.at.astimezone(month.since.tzinfo).date()
         text = STANDS if month.project.paperwork == "works" else PAUSED
-        yield build_message(text, since=on(since), until=on(month.pause.until_on))
+        yield build_message(text, since=to_date_argument(since), until=to_date_argument(month.pause.until_on))
     elif not month.reported and month.percent < 100:
         yield build_message(SILENT)
 
 
-def _late(month: Month) -> Iterator[Sentence]:
+def _describe_overdue_tasks(month: MonthProgress) -> Iterator[Sentence]:
     """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
         task_name = build_message(rules.WAITS[wait.what], title=wait.title)
@@ -114,7 +119,7 @@ def _late(month: Month) -> Iterator[Sentence]:
         yield build_message(MORE_LATE, more=len(month.late) - MOST_LATE)
 
 
-def _money(month: Month) -> Sentence:
+def _describe_payments(month: MonthProgress) -> Sentence:
     """Return the sentence on payments made this month and so far."""
     sums = {"paid": month.paid, "contract": month.bound}
     return (
@@ -122,7 +127,7 @@ def _money(month: Month) -> Sentence:
     )
 
 
-def _next(month: Month) -> Iterator[Sentence]:
+def _describe_next_step(month: MonthProgress) -> Iterator[Sentence]:
     """Yield the sentence on what comes next: the project's current stage, its next milestone or acceptance."""
     late = {wait.ref_id for wait in month.late if wait.what == "deliver"}
     upcoming = next(
@@ -136,6 +141,6 @@ def _next(month: Month) -> Iterator[Sentence]:
     if month.project.state in IN_STATE:
         yield build_message(IN_STATE[month.project.state])
     elif upcoming is not None:
-        yield build_message(NEXT, name=upcoming.title, day=on(upcoming.due_on))
+        yield build_message(NEXT, name=upcoming.title, day=to_date_argument(upcoming.due_on))
     elif month.percent == 100:
         yield build_message(NEXT_ACCEPTANCE)

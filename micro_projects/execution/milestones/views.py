@@ -17,10 +17,14 @@ from micro_projects.execution.contracts import variation_actions
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones import plan as milestone_plan
 from micro_projects.execution.milestones import queries as evidence_queries
-from micro_projects.execution.milestones.queries import Attached
+from micro_projects.execution.milestones.queries import AttachedFile
 from micro_projects.execution.project import page_queries, queries, refusals, rules
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.answering import as_shown, attach_project_file, handle_project_form
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.answering import (
+    attach_project_file,
+    handle_project_form,
+    with_optimistic_lock,
+)
 from micro_projects.execution.project.forms import Check, Confirm, Inspect, Reason, Vary
 from micro_projects.execution.project.machine import LAPSES, MILESTONE_STATES, VARIATION_STATES
 from micro_projects.execution.project.models import Project
@@ -49,8 +53,10 @@ def plan(code: str) -> Any:
         done=rules.progress([(item.weight, item.state) for item in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
-        waits=[pages.wait_shown(wait, at, project.purchase) for wait in queries.waits(project.id)],
-        steps=pages.course(page),
+        waits=[
+            pages.describe_task(wait, at, project.purchase) for wait in queries.list_open_tasks(project.id)
+        ],
+        steps=pages.list_stages(page),
         milestone_states=MILESTONE_STATES,
         variation_states=VARIATION_STATES,
         lapses=LAPSES,
@@ -67,7 +73,7 @@ def milestone(code: str, number: int) -> Any:
     page, photo = page_queries.load_project_page(code), request.args.get("photo")
     milestone_row = evidence_queries.first_with(page.project.id, number, photo) if photo else None
     milestone_row = milestone_row or queries.milestone_of(page.contract.id if page.contract else 0, number)
-    history = evidence_queries.shown(milestone_row.id)
+    history = evidence_queries.history(milestone_row.id)
     attached = [file for row in history for file in row.files]
     return render_template(
         "execution/milestones/milestone.html",
@@ -76,12 +82,12 @@ def milestone(code: str, number: int) -> Any:
         milestone=milestone_row,
         shown=history,
         used=evidence_queries.used_before(attached),
-        taken_on_map=_on_map(page.project, attached),
+        taken_on_map=_build_photo_map(page.project, attached),
         states=MILESTONE_STATES,
     )
 
 
-def _on_map(project: Project, attached: Sequence[Attached]) -> Any:
+def _build_photo_map(project: Project, attached: Sequence[AttachedFile]) -> Any:
     """Return the community map with the photos' positions, or None if there is no map or no located photo."""
     spots = [
         (row.lon, row.lat, file) for row, file in attached if row.lon is not None and row.lat is not None
@@ -103,28 +109,28 @@ def _on_map(project: Project, attached: Sequence[Attached]) -> Any:
 @allow("project.inspect")
 def inspect(code: str, number: int) -> Any:
     """Show and handle the supervisor's form for inspecting a milestone."""
-    return _check(code, number, "inspect")
+    return _handle_check_form(code, number, "inspect")
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/verify", methods=["GET", "POST"])
 @allow("project.verify")
 def verify(code: str, number: int) -> Any:
     """Show and handle the community worker's form for verifying a milestone."""
-    return _check(code, number, "verify")
+    return _handle_check_form(code, number, "verify")
 
 
-def _check(code: str, number: int, step: str) -> Any:
+def _handle_check_form(code: str, number: int, step: str) -> Any:
     """Show or process the form for checking a milestone; `step` is "inspect" or "verify"."""
     project, form = queries.project(code), Inspect() if step == "inspect" else Check()
     milestone_row = queries.milestone(project.id, number)
-    record_version(evidence_queries.handed_in(milestone_row.id))
-    history = evidence_queries.shown(milestone_row.id)
+    record_version(evidence_queries.count_submissions(milestone_row.id))
+    history = evidence_queries.history(milestone_row.id)
 
     def record_check(at: Any) -> None:
         """Record the milestone's inspection or verification, unless evidence was submitted after the page was
         loaded.
         """
-        require_unchanged(evidence_queries.handed_in(milestone_row.id))
+        require_unchanged(evidence_queries.count_submissions(milestone_row.id))
         arguments = (form.passed.data == "yes", form.text.data or "", at)
         if step == "verify":
             milestone_actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
@@ -179,7 +185,7 @@ def vary(code: str) -> Any:
         states=variation_actions.VARIABLE,
         lede=_(
             "累计超过合同金额的%(share)s%%，或改变内容的，由议事会表决、街道确认、公示后生效；其余由街道确认。",
-            share=f"{pack_of(project).variation / 100:g}",
+            share=f"{get_ruleset(project).variation / 100:g}",
         ),
         label=_("提出并公开"),
     )
@@ -198,7 +204,7 @@ def decide_variation(code: str) -> Any:
         project,
         "project.decide_variation",
         form,
-        as_shown(
+        with_optimistic_lock(
             variation,
             lambda: queries.open_variation(project.id),
             lambda at: variation_actions.confirm_variation(get_actor(), project, at),
@@ -222,7 +228,7 @@ def refuse_variation(code: str) -> Any:
         project,
         "project.decide_variation",
         form,
-        as_shown(
+        with_optimistic_lock(
             queries.open_variation(project.id),
             lambda: queries.open_variation(project.id),
             lambda at: variation_actions.refuse_variation(get_actor(), project, form.reason.data or "", at),

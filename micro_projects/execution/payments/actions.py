@@ -18,7 +18,7 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.invoices import actions as invoices
-from micro_projects.execution.invoices.rules import Details
+from micro_projects.execution.invoices.rules import InvoiceDetails
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.payments import conditions as payment_conditions
 from micro_projects.execution.payments import queries as payment_queries
@@ -27,7 +27,7 @@ from micro_projects.execution.payments.invoicing import invoice_of
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.project import overdue_actions, parties, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
@@ -39,7 +39,7 @@ from micro_projects.execution.project.notifications import (
 from micro_projects.execution.purchases.rules import NOT_FOR_PURCHASE
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -64,8 +64,8 @@ def request_payment(
     invoice: tuple[str, str],
     now: datetime,
     file_id: int | None = None,
-    mending: Mending | None = None,
-    details: Details | None = None,
+    mending: RepairOrder | None = None,
+    details: InvoiceDetails | None = None,
     under: Contract | None = None,
 ) -> PaymentRequest:
     """Create and return a payment request for an advance, milestone, retention or repair order.
@@ -76,8 +76,8 @@ def request_payment(
     """
     permit(by, "project.request_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    contractor = parties.firm_of(by, project)
-    contract = _asked_under(project, contractor, under, mending)
+    contractor = parties.get_represented_contractor(by, project)
+    contract = _resolve_request_contract(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)
     conditions = payment_conditions.to_request(project, contract, kind, milestone, amount, now, mending)
@@ -98,7 +98,7 @@ def request_payment(
         file_id=file_id,
         requested_by=by.id,
         requested_at=now,
-        due_at=_due(project, milestone, now),
+        due_at=_compute_payment_deadline(project, milestone, now),
         verified_by=None,
         verified_at=None,
         released_by=None,
@@ -110,13 +110,13 @@ def request_payment(
     db.session.add(request)
     db.session.flush()
     if details is not None and not invoice_data.used_before:
-        invoices.keep(request, contractor, details, now)
+        invoices.store(request, contractor, details, now)
     forward_request(by, project, request, now)
     return request
 
 
-def _asked_under(
-    project: Project, contractor: Contractor, chosen_contract: Contract | None, repair: Mending | None
+def _resolve_request_contract(
+    project: Project, contractor: Contractor, chosen_contract: Contract | None, repair: RepairOrder | None
 ) -> Contract:
     """Return the contract a request falls under: the company's own, or for a repair the one whose retention pays."""
     if repair is not None:
@@ -141,26 +141,26 @@ def forward_request(by: Actor, project: Project, request: PaymentRequest, now: d
     if request.mending_id is not None:
         waiting.complete_task(project, "mend", now, request.mending_id)
     contract = db.session.get_one(Contract, request.contract_id)
-    if payment_conditions.is_alone(project, contract) and not payment_conditions.unasked(
+    if payment_conditions.is_contract_over(project, contract) and not payment_conditions.unrequested_amount(
         project, contract, now
     ):
-        settlement_actions.all_asked(project, contract, now)
+        settlement_actions.close_claim_tasks(project, contract, now)
     for reversed_id in payment_queries.reversed_before(request):
         waiting.complete_task(project, "request_again", now, reversed_id)
     if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
         return
-    due = places.due_after(now, pack_of(project).verify_days)
+    due = places.due_after(now, get_ruleset(project).verify_days)
     title, holder = str(request.number), "officer" if project.purchase else "worker"
     waiting.open_task(project, "verify_payment", holder, now, due=due, ref_id=request.id, title=title)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
-def _due(project: Project, milestone: Milestone | None, now: datetime) -> datetime:
+def _compute_payment_deadline(project: Project, milestone: Milestone | None, now: datetime) -> datetime:
     """Return the payment deadline: `pay_days` calendar days after delivery, or after the request if there is none.
 
     If that has already passed, allow twice `verify_days` working days from now.
     """
-    ruleset = pack_of(project)
+    ruleset = get_ruleset(project)
     since = milestone.delivered_at if milestone and milestone.delivered_at else now
     due = since + timedelta(days=ruleset.pay_days)
     return due if due > now else places.due_after(now, 2 * ruleset.verify_days)
@@ -181,16 +181,16 @@ def verify_payment(by: Actor, project: Project, request: PaymentRequest, now: da
         parties.require_supervisor(by, project)
     require(by.id != request.requested_by, refusals.OWN_WORK)
     require_apart_from_payee(by, project, request, now)
-    accounts.require_own_hand(by, now)
+    accounts.require_independent_signer(by, now)
     PAYMENT.target(request.state, "verify")
     request.verified_by, request.verified_at = by.id, now
     apply_transition(request, PAYMENT, "verify", by=by, at=now, project=project.id)
     waiting.complete_task(project, "verify_payment", now, request.id)
-    due = max(request.due_at, places.due_after(now, pack_of(project).verify_days))
+    due = max(request.due_at, places.due_after(now, get_ruleset(project).verify_days))
     title = str(request.number)
     if not project.purchase or claims.is_over(project):  # otherwise part of the task to settle
         waiting.open_task(project, "release_payment", "finance", now, due=due, ref_id=request.id, title=title)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
 def require_apart_from_payee(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -215,12 +215,12 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     require(by.id not in (request.requested_by, request.verified_by), refusals.OWN_WORK)
     parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
-    accounts.require_own_hand(by, now)
+    accounts.require_independent_signer(by, now)
     conditions = payment_conditions.to_release(project, request, by, now)
     payment_conditions.refuse(refusals.PAYMENT_BLOCKED, conditions)
     if project.purchase and project.state == "settling":
         notice_actions.require_gate(project.ref, "E3", now)
-    budget.keep_shown(by, project, request, now)
+    budget.store_inherited_codes(by, project, request, now)
     request.released_by, request.released_at = by.id, now
     apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.complete_task(project, "release_payment", now, request.id)
@@ -231,16 +231,16 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
         else build_message(PAYMENT_RELEASED, **params)
     )
     inbox.send_notification([parties.payee(request)], message, url(project), now)
-    _pay(by, project, request, now)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    _post_payment(by, project, request, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
-def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
+def _post_payment(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Post a released payment to the ledger and publish it with who verified and released it."""
     names = people.names([request.verified_by or 0, by.id])
     handlers = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
     facts = {
-        "hands": parties.hands(project, handlers),
+        "hands": parties.pseudonymize_actors(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "kind": request.kind,
         "number": request.number,
@@ -284,9 +284,9 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     message = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
     inbox.send_notification([parties.payee(request)], message, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
-    if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
-        settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)
+    if payment_conditions.is_contract_over(project, contract) and request.kind not in KEPT:
+        settlement_actions.open_claim_task(project, contract, claims.claim(project, contract, now), now)
     elif project.purchase:
-        due = places.due_after(now, pack_of(project).answer_days)
+        due = places.due_after(now, get_ruleset(project).answer_days)
         waiting.open_task(project, "claim_receipts", "contractor", now, due=due)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)

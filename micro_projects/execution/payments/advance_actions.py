@@ -12,7 +12,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.procurement.tie_queries import is_tied, require_untied
 from micro_projects.execution.project import award_queries, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import TO_PAY_BACK_REPLACED, url
 from micro_projects.extensions import db
@@ -76,7 +76,7 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
     owed = unearned(contract)
     if not owed:
         return
-    due = now + timedelta(days=pack_of(project).pay_days)
+    due = now + timedelta(days=get_ruleset(project).pay_days)
     db.session.add(
         AdvanceOwed(
             contract_id=contract.id,
@@ -90,7 +90,9 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
     )
     waiting.open_task(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
     message = build_message(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
-    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], message, url(project), now)
+    inbox.send_notification(
+        [award_queries.get_representative_id(contract.contractor_id)], message, url(project), now
+    )
 
 
 def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
@@ -121,12 +123,12 @@ def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
     matching = (
         candidate
         for candidate in queries.contracts(project_id)
-        if _back_at(candidate) == at and unearned(candidate) == amount
+        if _get_repayment_time(candidate) == at and unearned(candidate) == amount
     )
     return require_found(next(matching, None), refusals.NOTHING_TO_RECLAIM)
 
 
-def _back_at(contract: Contract) -> datetime | None:
+def _get_repayment_time(contract: Contract) -> datetime | None:
     """Return when the contract's unearned advance was repaid, or None if it has not been."""
     if contract.ended_at:
         owed = db.session.get(AdvanceOwed, contract.id)
@@ -139,13 +141,17 @@ def owe_again(contract_id: int, now: datetime) -> None:
     """Reinstate an advance as owed, with its original deadline, after its repayment entry was reversed."""
     contract = db.session.get_one(Contract, contract_id)
     project = queries.by_id(contract.project_id)
-    waiting.take_up(project, "reclaim", _back_at(contract), contract.id if contract.ended_at else 0)
+    waiting.reopen_task(
+        project, "reclaim", _get_repayment_time(contract), contract.id if contract.ended_at else 0
+    )
     if contract.ended_at:
         owed = db.session.get_one(AdvanceOwed, contract.id)
         owed.returned_at = owed.recorded_by = None
     else:
         require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
     db.session.flush()
-    waiting.ask_for_another(project, "reclaim", "contractor", now, contract.id)
+    waiting.request_substitute(project, "reclaim", "contractor", now, contract.id)
     message = build_message(OWED_STILL, title=project.title, amount=unearned(contract))
-    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], message, url(project), now)
+    inbox.send_notification(
+        [award_queries.get_representative_id(contract.contractor_id)], message, url(project), now
+    )

@@ -24,7 +24,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.rules import check_notice_cleared, check_verified
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -41,16 +41,20 @@ def to_request(
     milestone: Milestone | None,
     amount: Money,
     now: datetime,
-    mending: Mending | None = None,
+    mending: RepairOrder | None = None,
 ) -> list[Condition]:
     """Return the conditions, met or not, for making a new payment request."""
     if mending is not None:
-        left = retention_queries.standings(project.id, now)[mending.id].to_ask
-        return [payment_rules.within_plan(amount, left), _kept(contract.id, amount)]
+        left = retention_queries.repair_statuses(project.id, now)[mending.id].to_ask
+        return [payment_rules.within_plan(amount, left), _check_retention_cover(contract.id, amount)]
     if kind == "retention":
-        return _retention(project, amount, retention_queries.left(contract, now), now)
-    funds_condition = payment_rules.money_there(amount, _under_contract(project, contract, now))
-    penalty_conditions = _last_part(project, contract, amount, now, settlement_queries.plan(contract.id).left)
+        return _check_retention_release(
+            project, amount, retention_queries.retention_requestable(contract, now), now
+        )
+    funds_condition = payment_rules.money_there(amount, _get_available_funds(project, contract, now))
+    penalty_conditions = _check_penalty_cover(
+        project, contract, amount, now, settlement_queries.plan(contract.id).left
+    )
     if milestone is None:
         return [
             payment_rules.within_plan(amount, advance_left(contract)),
@@ -60,7 +64,7 @@ def to_request(
     return [
         *penalty_conditions,
         payment_rules.work_verified(milestone.title, milestone.state),
-        payment_rules.within_plan(amount, payable(milestone) - in_question(milestone)),
+        payment_rules.within_plan(amount, payable(milestone) - pending_reduction(milestone)),
         funds_condition,
     ]
 
@@ -85,36 +89,38 @@ def to_release(
         conditions.append(payment_rules.work_verified(milestone.title, milestone.state))
     if request.kind == "retention":
         contract = db.session.get_one(Contract, request.contract_id)
-        left = retention_queries.left(contract, now, request.id)
-        conditions += _retention(project, request.amount, left, now)
+        left = retention_queries.retention_requestable(contract, now, request.id)
+        conditions += _check_retention_release(project, request.amount, left, now)
     elif request.kind == "mending":
-        conditions.append(_kept(request.contract_id, request.amount))
+        conditions.append(_check_retention_cover(request.contract_id, request.amount))
     else:
         contract = db.session.get_one(Contract, request.contract_id)
-        left = _under_contract(project, contract, now)
+        left = _get_available_funds(project, contract, now)
         conditions.append(payment_rules.money_there(request.amount, left))
         plan = settlement_queries.plan(contract.id)
-        conditions += _last_part(project, contract, request.amount, now, plan.whole - plan.released)
+        conditions += _check_penalty_cover(project, contract, request.amount, now, plan.whole - plan.released)
     if buyer is None:
-        buyer = invoices.read_buyer(invoices.of(request))
+        buyer = invoices.read_buyer(invoices.of_request(request))
     if buyer.name:
         conditions.append(check_buyer(buyer.name, invoices.find_paying_bodies(project.path)))
     assert project.cycle_id is not None
-    freeze_documents = [freeze.document for freeze in freeze_queries.over(project.id, project.cycle_id)]
+    freeze_documents = [
+        freeze.document for freeze in freeze_queries.list_in_force(project.id, project.cycle_id)
+    ]
     conditions += [
         payment_rules.not_frozen(freeze_documents),
         *payment_rules.not_held(parties.holds(project)),
     ]
-    return [*conditions, payment_rules.other_hands(by.person_id if by else None, handler_ids)]
+    return [*conditions, payment_rules.different_person(by.person_id if by else None, handler_ids)]
 
 
-def _under_contract(project: Project, contract: Contract, now: datetime) -> Money:
+def _get_available_funds(project: Project, contract: Contract, now: datetime) -> Money:
     """Return the money available to pay under a contract; after the project ends, at most this contract's claim."""
     contracted = ledger.balance(project.id, "contracted")
     return min(contracted, claims.claim(project, contract, now)) if claims.is_over(project) else contracted
 
 
-def _last_part(
+def _check_penalty_cover(
     project: Project, contract: Contract, amount: Money, now: datetime, left: Money
 ) -> list[Condition]:
     """Return the payment condition that, after paying `amount` of the `left` still payable under the contract,
@@ -130,12 +136,12 @@ def _last_part(
     )
 
 
-def _kept(contract_id: int, amount: Money) -> Condition:
+def _check_retention_cover(contract_id: int, amount: Money) -> Condition:
     """Return the payment condition that the contract's remaining retention covers `amount`."""
-    return payment_rules.retention_kept(amount, payment_queries.still_kept(contract_id))
+    return payment_rules.retention_kept(amount, payment_queries.retention_balance(contract_id))
 
 
-def _retention(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:
+def _check_retention_release(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:
     """Return the conditions for releasing retention: enough left, warranty over, no open defects or findings."""
     defect_titles = [open_defect.defect.title for open_defect in retention_queries.defects(project, 0)]
     return [
@@ -154,12 +160,12 @@ def advance_left(contract: Contract) -> Money:
     return max(limit - queries.requested(contract.id, "advance"), ZERO)
 
 
-def is_alone(project: Project, contract: Contract) -> bool:
+def is_contract_over(project: Project, contract: Contract) -> bool:
     """Return whether the contract is over: its contractor was replaced, or the project is settled or terminated."""
     return contract.ended_at is not None or claims.is_over(project)
 
 
-def unasked(project: Project, contract: Contract, now: datetime) -> Money:
+def unrequested_amount(project: Project, contract: Contract, now: datetime) -> Money:
     """Return the part of what a contractor is still owed under a contract for which no payment request is pending."""
     plan = settlement_queries.plan(contract.id)
     return max(claims.claim(project, contract, now) - (plan.asked - plan.released), ZERO)
@@ -170,7 +176,8 @@ def payable_now(project: Project, milestone: Milestone, now: datetime) -> Money:
     contract = db.session.get_one(Contract, milestone.contract_id)
     held_back = settlement_queries.kept_for_penalty(project, contract, now)
     return min(
-        payable(milestone) - in_question(milestone), settlement_queries.plan(contract.id).left - held_back
+        payable(milestone) - pending_reduction(milestone),
+        settlement_queries.plan(contract.id).left - held_back,
     )
 
 
@@ -178,13 +185,13 @@ def payable(milestone: Milestone) -> Money:
     """Return a milestone's amount plus effective variations, less what has already been requested."""
     varied = Money.sum(
         variation.amount
-        for variation in queries.effective(milestone.contract_id)
+        for variation in queries.effective_variations(milestone.contract_id)
         if variation.milestone_id == milestone.id
     )
     return milestone.amount + varied - queries.requested(milestone.contract_id, "milestone", milestone.id)
 
 
-def in_question(milestone: Milestone) -> Money:
+def pending_reduction(milestone: Milestone) -> Money:
     """Return how much the open variation would cut from a milestone; that part cannot be requested yet."""
     return taken_by(queries.open_variation(milestone.project_id), milestone)
 
@@ -194,14 +201,14 @@ def taken_by(variation: Variation | None, milestone: Milestone) -> Money:
     return max(-variation.amount, ZERO) if variation and variation.milestone_id == milestone.id else ZERO
 
 
-def shown(condition: Condition) -> str:
+def format_condition(condition: Condition) -> str:
     """Return a payment condition's text in the user's language."""
     return format_message(
         _(condition.said), build_message(condition.said, **condition.facts).kept(), language()
     )
 
 
-class InWords:
+class LazyConditionText:
     """A list of conditions that is translated only when converted to a string."""
 
     def __init__(self, conditions: Sequence[Condition]) -> None:
@@ -210,16 +217,16 @@ class InWords:
 
     def __str__(self) -> str:
         """Return the payment conditions' texts, joined, in the user's language."""
-        return "".join(shown(condition) for condition in self.conditions)
+        return "".join(format_condition(condition) for condition in self.conditions)
 
 
 def refuse(refusal: Refusal, conditions: Sequence[Condition]) -> None:
     """Raise `Refused` listing all unmet conditions, if there are any."""
     unmet = payment_rules.unmet(conditions)
     if unmet:
-        _refused(refusal, unmet)
+        _raise_unmet(refusal, unmet)
 
 
-def _refused(refusal: Refusal, unmet: Sequence[Condition]) -> NoReturn:
+def _raise_unmet(refusal: Refusal, unmet: Sequence[Condition]) -> NoReturn:
     """Raise `Refused`, listing the unmet payment conditions."""
-    raise Refused(refusal, conditions=InWords(unmet))
+    raise Refused(refusal, conditions=LazyConditionText(unmet))

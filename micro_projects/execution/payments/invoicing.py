@@ -31,7 +31,7 @@ TOO_LONG = Refusal(
     422,
 )
 _WORDS = "(?:NO|[^0-9A-Z])*"
-_OF_EIGHT = re.compile(f"{_WORDS}(?:([0-9]{{10}}|[0-9]{{12}}){_WORDS})?([0-9]{{8}}){_WORDS}")
+_EIGHT_DIGIT_NUMBER = re.compile(f"{_WORDS}(?:([0-9]{{10}}|[0-9]{{12}}){_WORDS})?([0-9]{{8}}){_WORDS}")
 _DAY = "20[0-9]{2}(?:0[1-9]|1[0-2])(?:0[1-9]|[12][0-9]|3[01])"
 _DATED = re.compile(f"{_WORDS}({_DAY})-?(?!20)([0-9]{{8}}){_WORDS}")
 """A receipt's date and serial, such as 20260302-00000001. If both start with 20, it may be a range of invoices."""
@@ -53,19 +53,19 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     """
     issuer_matches = payment_rules.invoice_number(issuer) == payment_rules.invoice_number(firm.credit_code)
     require(issuer_matches, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
-    earlier_invoices = payment_queries.kept_from(contract.id) if kind == "retention" else []
+    earlier_invoices = payment_queries.retention_invoice_numbers(contract.id) if kind == "retention" else []
     numbers = set(re.split("[,、;]", payment_rules.invoice_number(typed))) - {""}
-    if earlier_invoices and set(map(_bare, numbers)) <= set(map(_bare, earlier_invoices)):
+    if earlier_invoices and set(map(_strip_labels, numbers)) <= set(map(_strip_labels, earlier_invoices)):
         return Invoice(",".join(earlier_invoices), True)
     require(numbers, refusals.INVOICE_MISSING)
     require(len(numbers) == 1, SEVERAL)
-    _require_one(typed)
+    _require_single_number(typed)
     (entered,) = numbers
-    number = _bare(entered)
+    number = _strip_labels(entered)
     tail = number.replace("-", "")[-8:]
     # Older numbers are stored as they were typed.
     for stored in payment_queries.numbered_like(firm.credit_code, tail):
-        if _is_same(_bare(stored), number) and (
+        if _is_same_invoice(_strip_labels(stored), number) and (
             used := payment_queries.invoice_use(firm.credit_code, stored)
         ):
             raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
@@ -79,10 +79,10 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
 
 def normalize_number(typed: str) -> str:
     """Return an invoice or receipt number in the form in which it is stored and compared."""
-    return _bare(payment_rules.invoice_number(typed))
+    return _strip_labels(payment_rules.invoice_number(typed))
 
 
-def _require_one(text: str) -> None:
+def _require_single_number(text: str) -> None:
     """Raise `Refused` if the text holds several invoice numbers; one has 20 digits, or 8 after its code."""
     runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", text))]
     require(sum(runs) <= 20, TOO_LONG, count=sum(runs))
@@ -95,7 +95,7 @@ def _is_dated(text: str) -> bool:
     return "-" in number and _DATED.fullmatch(number) is not None
 
 
-def _is_same(first: str, second: str) -> bool:
+def _is_same_invoice(first: str, second: str) -> bool:
     """Return whether two numbers denote the same invoice; eight bare digits match under any invoice code.
 
     A 12-digit code starts with 0 or 1, whereas a 20-digit number starts with its year, so with 2.
@@ -105,10 +105,10 @@ def _is_same(first: str, second: str) -> bool:
     return short == long or (coded is not None and coded[1] == short)
 
 
-def _bare(number: str) -> str:
+def _strip_labels(number: str) -> str:
     """Strip the "No." prefix and any other words around an invoice number."""
     number = re.sub(r"^(?:NO|发票号码?)[.:]*(?=[0-9-]{8,}$)", "", number)  # zh only
-    if eight := _OF_EIGHT.fullmatch(number) or _DATED.fullmatch(number):
+    if eight := _EIGHT_DIGIT_NUMBER.fullmatch(number) or _DATED.fullmatch(number):
         return "".join(eight.groups(""))
     twenty = re.fullmatch("[^0-9]*([0-9]{20})[^0-9]*", number.replace("-", ""))
     return twenty[1] if twenty else number

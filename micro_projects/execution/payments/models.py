@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, fal
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState
-from micro_projects.db.indexes import index_of_given
+from micro_projects.db.indexes import index_not_null
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import telling
@@ -20,7 +20,7 @@ class PaymentRequest(HasState, Base):
 
     __tablename__ = "payment_request"
     __table_args__ = (
-        index_of_given("ix_payment_request_mending_id", "mending_id"),
+        index_not_null("ix_payment_request_mending_id", "mending_id"),
         UniqueConstraint("project_id", "number"),
         CheckConstraint("kind IN ('advance','milestone','retention','mending')", name="kind"),
         CheckConstraint("(kind = 'mending') = (mending_id IS NOT NULL)", name="mending"),

@@ -6,7 +6,7 @@ from functools import cache
 
 from sqlalchemy import ColumnElement, exists, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.payments.advance_models import AdvanceOwed
@@ -21,7 +21,7 @@ def not_owed() -> ColumnElement[bool]:
 
     Advances that were demanded back are excluded. The order of the audit trail decides which came first.
     """
-    reversal_entry, end_entry = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
+    reversal_entry, end_entry = get_alias(AuditEntry, "reversed"), get_alias(AuditEntry, "over")
     reversed_after_end = exists().where(
         reversal_entry.subject_id == PaymentRequest.id,
         reversal_entry.act == "payment.reverse",
@@ -36,11 +36,11 @@ def not_owed() -> ColumnElement[bool]:
         (PaymentRequest.state == "reversed")
         & mistake.correlate(PaymentRequest)
         & reversed_after_end.correlate(PaymentRequest)
-        & ~_asked_back()
+        & ~_is_reclaimed_advance()
     )
 
 
-def _asked_back() -> ColumnElement[bool]:
+def _is_reclaimed_advance() -> ColumnElement[bool]:
     """Return a SQL condition for advances that were demanded back; verified work decides what is owed on these."""
     replaced = exists().where(
         AdvanceOwed.contract_id == PaymentRequest.contract_id,

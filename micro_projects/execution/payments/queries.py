@@ -20,9 +20,9 @@ from micro_projects.execution.payments.not_owed import not_owed
 from micro_projects.execution.procurement.models import BidderTie, Procurement
 from micro_projects.execution.project import queries
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import VOID_PAYMENTS
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.money import ZERO, Money
@@ -67,7 +67,7 @@ def numbered_like(issuer: str, number: str) -> Sequence[str]:
     return db.session.scalars(query).all()
 
 
-def kept_from(contract_id: int) -> Sequence[str]:
+def retention_invoice_numbers(contract_id: int) -> Sequence[str]:
     """Return the invoice numbers of a contract's payments from which retention was withheld, in order."""
     query = select(PaymentRequest.invoice_number).where(
         PaymentRequest.contract_id == contract_id,
@@ -77,7 +77,7 @@ def kept_from(contract_id: int) -> Sequence[str]:
     return db.session.scalars(query.order_by(PaymentRequest.number)).all()
 
 
-def still_kept(contract_id: int) -> Money:
+def retention_balance(contract_id: int) -> Money:
     """Return the retention withheld under a contract and not yet paid out."""
     paid_out = func.sum(PaymentRequest.amount).filter(PaymentRequest.kind.in_(KEPT))
     query = select(func.sum(PaymentRequest.withheld), paid_out).where(
@@ -136,7 +136,7 @@ def paid_between(project_id: int, start: datetime, end: datetime) -> Money:
 def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
     """Return a contract's verified milestones, each with the amount that may still be requested."""
     varied: dict[int | None, int] = {}
-    for variation in queries.effective(contract_id):
+    for variation in queries.effective_variations(contract_id):
         varied[variation.milestone_id] = varied.get(variation.milestone_id, 0) + variation.amount.fen
     query = (
         select(PaymentRequest.milestone_id, func.sum(PaymentRequest.amount))
@@ -170,8 +170,8 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
     It may be owed money for verified work, a repair order or its retention.
     """
     contractor_ids = select(Contractor.id).where(Contractor.person_id == person_id)
-    repair_ids = select(Mending.id).where(
-        Mending.project_id == project.id, Mending.contractor_id.in_(contractor_ids)
+    repair_ids = select(RepairOrder.id).where(
+        RepairOrder.project_id == project.id, RepairOrder.contractor_id.in_(contractor_ids)
     )
     replaced = select(Contract.id).where(
         Contract.project_id == project.id,
@@ -179,11 +179,11 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
         Contract.contractor_id.in_(contractor_ids),
     )
     request_ids = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(replaced))
-    open_tasks = select(Wait.id).where(
-        Wait.project_id == project.id,
-        Wait.met_at.is_(None),
-        ((Wait.what == "ask_rest") & Wait.ref_id.in_(replaced))
-        | ((Wait.what == "request_again") & Wait.ref_id.in_(request_ids)),
+    open_tasks = select(ProjectTask.id).where(
+        ProjectTask.project_id == project.id,
+        ProjectTask.met_at.is_(None),
+        ((ProjectTask.what == "ask_rest") & ProjectTask.ref_id.in_(replaced))
+        | ((ProjectTask.what == "request_again") & ProjectTask.ref_id.in_(request_ids)),
     )
     due = project.retention_until is not None and project.retention_until <= today
     claim_queries = (open_tasks, replaced) if due else (open_tasks,)
@@ -191,11 +191,11 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
     has_open_claim, is_repairer = db.session.execute(query).one()
     if has_open_claim or not is_repairer:
         return bool(has_open_claim)
-    statuses = retention_queries.standings(project.id, now or midnight(today, ZONE))
+    statuses = retention_queries.repair_statuses(project.id, now or midnight(today, ZONE))
     return any(statuses[repair_id].to_ask for repair_id in db.session.scalars(repair_ids))
 
 
-def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
+def was_involved(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:
     """Return whether a person requested or released the payment or proposed its reversal `made`, and so may not
     confirm or reject that reversal.
     """
@@ -221,7 +221,7 @@ def tied_to(person_id: int, request_ids: Sequence[int]) -> frozenset[int]:
     """Return the ids of those payment requests whose payee is a replaced contractor with which the person has a
     conflict of interest.
     """
-    query = _ties(PaymentRequest.id).where(
+    query = _select_payee_conflicts(PaymentRequest.id).where(
         PaymentRequest.id.in_(request_ids), BidderTie.person_id == person_id
     )
     return frozenset(db.session.scalars(query))
@@ -231,10 +231,10 @@ def select_tied_to_payee(request_id: Any) -> Select[Any]:
     """Select the ids of people with a conflict of interest with a payment request's payee, if that is a contractor
     that was replaced; `request_id` may be a column.
     """
-    return _ties(BidderTie.person_id).where(PaymentRequest.id == request_id)
+    return _select_payee_conflicts(BidderTie.person_id).where(PaymentRequest.id == request_id)
 
 
-def _ties(column: Any) -> Select[Any]:
+def _select_payee_conflicts(column: Any) -> Select[Any]:
     """Build the query for `column` over payment requests of replaced contractors, joined to people's recorded
     conflicts of interest with those contractors.
     """

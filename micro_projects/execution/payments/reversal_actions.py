@@ -36,7 +36,7 @@ from micro_projects.execution.project import (
     refusals,
     waiting,
 )
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.machine import KEPT, PAYMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
@@ -46,7 +46,7 @@ from micro_projects.execution.project.notifications import (
     url,
 )
 from micro_projects.execution.settlement import claims
-from micro_projects.execution.settlement.actions import let_ask
+from micro_projects.execution.settlement.actions import open_claim_task
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -89,7 +89,7 @@ def propose_reversal(
     previous = payment_queries.reversal(request.id)
     require(previous is None or previous.decided_at is not None, refusals.REVERSAL_OPEN)
     require(reason.strip(), refusals.REASON_NEEDED)
-    _require_possible(project, request, cause, now)
+    _require_reversible(project, request, cause, now)
     reversal = Reversal(
         request_id=request.id,
         cause=cause,
@@ -106,18 +106,18 @@ def propose_reversal(
     journal.write_audit_entry(
         by, "project.propose_reversal", project.ref, now, number=request.number, cause=cause
     )
-    due = places.due_after(now, pack_of(project).verify_days)
+    due = places.due_after(now, get_ruleset(project).verify_days)
     title = str(request.number)
     waiting.open_task(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
     offices = {holder.person_id for holder in people.holders(project.path, now, ("finance", "officer"))}
     message = build_message(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
-    confirmers = offices - waiting.apart_from(project, "confirm_reversal", request.id, now)
+    confirmers = offices - waiting.get_recused_ids(project, "confirm_reversal", request.id, now)
     inbox.send_notification(confirmers, message, url(project), now)
     return reversal
 
 
-def _require_possible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
+def _require_reversible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
     """Raise `Refused` if a later step prevents reversing the payment.
 
     Such steps are a new payment order, its retention being paid out or reserved, and a repayment or recovery.
@@ -125,7 +125,7 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     codes = {request.id: payment_code(project.code, request.number)}
     resent = attempt_queries.not_to_reverse(project.path, codes)
     require(not resent, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
-    retention = payment_queries.still_kept(request.contract_id)
+    retention = payment_queries.retention_balance(request.contract_id)
     is_gone = request.withheld > retention
     is_confirmed = is_gone and attempt_queries.confirmed([request.id])
     refusal = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
@@ -133,16 +133,16 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     # Otherwise the retention is withheld again from the next payment.
     is_permanent = cause == "mistake" and claims.is_over(project)
     if request.withheld and is_permanent and not db.session.get_one(Contract, request.contract_id).ended_at:
-        unreserved = retention - retention_queries.promised(project.id, now)
+        unreserved = retention - retention_queries.retention_reserved(project.id, now)
         require(request.withheld <= unreserved, refusals.RETENTION_PROMISED, withheld=request.withheld)
-    repaid = _reclaimed(project, request) if request.kind == "advance" else None
+    repaid = _get_repaid_advance(project, request) if request.kind == "advance" else None
     require(not repaid, refusals.ADVANCE_RECLAIMED, reclaim=repaid)
     if request.mending_id is None and (recovered := recovery_queries.sum_for_contract(request.contract_id)):
         recoverable = recovery_queries.compute_recoverable(db.session.get_one(Contract, request.contract_id))
         require(request.amount - request.withheld <= recoverable, refusals.PARTLY_RECOVERED, amount=recovered)
 
 
-def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
+def _get_repaid_advance(project: Project, request: PaymentRequest) -> Money | None:
     """Return how much of the advance the contractor has repaid since its contract ended early, or None."""
     contract = db.session.get_one(Contract, request.contract_id)
     if contract.ended_at:
@@ -159,18 +159,21 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     sources.
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    accounts.require_own_hand(by, now)
-    reversal = _open(by, project, request, now)
-    _require_possible(project, request, reversal.cause, now)
+    accounts.require_independent_signer(by, now)
+    reversal = _require_decidable_reversal(by, project, request, now)
+    _require_reversible(project, request, reversal.cause, now)
     contract, from_retention = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
     owed_before = claims.owed(contract)
     reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
     apply_transition(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.complete_task(project, "confirm_reversal", now, request.id)
-    contract_over = not from_retention and payment_conditions.is_alone(project, contract)
+    contract_over = not from_retention and payment_conditions.is_contract_over(project, contract)
     spare = request.amount - (claims.owed(contract) - owed_before) if contract_over else ZERO
-    message, facts = _in_words(project, request, reversal.cause, spare), _facts(project, request, reversal)
+    message, facts = (
+        _build_reversal_message(project, request, reversal.cause, spare),
+        _build_log_facts(project, request, reversal),
+    )
     funds.reverse(
         by,
         project.subject,
@@ -183,19 +186,19 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
         kept=from_retention,
     )
     if asked_back:
-        _owes_less(by, project, contract, request, now)
+        _reduce_advance_owed(by, project, contract, request, now)
     elif reversal.cause == "bank" and spare < request.amount:
-        _ask_again(project, request, now)
+        _prompt_new_request(project, request, now)
     elif contract_over and spare < request.amount and claims.is_over(project):
-        left = payment_conditions.unasked(project, contract, now)
-        let_ask(project, contract, left, now, notifications.TO_ASK_LEFT)
+        left = payment_conditions.unrequested_amount(project, contract, now)
+        open_claim_task(project, contract, left, now, notifications.TO_ASK_LEFT)
     if spare:
         message = build_message(TO_SOURCES, code=project.code, title=project.title, amount=spare)
         funds.give_back(by, project.subject, spare, message, now)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
 
 
-def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
+def _build_reversal_message(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
     """Build the public log sentence for a reversed payment, according to its cause and kind."""
     net_amount = request.amount - request.withheld
     params: dict[str, Any] = {
@@ -213,15 +216,15 @@ def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Mone
     return build_message((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **params)
 
 
-def _owes_less(
+def _reduce_advance_owed(
     by: Actor, project: Project, contract: Contract, request: PaymentRequest, now: datetime
 ) -> None:
     """Reduce the advance owed after a reversal and notify the contractor of what it owes or may request."""
     params: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
         message = build_message(notifications.OWES_LESS, **params, owed=owed)
-    elif left := payment_conditions.unasked(project, contract, now):
-        let_ask(project, contract, left, now)
+    elif left := payment_conditions.unrequested_amount(project, contract, now):
+        open_claim_task(project, contract, left, now)
         message = build_message(notifications.OWES_NOTHING_MAY_ASK, **params, left=left)
     else:
         message = build_message(notifications.OWES_NOTHING, **params)
@@ -233,7 +236,7 @@ def decline_reversal(
 ) -> None:
     """Reject a proposed payment reversal because the money has not come back; the payment remains valid."""
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    reversal = _open(by, project, request, now)
+    reversal = _require_decidable_reversal(by, project, request, now)
     require(reason.strip(), refusals.REASON_NEEDED)
     reversal.decided_by, reversal.decided_at, reversal.confirmed, reversal.decided_reason = (
         by.id,
@@ -244,12 +247,14 @@ def decline_reversal(
     db.session.flush()
     journal.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
     waiting.complete_task(project, "confirm_reversal", now, request.id)
-    overdue_actions.move_limits(CLOCK_ACTOR, project, now)
+    overdue_actions.recompute_deadlines(CLOCK_ACTOR, project, now)
     message = build_message(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
     inbox.send_notification([reversal.proposed_by], message, f"{url(project)}/payments/{request.number}", now)
 
 
-def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
+def _require_decidable_reversal(
+    by: Actor, project: Project, request: PaymentRequest, now: datetime
+) -> Reversal:
     """Return a payment's pending reversal for `by` to decide.
 
     Raises `Refused` if there is none, or `by` requested or released the payment, proposed the reversal or has a
@@ -257,16 +262,18 @@ def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -
     """
     reversal = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
     require(reversal.decided_at is None, refusals.NO_REVERSAL)
-    require(not payment_queries.had_a_hand(by.person_id, request, reversal), refusals.REVERSAL_SAME_PERSON)
+    require(not payment_queries.was_involved(by.person_id, request, reversal), refusals.REVERSAL_SAME_PERSON)
     parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
     return reversal
 
 
-def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:
+def _prompt_new_request(project: Project, request: PaymentRequest, now: datetime) -> None:
     """Notify the payee of a reversal and, except for a repair order, give them a task to request payment again."""
-    if request.mending_id is None:  # Repair orders have their own deadline (`retention_queries.standings`).
-        due = now + timedelta(days=pack_of(project).pay_days)
+    if (
+        request.mending_id is None
+    ):  # Repair orders have their own deadline (`retention_queries.repair_statuses`).
+        due = now + timedelta(days=get_ruleset(project).pay_days)
         title = str(request.number)
         waiting.open_task(
             project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title
@@ -276,7 +283,7 @@ def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None
     inbox.send_notification([parties.payee(request)], message, url(project), now)
 
 
-def _facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:
+def _build_log_facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:
     """Return the public log facts for a reversed payment: cause, invoice and the people involved."""
     names = people.names([reversal.proposed_by, reversal.decided_by or 0])
     handlers = {
@@ -287,7 +294,7 @@ def _facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dic
     return {
         "cause": reversal.cause,
         "confirmed_by": mark_person_name(names.get(reversal.decided_by or 0, "")),
-        "hands": parties.hands(project, handlers),
+        "hands": parties.pseudonymize_actors(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "number": request.number,
         "proposed_by": mark_person_name(names.get(reversal.proposed_by, "")),

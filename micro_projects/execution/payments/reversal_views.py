@@ -13,7 +13,7 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments import reversal_actions as payment_reversal_actions
 from micro_projects.execution.payments.rules import causes
 from micro_projects.execution.project import queries, refusals
-from micro_projects.execution.project.answering import as_shown, handle_project_form
+from micro_projects.execution.project.answering import handle_project_form, with_optimistic_lock
 from micro_projects.execution.project.forms import Confirm, Reason, Reverse
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow
@@ -54,7 +54,7 @@ def confirm_reversal(code: str, number: int) -> Any:
         project,
         "project.confirm_reversal",
         form,
-        as_shown(
+        with_optimistic_lock(
             reversal,
             lambda: payment_queries.reversal(payment.id),
             lambda at: payment_reversal_actions.confirm_reversal(get_actor(), project, payment, at),
@@ -78,7 +78,7 @@ def decline_reversal(code: str, number: int) -> Any:
         project,
         "project.confirm_reversal",
         form,
-        as_shown(
+        with_optimistic_lock(
             payment_queries.reversal(payment.id),
             lambda: payment_queries.reversal(payment.id),
             lambda at: payment_reversal_actions.decline_reversal(

@@ -80,7 +80,7 @@ def checked(state: str) -> Condition:
     return Condition(True, N_("已经由监督员或社区工作者核对。"))
 
 
-def other_hands(reader: int | None, hands: Sequence[int | None]) -> Condition:
+def different_person(reader: int | None, hands: Sequence[int | None]) -> Condition:
     """Return the payment condition that the person releasing it (`reader`) is not among those who requested or
     verified it (`hands`); invariant 9.
     """

@@ -35,7 +35,7 @@ from micro_projects.execution.project.answering import attach_project_file, hand
 from micro_projects.execution.project.forms import Reason, RequestPayment
 from micro_projects.execution.project.machine import PAYMENT_KINDS, PAYMENT_STATES
 from micro_projects.execution.project.models import Project
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require
@@ -76,7 +76,7 @@ def payment(code: str, number: int) -> Any:
     line = page_queries.payment(project_page.project.id, number)
     can_classify = may(by, "project.classify", project_page.project.place_id, project_page.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
-    invoice = invoices.of(line.request) if by else None
+    invoice = invoices.of_request(line.request) if by else None
     buyer = invoices.read_buyer(invoice) if invoice else None
     return render_template(
         "execution/payments/payment.html",
@@ -84,18 +84,18 @@ def payment(code: str, number: int) -> Any:
         project=project_page.project,
         line=line,
         request_=line.request,
-        conditions=_conditions(project_page.project, line.request, buyer),
-        **_buttons(project_page, line.request, by),
+        conditions=_describe_release_conditions(project_page.project, line.request, buyer),
+        **_get_button_flags(project_page, line.request, by),
         classify=can_classify,
         known=invoice,
         buyer=buyer,
-        may_open=by is not None and _may_open(project_page, line.request, by),
+        may_open=by is not None and _can_open_invoice(project_page, line.request, by),
         codes=budget.of_payment(project_page.project, line.request) if can_classify else None,
         reversal=reversal,
         stands_aside=lambda: (
             "admin" in get_actor().roles
             or get_actor().id
-            in waiting.apart_from(project_page.project, "confirm_reversal", line.request.id, now())
+            in waiting.get_recused_ids(project_page.project, "confirm_reversal", line.request.id, now())
         ),
         may=lambda name: may(by, name, project_page.project.place_id, project_page.project.path),
         states=PAYMENT_STATES,
@@ -105,7 +105,7 @@ def payment(code: str, number: int) -> Any:
     )
 
 
-def _may_open(project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
+def _can_open_invoice(project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
     """Return whether `by` may open the invoice file: staff, or the payee's current representative."""
     if by.holds(READERS, project_page.project.path):
         return True
@@ -117,7 +117,7 @@ def _may_open(project_page: page_queries.ProjectPage, request: PaymentRequest, b
     return by.id == parties.payee(request)
 
 
-def _buttons(
+def _get_button_flags(
     project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None
 ) -> dict[str, Any]:
     """Return the template flags for a payment request's buttons: `returns` (`by` may send it back), `carries` (may
@@ -154,7 +154,7 @@ def _buttons(
     return {"returns": can_return, "carries": True}
 
 
-def _conditions(
+def _describe_release_conditions(
     project: Project, request: PaymentRequest, buyer: invoices.Buyer | None
 ) -> list[dict[str, Any]]:
     """Return the conditions for releasing a payment request as display rows (`met`, `text`, `holder`); empty once
@@ -169,7 +169,7 @@ def _conditions(
     return [
         {
             "met": condition.met,
-            "text": payment_conditions.shown(condition),
+            "text": payment_conditions.format_condition(condition),
             "holder": _(rules.HOLDERS[rules.held_by("", condition.holder, project.purchase)])
             if condition.holder
             else "",
@@ -193,8 +193,8 @@ def request_payment(code: str) -> Any:
         for contract in queries.contracts(project.id)
         if contractor and contract.contractor_id == contractor.id
     ]
-    repairs = retention_queries.of_firm(project.id, contractor.id) if contractor else []
-    payable = [*_under_each(project, contracts), *_for_mending(project, repairs)]
+    repairs = retention_queries.repairs_of_contractor(project.id, contractor.id) if contractor else []
+    payable = [*_list_options_for_contracts(project, contracts), *_list_repair_options(project, repairs)]
     only_option = payable[0] if len(payable) == 1 else None
     form = RequestPayment(
         issuer=contractor.credit_code if contractor else "",
@@ -203,7 +203,9 @@ def request_payment(code: str) -> Any:
     )
     form.what.choices = [SelectChoice(option.what, option.words) for option in payable]
     retention_contracts = [
-        _under(contracts, option.what) for option in payable if option.what.startswith("retention")
+        _find_contract_for_option(contracts, option.what)
+        for option in payable
+        if option.what.startswith("retention")
     ]
     if retention_contracts:
         form.number.flags.required = False
@@ -211,7 +213,7 @@ def request_payment(code: str) -> Any:
             invoice_number
             for contract in retention_contracts
             if contract
-            for invoice_number in payment_queries.kept_from(contract.id)
+            for invoice_number in payment_queries.retention_invoice_numbers(contract.id)
         )
         form.number.description = _(
             "请质保金不用另开发票，这一项不填：它扣自发票%(numbers)s。", numbers=numbers
@@ -219,7 +221,7 @@ def request_payment(code: str) -> Any:
 
     def submit_request(at: Any) -> None:
         """Store the invoice file and submit the payment request."""
-        selected_contract = _under(contracts, form.what.data)
+        selected_contract = _find_contract_for_option(contracts, form.what.data)
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")
         repair = next((row for row in repairs if kind == "mending" and str(row.id) == number), None)
         milestone = (
@@ -261,7 +263,7 @@ def request_payment(code: str) -> Any:
     )
 
 
-class Payable(NamedTuple):
+class PayableOption(NamedTuple):
     """An option in the payment request form: its key, label and the amount still available."""
 
     what: str
@@ -269,25 +271,25 @@ class Payable(NamedTuple):
     left: Money
 
 
-def _under_each(project: Project, contracts: Sequence[Contract]) -> list[Payable]:
+def _list_options_for_contracts(project: Project, contracts: Sequence[Contract]) -> list[PayableOption]:
     """Return the payment request form's options for all of a company's contracts with the project (`contracts`),
     oldest first.
 
     Keys under earlier contracts end in the contract's position, as in `advance@1`.
     """
     earlier = [
-        Payable(
+        PayableOption(
             f"{option.what}@{position}",
             _("原合同%(number)s：%(what)s", number=contract.number, what=option.words),
             option.left,
         )
         for position, contract in enumerate(contracts[:-1], 1)
-        for option in _payable(project, contract)
+        for option in _list_payable_options(project, contract)
     ]
-    return [*earlier, *_payable(project, contracts[-1])] if contracts else []
+    return [*earlier, *_list_payable_options(project, contracts[-1])] if contracts else []
 
 
-def _under(contracts: Sequence[Contract], option_key: str) -> Contract | None:
+def _find_contract_for_option(contracts: Sequence[Contract], option_key: str) -> Contract | None:
     """Return the contract among `contracts` to which the payment request form's option `option_key` refers: the nth for a
     key ending in `@n`, else the latest; None if there are none.
     """
@@ -295,10 +297,10 @@ def _under(contracts: Sequence[Contract], option_key: str) -> Contract | None:
     return contracts[int(position) - 1 if position else -1] if contracts else None
 
 
-def _payable(project: Project, contract: Contract) -> list[Payable]:
+def _list_payable_options(project: Project, contract: Contract) -> list[PayableOption]:
     """Return the advance, milestones and, after the warranty, retention still payable under one contract."""
     remaining = payment_conditions.advance_left(contract)
-    options = [Payable("advance", _("预付款，还可请%(left)s", left=remaining), remaining)]
+    options = [PayableOption("advance", _("预付款，还可请%(left)s", left=remaining), remaining)]
     milestones = [
         (milestone, unrequested)
         for milestone, unrequested in payment_queries.payables(contract.id)
@@ -308,19 +310,19 @@ def _payable(project: Project, contract: Contract) -> list[Payable]:
     for milestone, unrequested in milestones:
         remaining = unrequested - payment_conditions.taken_by(variation, milestone)
         label = _("节点“%(title)s”，还可请%(left)s", title=milestone.title, left=remaining)
-        options.append(Payable(f"milestone:{milestone.number}", label, remaining))
+        options.append(PayableOption(f"milestone:{milestone.number}", label, remaining))
     if project.retention_until and project.retention_until <= now().astimezone(ZONE).date():
-        remaining = retention_queries.left(contract, now())
-        options.append(Payable("retention", _("质保金，还可请%(left)s", left=remaining), remaining))
+        remaining = retention_queries.retention_requestable(contract, now())
+        options.append(PayableOption("retention", _("质保金，还可请%(left)s", left=remaining), remaining))
     return [option for option in options if option.left > ZERO]
 
 
-def _for_mending(project: Project, repairs: Sequence[Mending]) -> list[Payable]:
+def _list_repair_options(project: Project, repairs: Sequence[RepairOrder]) -> list[PayableOption]:
     """Return the payable items for a company's repair orders."""
-    balances = retention_queries.standings(project.id, now()) if repairs else {}
+    balances = retention_queries.repair_statuses(project.id, now()) if repairs else {}
     remaining_amounts = [(row, balances[row.id].to_ask) for row in repairs]
     return [
-        Payable(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=remaining), remaining)
+        PayableOption(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=remaining), remaining)
         for row, remaining in remaining_amounts
         if remaining > ZERO
     ]

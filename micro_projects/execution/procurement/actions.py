@@ -16,15 +16,20 @@ from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.rules import NOTHING_TO_MOVE
 from micro_projects.execution.procurement import keys, sealing
 from micro_projects.execution.procurement.models import Procurement, ProcurementFile, Quotation
-from micro_projects.execution.procurement.queries import open_at, papers_of, papers_that_hold, rescoped_since
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.queries import (
+    list_reusable_documents,
+    open_at,
+    papers_of,
+    rescoped_since,
+)
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import INVITED, QUOTATIONS_LOST, QUOTE_AGAIN, url
-from micro_projects.execution.project.parties import firm_of
+from micro_projects.execution.project.parties import get_represented_contractor
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import ZERO, Money
@@ -54,7 +59,7 @@ def procure(
         apply_transition(project, MACHINE, "procure", by=by, at=now)
     waiting.complete_task(project, "procure", now)
     waiting.complete_task(project, "purchase", now)
-    return _invite(by, project, text, opens_at, 1, now, papers or {})
+    return _create_invitation(by, project, text, opens_at, 1, now, papers or {})
 
 
 def reinvite(
@@ -77,8 +82,8 @@ def reinvite(
     require(previous is None or previous.opened_at is not None, refusals.NOT_OPENED)
     require(may_reinvite(previous), refusals.ALREADY_REINVITED)
     waiting.complete_task(project, "award", now)
-    carried_documents = {document.what: document.file.id for document in papers_that_hold(previous)}
-    return _invite(
+    carried_documents = {document.what: document.file.id for document in list_reusable_documents(previous)}
+    return _create_invitation(
         by, project, text, opens_at, _next_attempt(previous), now, {**carried_documents, **(papers or {})}
     )
 
@@ -91,24 +96,24 @@ def may_reinvite(before: Procurement | None) -> bool:
     """
     if before is None or before.attempt == 1:
         return True
-    return _counts_for_nothing(before) or rescoped_since(before) or cut_short(before)
+    return _is_disregarded(before) or rescoped_since(before) or was_quoting_period_cut_short(before)
 
 
 def _next_attempt(previous: Procurement | None) -> int:
     """Return the attempt number, 1 or 2, of the invitation to quote that follows `previous`."""
-    if previous is None or _counts_for_nothing(previous):
+    if previous is None or _is_disregarded(previous):
         return 1
-    return previous.attempt if cut_short(previous) else 2
+    return previous.attempt if was_quoting_period_cut_short(previous) else 2
 
 
-def cut_short(invitation: Procurement) -> bool:
+def was_quoting_period_cut_short(invitation: Procurement) -> bool:
     """Return whether holidays added later left bidders too few working days; the attempt then does not count."""
     project = queries.by_id(invitation.project_id)
-    earliest_opening = places.due_after(invitation.invited_at, pack_of(project).quote_days)
+    earliest_opening = places.due_after(invitation.invited_at, get_ruleset(project).quote_days)
     return invitation.method == "several" and invitation.opens_at < earliest_opening
 
 
-def _counts_for_nothing(invitation: Procurement) -> bool:
+def _is_disregarded(invitation: Procurement) -> bool:
     """Return whether this invitation to quote is disregarded, so that the next one counts as a first attempt.
 
     It is if it was voided or led to an award, or asked one bidder although several are now required.
@@ -118,31 +123,31 @@ def _counts_for_nothing(invitation: Procurement) -> bool:
     return invitation.method == "single" and method(queries.by_id(invitation.project_id)) == "several"
 
 
-def money(project: Project) -> Money:
+def get_budget(project: Project) -> Money:
     """Return the procurement budget: the approved amount, or the committed balance if that is higher."""
     return max(project.approved, ledger.balance(project.id, "committed"))
 
 
 def method(project: Project) -> str:
     """Return the procurement method for the project's budget: `single` or `several` quotations."""
-    return rules.method(money(project), pack_of(project).quotations_from)
+    return rules.method(get_budget(project), get_ruleset(project).quotations_from)
 
 
-def earliest(project: Project, now: datetime) -> datetime:
+def get_earliest_opening(project: Project, now: datetime) -> datetime:
     """Return the earliest time at which quotations may be opened if they are invited now; a single quotation has no
     minimum period.
     """
-    return now if method(project) == "single" else places.due_after(now, pack_of(project).quote_days)
+    return now if method(project) == "single" else places.due_after(now, get_ruleset(project).quote_days)
 
 
 def usual_opening(project: Project, now: datetime) -> datetime:
     """Return the default time for opening quotations invited now: 10:00 on the first working day after the
     quotation period.
     """
-    return places.due_after(now, pack_of(project).quote_days + 1) - timedelta(hours=14)
+    return places.due_after(now, get_ruleset(project).quote_days + 1) - timedelta(hours=14)
 
 
-def _invite(
+def _create_invitation(
     by: Actor,
     project: Project,
     text: str,
@@ -155,10 +160,10 @@ def _invite(
 
     Raises `Refused` if the quoting period is too short or a required reason is missing.
     """
-    ruleset, procurement_method = pack_of(project), method(project)
+    ruleset, procurement_method = get_ruleset(project), method(project)
     require(procurement_method == "several" or text.strip(), refusals.REASON_NEEDED)
     require(opens_at > now, refusals.OPENS_TOO_SOON)
-    earliest_opening = earliest(project, now)
+    earliest_opening = get_earliest_opening(project, now)
     require(
         opens_at >= earliest_opening,
         refusals.TOO_SHORT_TO_QUOTE,
@@ -193,7 +198,10 @@ def _invite(
     )
     waiting.open_task(project, "open", "officer", now, due=opens_at + timedelta(days=1))
     inbox.send_notification(
-        _invited(project, now), build_message(INVITED, title=project.title, at=opens_at), url(project), now
+        _list_invitee_ids(project, now),
+        build_message(INVITED, title=project.title, at=opens_at),
+        url(project),
+        now,
     )
     message = build_message(
         INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at
@@ -206,7 +214,7 @@ def _invite(
     return invitation
 
 
-def _invited(project: Project, now: datetime) -> list[int]:
+def _list_invitee_ids(project: Project, now: datetime) -> list[int]:
     """Return the ids of the area's contractor representatives to invite, excluding proposers and those suspended."""
     invitee_ids = {holder.person_id for holder in people.holders(project.path, now, ("contractor",))}
     invitee_ids -= {
@@ -216,7 +224,7 @@ def _invited(project: Project, now: datetime) -> list[int]:
     return sorted(invitee_ids)
 
 
-def restored(since: datetime, now: datetime) -> None:
+def notify_bidders_of_restore(since: datetime, now: datetime) -> None:
     """Notify invited bidders, after a backup from `since` was restored, that later quotations may be lost."""
     for project, invitation in open_at(since):
         facts = {"title": project.title, "since": {"moment": since.isoformat()}}
@@ -224,7 +232,7 @@ def restored(since: datetime, now: datetime) -> None:
             message = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
         else:
             message = build_message(QUOTATIONS_LOST, **facts)
-        inbox.send_notification(_invited(project, now), message, url(project), now, at_once=True)
+        inbox.send_notification(_list_invitee_ids(project, now), message, url(project), now, at_once=True)
 
 
 def require_can_quote(
@@ -236,7 +244,7 @@ def require_can_quote(
     connected with the proposal's authors.
     """
     permit(by, "project.quote", project.place_id, project.path)
-    contractor = firm_of(by)
+    contractor = get_represented_contractor(by)
     return contractor, validate_quotation(project, contractor, amount, days, now)
 
 
@@ -249,7 +257,7 @@ def validate_quotation(
     require(days > 0, refusals.NO_DAYS)
     require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     require_not_suspended(firm, now)
-    return _running(project, now)
+    return _require_open_invitation(project, now)
 
 
 def quote(
@@ -284,7 +292,7 @@ def seal_quotation(
     """Encrypt and store a validated quotation. The caller checks permissions."""
     quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
-    content = Quoted(
+    content = QuotationContent(
         project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt()
     )
     if quotation is None:
@@ -306,7 +314,10 @@ def require_not_suspended(firm: Contractor, now: datetime) -> None:
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """Withdraw the bidder's quotation before the opening, erasing its content."""
     permit(by, "project.quote", project.place_id, project.path)
-    invitation, contractor = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
+    invitation, contractor = (
+        _require_open_invitation(project, now, refusals.WITHDRAWING_OVER),
+        get_represented_contractor(by),
+    )
     quotation = award_queries.own_quotation(invitation.id, contractor.id)
     require(quotation is not None and quotation.sealed is not None, refusals.NOT_QUOTED)
     assert quotation is not None
@@ -315,7 +326,9 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     journal.write_audit_entry(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
 
 
-def _running(project: Project, now: datetime, closed_refusal: Refusal = refusals.QUOTING_OVER) -> Procurement:
+def _require_open_invitation(
+    project: Project, now: datetime, closed_refusal: Refusal = refusals.QUOTING_OVER
+) -> Procurement:
     """Return the invitation that is still accepting quotations; raises `Refused` if there is none or it has closed."""
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at

@@ -14,13 +14,13 @@ from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
-from micro_projects.execution.procurement.actions import cut_short, require_not_suspended
+from micro_projects.execution.procurement.actions import require_not_suspended, was_quoting_period_cut_short
 from micro_projects.execution.procurement.models import Award, Procurement, Quotation
 from micro_projects.execution.procurement.opening_actions import note_ties, tie_facts
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import asked_queries, award_queries, queries, refusals, rules, waiting
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, is_of_the_last, post
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosing import disclose, is_latest_notice, post
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import AWARDED, NOT_AWARDED, url
 from micro_projects.extensions import db
@@ -61,19 +61,19 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     require(contractor.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
     ties = note_ties(project, invitation, [bidder for _, bidder in quotations], now)
     require(by.id not in {tie.person for tie in ties if tie.firm == contractor.id}, refusals.TIED)
-    independent_count = _require_enough(invitation, quotations, ties)
+    independent_count = _require_enough_quotations(invitation, quotations, ties)
     amount = quotation.amount or ZERO
     limit = ledger.balance(project.id, "committed")
     require(amount <= limit, refusals.TOO_DEAR, amount=amount, limit=limit)
     is_single_source = invitation.method == "single"
     require(
-        not is_single_source or rules.method(amount, pack_of(project).quotations_from) == "single",
+        not is_single_source or rules.method(amount, get_ruleset(project).quotations_from) == "single",
         refusals.ASKED_ALONE,
     )
     is_lowest = amount == quotations[0][0].amount
     needs_reason = rules.reason_needed(invitation.method, independent_count, invitation.need, is_lowest)
     require(not needs_reason or reason.strip(), refusals.REASON_NEEDED)
-    new_award = _award(by, project, quotation, amount, reason, now)
+    new_award = _store_award(by, project, quotation, amount, reason, now)
     waiting.complete_task(project, "award", now)
     inbox.send_notification(
         [contractor.person_id], build_message(AWARDED, title=project.title), url(project), now
@@ -81,23 +81,26 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     others = [bidder.person_id for _, bidder in quotations if bidder.person_id != contractor.person_id]
     message = build_message(NOT_AWARDED, title=project.title, firm=contractor.name)
     inbox.send_notification(others, message, f"{url(project)}/procurement", now, at_once=True)
-    _post_award(by, project, new_award, quotations, ties, now)
+    _post_award_notice(by, project, new_award, quotations, ties, now)
     return new_award
 
 
-def _require_enough(
+def _require_enough_quotations(
     invitation: Procurement, quotations: Sequence[tuple[Quotation, Contractor]], ties: Sequence[Tie]
 ) -> int:
     """Return the number of independent quotations (related bidders count once); raise `Refused` if too few."""
     independent_count = procurement_rules.independent([contractor.id for _, contractor in quotations], ties)
-    require(independent_count >= invitation.need or not cut_short(invitation), refusals.CUT_SHORT)
-    enough = rules.enough(independent_count, invitation.need, invitation.attempt)
+    require(
+        independent_count >= invitation.need or not was_quoting_period_cut_short(invitation),
+        refusals.CUT_SHORT,
+    )
+    enough = rules.has_enough_quotations(independent_count, invitation.need, invitation.attempt)
     refusal = refusals.TOO_FEW if independent_count == len(quotations) else refusals.TOO_FEW_TIED
     require(enough, refusal, have=independent_count, need=invitation.need, came=len(quotations))
     return independent_count
 
 
-def _award(
+def _store_award(
     by: Actor, project: Project, quotation: Quotation, amount: Money, reason: str, now: datetime
 ) -> Award:
     """Store and return the award of a project to a quotation, with an audit trail entry."""
@@ -120,7 +123,7 @@ def _award(
     return new_award
 
 
-def _post_award(
+def _post_award_notice(
     by: Actor,
     project: Project,
     current_award: Award,
@@ -156,12 +159,12 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     if project.state != "terminated" and queries.contract(project.id) is not None:
         return
     current_award, is_terminated = award_queries.award(project.id), project.state == "terminated"
-    if current_award is None or not is_of_the_last(notice, project):
-        invitation = _standing_invitation(project, notice)
+    if current_award is None or not is_latest_notice(notice, project):
+        invitation = _find_valid_invitation(project, notice)
         if outcome != "procedure" or invitation is None:
             return
         if current_award is None:
-            _void(project, invitation, now)
+            _void_quotations(project, invitation, now)
     if current_award is None or (is_terminated and outcome == "fact"):
         return
     quotation = db.session.get_one(Quotation, current_award.quotation_id)
@@ -170,7 +173,7 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
         quotations = award_queries.quotations(invitation.id)
         ties = note_ties(project, invitation, [contractor for _, contractor in quotations], now)
         waiting.complete_task(project, "contract", now)
-        _post_award(by, project, current_award, quotations, ties, now, notice)
+        _post_award_notice(by, project, current_award, quotations, ties, now, notice)
         return
     if outcome == "procedure":
         invitation.void_at, invitation.void_why = now, outcome
@@ -197,7 +200,7 @@ def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
     return True
 
 
-def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
+def _find_valid_invitation(project: Project, notice: Notice) -> Procurement | None:
     """Return the invitation to quote behind an award notice if awards can still be made from it, otherwise None."""
     invitation = award_queries.procurement(project.id)
     if project.state != "procuring" or invitation is None or invitation.void_at is not None:
@@ -207,7 +210,7 @@ def _standing_invitation(project: Project, notice: Notice) -> Procurement | None
     )
 
 
-def _void(project: Project, invitation: Procurement, now: datetime) -> None:
+def _void_quotations(project: Project, invitation: Procurement, now: datetime) -> None:
     """Void an invitation's quotations on procedural grounds and publish that."""
     invitation.void_at, invitation.void_why = now, "procedure"
     db.session.flush()
@@ -223,5 +226,5 @@ def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: dat
     waiting.complete_task(project, "contract", now)
     if project.state != "terminated":
         waiting.open_task(
-            project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
+            project, "award", "officer", now, due=places.due_after(now, get_ruleset(project).award_days)
         )

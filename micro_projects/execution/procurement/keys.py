@@ -6,7 +6,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.db.transactions import once_written
+from micro_projects.db.transactions import after_commit
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.key_pairs import KeyPairs
 
@@ -22,4 +22,4 @@ def destroy_once_opened(public_key: bytes) -> None:
     a rollback leaves it intact.
     """
     file = pairs().path(public_key)
-    once_written(lambda: atomic_file.shred(file))
+    after_commit(lambda: atomic_file.shred(file))

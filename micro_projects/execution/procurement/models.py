@@ -95,7 +95,11 @@ class Quotation(Base):
     withdrawn_at: Mapped[datetime | None]
     text_told: Mapped[str | None] = column_property(
         telling.redact_column(
-            text, "project", telling.through(Procurement.project_id, procurement_id), "project.opened", "said"
+            text,
+            "project",
+            telling.select_by_id(Procurement.project_id, procurement_id),
+            "project.opened",
+            "said",
         )
     )
 

@@ -17,7 +17,7 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.procurement import tie_queries
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement, Quotation
 from micro_projects.execution.project import queries, waiting
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import ProjectTask
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 
@@ -25,7 +25,7 @@ MOST_ASKED = 3
 """The most tasks to request a substitute for at once; a new appointee can take the others too."""
 
 
-def compare(holding: RoleHolding, now: datetime) -> None:
+def record_new_holder_conflicts(holding: RoleHolding, now: datetime) -> None:
     """Record a new role holder's conflicts of interest with contractors that won awards in their area."""
     person_id, role = holding.person_id, holding.role
     ties = tie_queries.own_ties(person_id, role, now) if role in tie_queries.OFFICES else []
@@ -33,7 +33,7 @@ def compare(holding: RoleHolding, now: datetime) -> None:
         return
     db.session.flush()
     path = db.session.get_one(Place, holding.place_id).path
-    awards = db.session.execute(*_won([tie.firm for tie in ties], path)).all()
+    awards = db.session.execute(*_select_awards([tie.firm for tie in ties], path)).all()
     stored_query = select(BidderTie.procurement_id, BidderTie.contractor_id, BidderTie.why)
     stored_ties = {
         tuple(row) for row in db.session.execute(stored_query.filter_by(person_id=person_id, role=role))
@@ -47,7 +47,7 @@ def compare(holding: RoleHolding, now: datetime) -> None:
     if new_ties:
         rows = [(*row, person_id, role, bulk.encode_instant(now)) for row in sorted(new_ties)]
         bulk.insert_rows(BidderTie, "procurement_id contractor_id why person_id role at", rows)
-        _ask_for_another(role, {row[0] for row in new_ties}, now)
+        _request_substitutes(role, {row[0] for row in new_ties}, now)
 
 
 def after_leaving(holding: RoleHolding, now: datetime) -> None:
@@ -61,17 +61,17 @@ def after_leaving(holding: RoleHolding, now: datetime) -> None:
     with_ties = (
         select(BidderTie.procurement_id)
         .join(Procurement, Procurement.id == BidderTie.procurement_id)
-        .join(Wait, (Wait.project_id == Procurement.project_id) & Wait.met_at.is_(None))
+        .join(ProjectTask, (ProjectTask.project_id == Procurement.project_id) & ProjectTask.met_at.is_(None))
         .join(SubjectRow, SubjectRow.id == Procurement.project_id)
         .where(BidderTie.role == holding.role)
         .where(starts_with(SubjectRow.path, db.session.get_one(Place, holding.place_id).path))
     )
     if invitations := set(db.session.scalars(with_ties)):
-        _ask_for_another(holding.role, invitations, now)
+        _request_substitutes(holding.role, invitations, now)
 
 
 @built_once
-def _won(firms: Collection[int], path: str) -> Executable:
+def _select_awards(firms: Collection[int], path: str) -> Executable:
     """Build the query for (invitation id, contractor id) of awards to these contractors in or below an area."""
     return (
         select(Quotation.procurement_id, Quotation.contractor_id)
@@ -81,17 +81,17 @@ def _won(firms: Collection[int], path: str) -> Executable:
     )
 
 
-def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
+def _request_substitutes(role: str, invitations: set[int], now: datetime) -> None:
     """Ask administrators to appoint another holder of `role` for open tasks from which every current holder is
     recused, in the projects of these invitations to quote.
     """
     today = now.astimezone(ZONE).date()
-    for task in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
-        waiting.ask_for_another(queries.by_id(task.project_id), task.what, task.holder, now, task.ref_id)
+    for task in db.session.scalars(*_select_open_tasks(role, list(invitations), today)).unique().all():
+        waiting.request_substitute(queries.by_id(task.project_id), task.what, task.holder, now, task.ref_id)
 
 
 @built_once
-def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]:
+def _select_open_tasks(role: str, invitations: Collection[int], today: date) -> Select[ProjectTask]:
     """Select a few (`MOST_ASKED`) open tasks of `role` in the projects of these invitations to quote, first those
     in which every role holder has a conflict of interest.
     """
@@ -106,14 +106,14 @@ def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]
         ~has_conflict.correlate(RoleHolding, Procurement),
     )
     return (
-        select(Wait)
-        .join(Procurement, Procurement.project_id == Wait.project_id)
-        .join(SubjectRow, SubjectRow.id == Wait.project_id)
+        select(ProjectTask)
+        .join(Procurement, Procurement.project_id == ProjectTask.project_id)
+        .join(SubjectRow, SubjectRow.id == ProjectTask.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(parent_place, parent_place.id == Place.parent_id)
-        .where(Procurement.id.in_(invitations), Wait.met_at.is_(None))
-        .where(Wait.what.in_((*waiting.OF_OFFICES, "reclaim")))
-        .where(case((Wait.what == "reclaim", "finance"), else_=Wait.holder) == role)
-        .order_by(has_free_holder, Wait.id)
+        .where(Procurement.id.in_(invitations), ProjectTask.met_at.is_(None))
+        .where(ProjectTask.what.in_((*waiting.OF_OFFICES, "reclaim")))
+        .where(case((ProjectTask.what == "reclaim", "finance"), else_=ProjectTask.holder) == role)
+        .order_by(has_free_holder, ProjectTask.id)
         .limit(MOST_ASKED)
     )

@@ -15,10 +15,10 @@ from micro_projects.execution.procurement import keys, sealing, tie_queries
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.execution.procurement.rules import Tie
 from micro_projects.execution.project import award_queries, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -45,13 +45,13 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
     quotations = procurement_queries.sealed(invitation.id)
-    contents = _unseal(invitation, quotations)
+    contents = _decrypt_quotations(invitation, quotations)
     invitation.opened_at, invitation.opened_by = now, by.id
     db.session.flush()
     keys.destroy_once_opened(invitation.public_key)
     waiting.complete_task(project, "open", now)
     waiting.open_task(
-        project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
+        project, "award", "officer", now, due=places.due_after(now, get_ruleset(project).award_days)
     )
     journal.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quotations))
     if contents is None:
@@ -70,13 +70,13 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
         quotation.sealed, quotation.salt = None, content.salt
         quotation.amount, quotation.days, quotation.text = content.amount, content.days or None, content.text
     db.session.flush()
-    _disclose(project, invitation, [contractor for _, contractor in quotations], contents, now)
+    _disclose_opening(project, invitation, [contractor for _, contractor in quotations], contents, now)
     return invitation
 
 
-def _unseal(
+def _decrypt_quotations(
     invitation: Procurement, quotations: Sequence[tuple[Quotation, Contractor]]
-) -> list[Quoted] | None:
+) -> list[QuotationContent] | None:
     """Decrypt all quotations; return None if the key is lost or any is unreadable or names another bidder."""
     key = keys.pairs().private(invitation.public_key)
     if key is None:
@@ -92,11 +92,11 @@ def _unseal(
     return valid_contents if len(valid_contents) == len(quotations) else None
 
 
-def _disclose(
+def _disclose_opening(
     project: Project,
     invitation: Procurement,
     contractors: Sequence[Contractor],
-    contents: Sequence[Quoted],
+    contents: Sequence[QuotationContent],
     now: datetime,
 ) -> None:
     """Record ties between the bidders and publish the opened quotations, cheapest first."""

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from micro_projects.community.people import queries as people
 from micro_projects.execution.firms import records as firm_records
 from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.firms.rules import NEW, Record
+from micro_projects.execution.firms.rules import NEW, PerformanceRecord
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.models import BidderTie, Procurement, Quotation
@@ -18,14 +18,14 @@ from micro_projects.kernel.money import ZERO, Money
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class QuotationRow:
     """One opened quotation in the comparison table."""
 
     quotation: Quotation
     firm: Contractor
     amount: Money
     above_lowest: Money
-    record: Record
+    record: PerformanceRecord
     fell: bool
     """Whether its award was cancelled before a contract was signed."""
     replaced: bool = False
@@ -38,7 +38,7 @@ class Line:
 class Comparison:
     """The opened quotations of an invitation and the relationships detected."""
 
-    lines: list[Line]
+    lines: list[QuotationRow]
     independent: int
     ties: list[str]
     """Descriptions of the detected relationships."""
@@ -65,11 +65,13 @@ def comparison(invitation: Procurement | None) -> Comparison:
     records = firm_records.records(contractors)
     cancelled_ids = procurement_queries.awarded_before(invitation.id)
     replaced = procurement_queries.replaced(invitation.id) if cancelled_ids else set()
-    suspended = procurement_queries.fell_by_suspension(invitation.id) if cancelled_ids - replaced else set()
-    remaining_budget = procurement_queries.rest_for(invitation) if invitation.number > 1 else None
+    suspended = (
+        procurement_queries.find_cancelled_by_suspension(invitation.id) if cancelled_ids - replaced else set()
+    )
+    remaining_budget = procurement_queries.get_remaining_budget(invitation) if invitation.number > 1 else None
     lowest = quotations[0][0].amount or ZERO
     lines = [
-        Line(
+        QuotationRow(
             quotation,
             contractor,
             quotation.amount or ZERO,
@@ -82,7 +84,7 @@ def comparison(invitation: Procurement | None) -> Comparison:
         for quotation, contractor in quotations
     ]
     bidder_ties = [procurement_rules.Tie(tie.contractor_id, tie.why, other=tie.other_id) for tie in ties]
-    tie_descriptions = [_said(tie, contractors, names) for tie in ties]
+    tie_descriptions = [_describe_tie(tie, contractors, names) for tie in ties]
     return Comparison(
         lines,
         procurement_rules.independent(list(contractors), bidder_ties),
@@ -91,7 +93,7 @@ def comparison(invitation: Procurement | None) -> Comparison:
     )
 
 
-def _said(tie: BidderTie, contractors: dict[int, Contractor], names: dict[int, str]) -> str:
+def _describe_tie(tie: BidderTie, contractors: dict[int, Contractor], names: dict[int, str]) -> str:
     """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
     or supervises the project.
     """
@@ -142,7 +144,7 @@ def lede_when_over(invitation: Procurement | None, came: int) -> str:
     return str(_("项目已经终止，不再邀请报价。"))
 
 
-def share_of(amount: Money, of: Money) -> str:
+def format_percent_difference(amount: Money, of: Money) -> str:
     """Format the percentage by which `amount` differs from `of`, such as `−4%`; empty if `of` is zero."""
     if not of:
         return ""
@@ -150,7 +152,7 @@ def share_of(amount: Money, of: Money) -> str:
     return f"{percent:+d}%".replace("-", "−") if percent else "0%"
 
 
-def record_of(record: Record) -> str:
+def describe_track_record(record: PerformanceRecord) -> str:
     """Return a short translated summary of a contractor's performance record."""
     if not record.contracts:
         return str(_("第一次承接"))

@@ -40,7 +40,7 @@ def sealed(procurement_id: int) -> Sequence[tuple[Quotation, Contractor]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-class Paper(NamedTuple):
+class InvitationDocument(NamedTuple):
     """A document attached to an invitation."""
 
     what: str
@@ -48,24 +48,24 @@ class Paper(NamedTuple):
     file: File
 
 
-def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
+def papers_of(invitation: Procurement | None) -> Sequence[InvitationDocument]:
     """Return the documents of an invitation to quote: drawings, then the bill of quantities, then others; empty for
     None.
     """
     if invitation is None:
         return []
-    papers = (Paper(*row) for row in db.session.execute(*_papers_of(invitation.id)))
+    papers = (InvitationDocument(*row) for row in db.session.execute(*_select_documents(invitation.id)))
     return sorted(papers, key=lambda paper: list(PAPERS).index(paper.what))
 
 
 @built_once
-def _papers_of(procurement_id: int) -> Select[str, File]:
+def _select_documents(procurement_id: int) -> Select[str, File]:
     """Build the query for the files attached to an invitation to quote, each with its kind."""
     query = select(ProcurementFile.what, File).join(File, File.id == ProcurementFile.file_id)
     return query.where(ProcurementFile.procurement_id == procurement_id)
 
 
-def papers_that_hold(before: Procurement | None) -> Sequence[Paper]:
+def list_reusable_documents(before: Procurement | None) -> Sequence[InvitationDocument]:
     """Return the documents of the invitation to quote `before` that carry over to the next one; none if the scope
     has changed.
     """
@@ -108,28 +108,28 @@ def running_keys() -> set[bytes]:
 
 def ties(procurement_id: int) -> Sequence[BidderTie]:
     """Return the relationships detected for an invitation's bidders, oldest first."""
-    return db.session.scalars(*_ties(procurement_id)).all()
+    return db.session.scalars(*_select_ties(procurement_id)).all()
 
 
 @built_once
-def _ties(procurement_id: int) -> Select[BidderTie]:
+def _select_ties(procurement_id: int) -> Select[BidderTie]:
     """Build the query for the bidders' relationships and conflicts of interest recorded for an invitation to quote."""
     return select(BidderTie).where(BidderTie.procurement_id == procurement_id).order_by(BidderTie.id)
 
 
 def awarded_before(procurement_id: int) -> set[int]:
     """Return the ids of an invitation's quotations whose award was cancelled; they cannot win again."""
-    return set(db.session.scalars(*_awarded_before(procurement_id)))
+    return set(db.session.scalars(*_select_cancelled_quotation_ids(procurement_id)))
 
 
 @built_once
-def _awarded_before(procurement_id: int) -> Executable:
+def _select_cancelled_quotation_ids(procurement_id: int) -> Executable:
     """Build the query for the ids of an invitation's quotations whose award was cancelled."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     return query.where(Quotation.procurement_id == procurement_id, Award.cancelled_at.is_not(None))
 
 
-def fell_by_suspension(procurement_id: int) -> set[int]:
+def find_cancelled_by_suspension(procurement_id: int) -> set[int]:
     """Return the ids of an invitation's quotations whose award was cancelled because of a suspension."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
     conditions = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
@@ -147,7 +147,7 @@ def replaced(procurement_id: int) -> set[int]:
     return set(db.session.scalars(query.where(*conditions)))
 
 
-def rest_for(invitation: Procurement) -> Money | None:
+def get_remaining_budget(invitation: Procurement) -> Money | None:
     """Return the project's remaining budget when the invitation to quote was issued, or None if no contractor had
     been replaced before it.
     """
@@ -193,7 +193,7 @@ def open_to_objections(project_id: int, now: datetime) -> Notice | None:
     return notice if notice and notice.ends_at and now < notice.ends_at else None
 
 
-def award_let_go(project_id: int) -> bool:
+def is_award_effective(project_id: int) -> bool:
     """Return whether the project has a current award and its latest award notice (E1) has taken effect."""
     newest = notices.newest(project_id, "E1")
     in_force = select(Award.id).where(Award.project_id == project_id, Award.cancelled_at.is_(None))

@@ -13,11 +13,11 @@ from typing import Any
 from micro_projects.kernel import base32, canonical
 from micro_projects.kernel.money import Money
 
-_BITS = 160
+_RECEIPT_BITS = 160
 
 
 @dataclass(frozen=True, slots=True)
-class Quoted:
+class QuotationContent:
     """The plaintext content of a quotation, including the invitation it answers and its salt."""
 
     project: str
@@ -43,5 +43,5 @@ class Quoted:
         """Return the bidder's receipt for this quotation: the first 160 bits of its content's SHA-256, as eight
         base32 groups of four.
         """
-        bits = int.from_bytes(sha256(self.canonical()).digest()) >> (256 - _BITS)
-        return base32.grouped(base32.written(bits, _BITS // 5), 4)
+        bits = int.from_bytes(sha256(self.canonical()).digest()) >> (256 - _RECEIPT_BITS)
+        return base32.grouped(base32.encode(bits, _RECEIPT_BITS // 5), 4)

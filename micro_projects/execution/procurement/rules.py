@@ -75,7 +75,8 @@ def links(bidders: Sequence[Bidder]) -> list[Tie]:
     bidder_ties = []
     for first, second in combinations(sorted(bidders, key=lambda bidder: bidder.id), 2):
         bidder_ties += [
-            Tie(first.id, reason, other=second.id) for reason in _shared(first.marks, second.marks)
+            Tie(first.id, reason, other=second.id)
+            for reason in _list_shared_details(first.marks, second.marks)
         ]
     return bidder_ties
 
@@ -86,15 +87,19 @@ def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
         Tie(bidder.id, reason, person=overseer.person_id, role=overseer.role)
         for bidder in sorted(bidders, key=lambda bidder: bidder.id)
         for overseer in overseers
-        for reason in _whys(bidder, overseer)
+        for reason in _list_conflict_reasons(bidder, overseer)
     ]
 
 
-def _whys(bidder: Bidder, overseer: Overseer) -> list[str]:
+def _list_conflict_reasons(bidder: Bidder, overseer: Overseer) -> list[str]:
     """Return the codes (such as `person`, `phone`, `declared`, `kin`) of the reasons why `overseer`, who decides on or
     supervises a project, has a conflict of interest with a bidder.
     """
-    reasons = ["person"] if overseer.person_id == bidder.person_id else _shared(bidder.marks, overseer.marks)
+    reasons = (
+        ["person"]
+        if overseer.person_id == bidder.person_id
+        else _list_shared_details(bidder.marks, overseer.marks)
+    )
     if bidder.credit_code in overseer.credit_codes:
         reasons.append("declared")
     # A relative's phone and address are the member's own household's, so only the person or name is compared.
@@ -104,7 +109,7 @@ def _whys(bidder: Bidder, overseer: Overseer) -> list[str]:
     return reasons
 
 
-def _shared(marks: frozenset[Mark], other_marks: frozenset[Mark]) -> list[str]:
+def _list_shared_details(marks: frozenset[Mark], other_marks: frozenset[Mark]) -> list[str]:
     """Return the kinds of identifying detail (address, phone, name) for which two parties' sets of (kind, hash)
     pairs share a value.
     """
@@ -137,7 +142,7 @@ FIRM_SUSPENDED = "suspended"
 """The cancellation reason of an award whose contractor was suspended before signing."""
 
 
-def doubt(amount: Money, money: Money) -> str:
+def get_price_warning(amount: Money, money: Money) -> str:
     """Return a warning code for a quoted `amount`: `above` if it exceeds the budget `money`, `far_below` if it is
     under half of it, otherwise an empty string.
     """

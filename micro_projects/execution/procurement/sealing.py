@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from typing import Any
 
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical, sealing
 
 SIZE = 4_608
@@ -18,16 +18,16 @@ def salt() -> str:
     return secrets.token_hex(16)
 
 
-def seal(public_key: bytes, quoted: Quoted) -> bytes:
+def seal(public_key: bytes, quoted: QuotationContent) -> bytes:
     """Encrypt a quotation to an invitation's public key, padded to `SIZE`."""
     return sealing.seal(public_key, quoted.canonical(), SIZE)
 
 
-def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> Quoted | None:
+def unseal(key: sealing.PrivateKey, sealed: bytes, receipt: str) -> QuotationContent | None:
     """Decrypt a quotation; return None if it is unreadable or does not match `receipt`."""
     try:
         value: Any = canonical.load(sealing.unseal(key, sealed))
-        quoted = Quoted(**value)
+        quoted = QuotationContent(**value)
     except (sealing.CryptoError, canonical.NotCanonical, TypeError):
         return None
     return quoted if quoted.receipt() == receipt else None

@@ -19,7 +19,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.sessions import queries as council
-from micro_projects.execution.firms.models import Contractor, FirmMark
+from micro_projects.execution.firms.models import Contractor, ContractorMatchHash
 from micro_projects.execution.imported.queries import find_imported_contract
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import tied_to_payee
@@ -41,9 +41,11 @@ REMEMBERED = timedelta(days=366)
 def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
     """Return a `Bidder` for each contractor, with the hashes of its details in the past year."""
     marks: dict[int, set[tuple[str, bytes]]] = defaultdict(set)
-    query = select(FirmMark.contractor_id, FirmMark.kind, FirmMark.mark).where(
-        FirmMark.contractor_id.in_([contractor.id for contractor in firms]),
-        or_(FirmMark.until.is_(None), FirmMark.until > now - REMEMBERED),
+    query = select(
+        ContractorMatchHash.contractor_id, ContractorMatchHash.kind, ContractorMatchHash.mark
+    ).where(
+        ContractorMatchHash.contractor_id.in_([contractor.id for contractor in firms]),
+        or_(ContractorMatchHash.until.is_(None), ContractorMatchHash.until > now - REMEMBERED),
     )
     for contractor_id, kind, mark in db.session.execute(query):
         marks[contractor_id].add((kind, mark))
@@ -61,7 +63,9 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
     today = now.astimezone(ZONE).date()
     roles = [
         (row[0], row[1])
-        for row in db.session.execute(*_offices(people.list_ancestor_paths(project.path), today))
+        for row in db.session.execute(
+            *_select_overseeing_roles(people.list_ancestor_paths(project.path), today)
+        )
     ]
     authors = {project.author_id, *db.session.scalars(select_authors(project.proposal_id or 0))}
     roles += [("author", person_id) for person_id in sorted(filter(None, authors))]
@@ -92,7 +96,7 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
 
 
 @built_once
-def _offices(paths: Sequence[str], today: date) -> Select[str, int]:
+def _select_overseeing_roles(paths: Sequence[str], today: date) -> Select[str, int]:
     """Build the query for (role, person id) of current and future holders of overseeing roles in these areas."""
     until = RoleHolding.until_on
     return (
@@ -121,7 +125,7 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
     return {tie.person for tie in with_overseers(project, contractor, now) if tie.person is not None}
 
 
-def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
+def find_barred_repair_requests(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
     """Return the given repair payment requests from which a conflict of interest bars this staff member.
 
     Runs three queries, plus more per request only for people in a council's register of interests.
@@ -164,10 +168,10 @@ def found_tied(person_id: int) -> ColumnElement[bool]:
 
 def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
     """Return whether a person has a stored or current conflict of interest with a contractor (three queries)."""
-    return _tied_to_any(person_id, Contractor.id == firm_id, now)
+    return _is_tied_to_any(person_id, Contractor.id == firm_id, now)
 
 
-def _tied_to_any(person_id: int, contractor_filter: ColumnElement[bool], now: datetime) -> bool:
+def _is_tied_to_any(person_id: int, contractor_filter: ColumnElement[bool], now: datetime) -> bool:
     """Return whether a person has a recorded or newly detected conflict of interest with any contractor matching
     the SQL condition `contractor_filter`.
     """
@@ -182,19 +186,21 @@ def _tied_to_any(person_id: int, contractor_filter: ColumnElement[bool], now: da
 def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
     """Return a person's current conflicts of interest with any contractor, looked up by the person's hashes."""
     overseer = Overseer(person_id, role, alike.marks_of([person_id])[person_id])
-    contractors = db.session.scalars(*_alike(person_id, [mark for _kind, mark in overseer.marks])).all()
+    contractors = db.session.scalars(
+        *_select_matching_contractors(person_id, [mark for _kind, mark in overseer.marks])
+    ).all()
     return ties(bidders(contractors, now), [overseer]) if contractors else []
 
 
 @built_once
-def _alike(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
+def _select_matching_contractors(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
     """Build the query for contractors that the person represents or that share one of these identifying hashes."""
-    matching_ids = select(FirmMark.contractor_id).where(FirmMark.mark.in_(marks))
+    matching_ids = select(ContractorMatchHash.contractor_id).where(ContractorMatchHash.mark.in_(marks))
     represented_ids = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
     return select(Contractor).where(Contractor.id.in_(union(matching_ids, represented_ids)))
 
 
-def tied_firms(person_id: int, now: datetime) -> set[int]:
+def find_tied_contractor_ids(person_id: int, now: datetime) -> set[int]:
     """Return the ids of all contractors with which a person has a stored or current conflict of interest."""
     has_award = exists().where(
         Quotation.procurement_id == BidderTie.procurement_id,
@@ -216,7 +222,9 @@ def require_untied_from_payees(person_id: int, request_ids: Collection[int | Non
     """Raise `Refused` (403) if a person has a conflict of interest with the payee of any of these requests."""
     if ids := [request_id for request_id in request_ids if request_id is not None]:
         payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
-        require(not _tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM)
+        require(
+            not _is_tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM
+        )
 
 
 def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection[int] = ()) -> bool:

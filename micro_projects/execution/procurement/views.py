@@ -23,7 +23,7 @@ from micro_projects.execution.procurement import rescope_actions as procurement_
 from micro_projects.execution.procurement import rules as procurement_rules
 from micro_projects.execution.procurement.models import Procurement, Quotation
 from micro_projects.execution.project import asked_queries, award_queries, page_queries, queries, refusals
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.answering import attach_project_file, handle_project_form
 from micro_projects.execution.project.forms import AwardForm, Invite, Quote, Rescope
 from micro_projects.execution.project.models import Project
@@ -72,8 +72,8 @@ def procurement(code: str) -> Any:
         else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
         barred=lambda: project_page.stands_aside or firm_queries.own_suspended_until(get_actor().id, now()),
-        share_of=procurement_pages.share_of,
-        record_of=procurement_pages.record_of,
+        share_of=procurement_pages.format_percent_difference,
+        record_of=procurement_pages.describe_track_record,
         may=lambda name: may(by, name, project.place_id, project.path),
         now=now(),
     )
@@ -84,14 +84,14 @@ def procurement(code: str) -> Any:
 def procure(code: str) -> Any:
     """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
-    ruleset, form = pack_of(project), _invitation(project)
-    amount, single = procurement_actions.money(project), procurement_actions.method(project) == "single"
+    ruleset, form = get_ruleset(project), _build_invitation_form(project)
+    amount, single = procurement_actions.get_budget(project), procurement_actions.method(project) == "single"
     return handle_project_form(
         project,
         "project.procure",
         form,
         lambda at: procurement_actions.procure(
-            get_actor(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
+            get_actor(), project, form.text.data or "", form.when(), at, _attach_documents(project, form, at)
         ),
         files=True,
         title=_("邀请报价"),
@@ -102,17 +102,17 @@ def procure(code: str) -> Any:
             "这个项目%(amount)s，至少要%(n)d家报价，最早%(at)s开启。",
             amount=amount,
             n=ruleset.quotations,
-            at=last_minute(procurement_actions.earliest(project, now())),
+            at=last_minute(procurement_actions.get_earliest_opening(project, now())),
         ),
         label=_("公开邀请"),
     )
 
 
-def _invitation(project: Project) -> Invite:
+def _build_invitation_form(project: Project) -> Invite:
     """Return the form for an invitation to quote, prefilled from the previous invitation or else the approved
     proposal.
     """
-    previous, ruleset = award_queries.procurement(project.id), pack_of(project)
+    previous, ruleset = award_queries.procurement(project.id), get_ruleset(project)
     version = proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
     text = or_blank(previous.text_told if previous else redact_version(version).wish if version else "")
     if previous is None and procurement_actions.method(project) == "single":
@@ -122,7 +122,7 @@ def _invitation(project: Project) -> Invite:
     return Invite(data={"text": text, "opens_at": opens})
 
 
-def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
+def _attach_documents(project: Project, form: Invite, at: datetime) -> dict[str, int]:
     """Attach the invitation's uploads to the project as public files; return their ids by document kind."""
     file_ids = {}
     for kind, prepared in form.papers().items():
@@ -139,18 +139,18 @@ def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
 def reinvite(code: str) -> Any:
     """Show and handle the form for a further invitation to quote."""
     project = queries.project(code)
-    form = _invitation(project)
+    form = _build_invitation_form(project)
     previous = award_queries.procurement(project.id)
-    carried_documents = procurement_queries.papers_that_hold(previous)
+    carried_documents = procurement_queries.list_reusable_documents(previous)
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
-    if previous is not None and procurement_actions.cut_short(previous):
+    if previous is not None and procurement_actions.was_quoting_period_cut_short(previous):
         lede += " " + _("上一次报价期间有工作日改为放假，各单位的时间不够，那一次不计入邀请次数。")
     return handle_project_form(
         project,
         "project.reinvite",
         form,
         lambda at: procurement_actions.reinvite(
-            get_actor(), project, form.text.data or "", form.when(), at, _papers(project, form, at)
+            get_actor(), project, form.text.data or "", form.when(), at, _attach_documents(project, form, at)
         ),
         files=True,
         title=_("再邀请一次"),
@@ -172,7 +172,7 @@ def quote(code: str) -> Any:
     require(project.state == "procuring", WRONG_STATE)
     invitation, contractor = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
     own_quotation = procurement_queries.of_bidder(by, invitation)
-    record_version(_which(invitation))
+    record_version(_get_form_version(invitation))
     context: dict[str, Any] = {
         "project": project,
         "code": code,
@@ -198,11 +198,11 @@ def quote(code: str) -> Any:
     amount, days, text = form.amount.data or ZERO, form.days.data or 0, form.text.data or ""
     try:
         if SEEN not in request.form:
-            require_unchanged(_which(invitation))
+            require_unchanged(_get_form_version(invitation))
             procurement_actions.require_can_quote(by, project, amount, days, now())
-            return _look_through(context, amount, own_quotation)
+            return _render_quotation_preview(context, amount, own_quotation)
         with begin_write() as at:
-            require_unchanged(_which(award_queries.procurement(project.id)))
+            require_unchanged(_get_form_version(award_queries.procurement(project.id)))
             sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
         return render_page(format_refusal_lines(refused)), refused.refusal.status
@@ -215,15 +215,15 @@ def quote(code: str) -> Any:
     )
 
 
-def _which(invitation: Procurement | None) -> int:
+def _get_form_version(invitation: Procurement | None) -> int:
     """Return the id of the invitation to quote, or 0 if there is none, as a version for detecting a stale form."""
     return invitation.id if invitation else 0
 
 
-def _look_through(context: dict[str, Any], amount: Money, own_quotation: Quotation | None) -> str:
+def _render_quotation_preview(context: dict[str, Any], amount: Money, own_quotation: Quotation | None) -> str:
     """Render the preview of a quotation for the bidder to check before it is sealed."""
     project = context["project"]
-    budget = procurement_actions.money(project)
+    budget = procurement_actions.get_budget(project)
     previous = procurement_queries.of_person(context["invitation"].id, get_actor().id)
     return render_template(
         "execution/procurement/quote_check.html",
@@ -231,7 +231,7 @@ def _look_through(context: dict[str, Any], amount: Money, own_quotation: Quotati
         own=own_quotation,
         words=in_words(amount),
         money=budget,
-        doubt=procurement_rules.doubt(amount, budget),
+        doubt=procurement_rules.get_price_warning(amount, budget),
         seen_name=SEEN,
         seen=previous.receipt if previous else "",
         back_name=BACK,

@@ -8,7 +8,7 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.kinds import rules as kind_rules
@@ -30,18 +30,18 @@ STARTED = N_("项目%(code)s“%(title)s”已开工。")
 BEGUN = N_("项目%(code)s“%(title)s”已开始实施。")
 
 
-def pack_of(project: Project) -> Pack:
+def get_ruleset(project: Project) -> Ruleset:
     """Return the rules of the project's cycle."""
     assert project.cycle_id is not None
     return cycles.by_id(project.cycle_id).pack
 
 
-def get_contract_rules(project: Project) -> Pack:
+def get_contract_rules(project: Project) -> Ruleset:
     """Return the cycle's rules as they apply to a contract for this kind of project."""
-    return kind_rules.adapt_rules(project.paperwork, project.approved, pack_of(project))
+    return kind_rules.adapt_rules(project.paperwork, project.approved, get_ruleset(project))
 
 
-def bear(
+def create_project(
     proposal: Proposal, cost: Money, location: str, by: Actor, now: datetime, *, urgent: bool = False
 ) -> Project:
     """Create and return the project for an approved proposal and commit its `cost` in the ledger (P14, X1)."""
@@ -71,7 +71,7 @@ def bear(
     db.session.flush()
     journal.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    ruleset = pack_of(project)
+    ruleset = get_ruleset(project)
     if kind_rules.may_purchase(project.paperwork, cost, ruleset):
         waiting.open_task(project, "purchase", "worker", now, due=places.due_after(now, RECORD_DAYS))
     else:

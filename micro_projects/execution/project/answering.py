@@ -9,7 +9,7 @@ from typing import Any
 from flask import render_template, url_for
 
 from micro_projects.community.files import actions as file_actions
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.execution.contracts.models import Variation
 from micro_projects.execution.payments.models import Reversal
 from micro_projects.execution.project import parties
@@ -29,7 +29,7 @@ from micro_projects.web.forms import Form
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 
-_OF_ITS_FIRM = {
+_CONTRACTOR_ACTIONS = {
     "deliver",
     "request_acceptance",
     "mend_item",
@@ -38,21 +38,21 @@ _OF_ITS_FIRM = {
     "claim_receipts",
     "enter_account",
 }
-_OF_ITS_SUPERVISORS = {"inspect", "cosign"}
+_SUPERVISOR_ACTIONS = {"inspect", "cosign"}
 
 
-def require_theirs(project: Project, name: str) -> None:
+def require_project_permission(project: Project, name: str) -> None:
     """Raise `Refused` unless the current user has permission `name` in this project.
 
     Contractor and supervisor pages also require being this project's contractor or supervisor.
     """
     require(may(get_actor(), name, project.place_id, project.path), NOT_ALLOWED)
     act = name.removeprefix("project.")
-    if act in _OF_ITS_FIRM:
+    if act in _CONTRACTOR_ACTIONS:
         parties.require_contractor(get_actor(), project)
     elif act == "request_payment" and "contractor" not in get_actor().roles:
-        parties.firm_of(get_actor(), project)
-    elif act in _OF_ITS_SUPERVISORS:
+        parties.get_represented_contractor(get_actor(), project)
+    elif act in _SUPERVISOR_ACTIONS:
         parties.require_supervisor(get_actor(), project)
 
 
@@ -77,7 +77,7 @@ def handle_project_form(
     Staff who fill in a provider's form must attach its signed document, and the entry is published as theirs.
     """
     code = project.code
-    require_theirs(project, name)
+    require_project_permission(project, name)
     require(not step or MACHINE.can(project.state, step), WRONG_STATE)
     require(not states or project.state in states, WRONG_STATE)
     kind = name.removeprefix("project.")
@@ -111,7 +111,7 @@ def handle_project_form(
     )
 
 
-def as_shown(
+def with_optimistic_lock(
     shown: Reversal | Termination | Variation | None,
     there: Callable[[], Reversal | Termination | Variation | None],
     do: Callable[[datetime], Any],
@@ -132,7 +132,7 @@ def as_shown(
 
 
 def attach_project_file(
-    project: Project, prepared: Prepared | None, alt: str, now: datetime, *, public: bool = True
+    project: Project, prepared: StoredUpload | None, alt: str, now: datetime, *, public: bool = True
 ) -> int | None:
     """Attach an upload to the project in the current transaction; return its file id, or None without an upload."""
     if prepared is None:

@@ -31,10 +31,10 @@ from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.models import Award, BidderTie, Procurement
 from micro_projects.execution.project.machine import KEPT, MACHINE
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.rules import ASKS
-from micro_projects.execution.settlement.models import Mending, Termination
+from micro_projects.execution.settlement.models import RepairOrder, Termination
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -48,12 +48,12 @@ def interested(project_id: int) -> set[int]:
 
     These are its authors, its contractors' representatives and anyone with a stored conflict with the winner.
     """
-    return set(db.session.scalars(*_interested(project_id, households=False)))
+    return set(db.session.scalars(*_select_interested_people(project_id, households=False)))
 
 
 def list_recused_people(project_id: int) -> set[int]:
     """Return the ids of people recused from a project: those with an interest and the authors' households."""
-    return set(db.session.scalars(*_interested(project_id, households=True)))
+    return set(db.session.scalars(*_select_interested_people(project_id, households=True)))
 
 
 def proposers(project: Project) -> set[int]:
@@ -63,7 +63,7 @@ def proposers(project: Project) -> set[int]:
 
 
 @built_once
-def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
+def _select_interested_people(project_id: int, *, households: bool) -> CompoundSelect[int]:
     """Build the query for the people with an interest in a project: authors, contractors and those tied to the
     winner. With `households`, the households of authors and of staff who made a purchase are included.
     """
@@ -79,8 +79,8 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
     )
     repairers = (
         select(Contractor.person_id)
-        .join(Mending, Mending.contractor_id == Contractor.id)
-        .where(Mending.project_id == project_id)
+        .join(RepairOrder, RepairOrder.contractor_id == Contractor.id)
+        .where(RepairOrder.project_id == project_id)
     )
     authors = select_authors(select(Project.proposal_id).where(Project.id == project_id).scalar_subquery())
     tied = (
@@ -112,11 +112,11 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
     # NULL IN (...) would make the negation of this condition unknown for an imported project.
     return or_(
         func.coalesce(Project.proposal_id, 0).in_(select_written(person_id)),
-        _tied(BidderTie.person_id == person_id),
+        _has_tie_to_winner(BidderTie.person_id == person_id),
     )
 
 
-def _tied(person_filter: ColumnElement[bool]) -> ColumnElement[bool]:
+def _has_tie_to_winner(person_filter: ColumnElement[bool]) -> ColumnElement[bool]:
     """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `person_filter` exists with the
     bidder awarded the outer query's `Project`.
     """
@@ -144,17 +144,17 @@ def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> Col
             Award.contractor_id.in_(contractor_ids),
         ),
         exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(contractor_ids)),
-        exists().where(Mending.project_id == Project.id, Mending.contractor_id.in_(contractor_ids)),
+        exists().where(RepairOrder.project_id == Project.id, RepairOrder.contractor_id.in_(contractor_ids)),
     )
     is_involved = or_(
         Project.proposal_id.in_(select_written(person_id)),
-        _tied(BidderTie.person_id.in_(household)),
+        _has_tie_to_winner(BidderTie.person_id.in_(household)),
         *contractor_conditions,
     )
     return exists().where(Project.id == project_id, is_involved).correlate_except(Project)
 
 
-def firms(project_id: int) -> set[str]:
+def get_contractor_credit_codes(project_id: int) -> set[str]:
     """Return the credit codes of the companies that hold a project's award or have signed one of its contracts."""
     awarded = (
         select(Contractor.credit_code)
@@ -207,22 +207,22 @@ def resolved_cost(proposal_id: int) -> Money | None:
 
 def of_proposal(proposal_id: int) -> Project | None:
     """Return the project created from a proposal, or None."""
-    return db.session.scalars(*_of_proposal(proposal_id)).first()
+    return db.session.scalars(*_select_by_proposal(proposal_id)).first()
 
 
 @built_once
-def _of_proposal(proposal_id: int) -> Select[Project]:
+def _select_by_proposal(proposal_id: int) -> Select[Project]:
     """Build the query for the project created from a proposal."""
     return select(Project).where(Project.proposal_id == proposal_id)
 
 
 def variations_for_council(place_id: int) -> Sequence[tuple[Project, Variation]]:
     """Return (project, variation) for a community's variations that await the council."""
-    return [(row[0], row[1]) for row in db.session.execute(*_variations_for_council(place_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_variations_for_council(place_id))]
 
 
 @built_once
-def _variations_for_council(place_id: int) -> Executable:
+def _select_variations_for_council(place_id: int) -> Executable:
     """Build the query for a community's variations awaiting the council's decision, with their projects."""
     query = (
         select(Project, Variation)
@@ -247,11 +247,11 @@ def terminations_for_council(place_id: int, now: datetime) -> Sequence[tuple[Pro
     """Return (project, termination proposal) for a community's proposed terminations that are ready for a council
     vote: the contractor responded, its time ran out or there is none.
     """
-    return [(row[0], row[1]) for row in db.session.execute(*_terminations_for_council(place_id, now))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_terminations_for_council(place_id, now))]
 
 
 @built_once
-def _terminations_for_council(place_id: int, now: datetime) -> Executable:
+def _select_terminations_for_council(place_id: int, now: datetime) -> Executable:
     """Build the query for terminations ready for a council vote, once the contractor has had its chance to respond."""
     query = (
         select(Project, Termination)
@@ -286,7 +286,9 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """
     # Overdue claims and repayments stay open but no longer hold up the cycle.
     overdue = exists().where(
-        Wait.project_id == Project.id, Wait.what == "reclaim", Wait.overdue_at.is_not(None)
+        ProjectTask.project_id == Project.id,
+        ProjectTask.what == "reclaim",
+        ProjectTask.overdue_at.is_not(None),
     )
     owes_after_termination = (
         select(Termination.id)
@@ -303,10 +305,10 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
         .exists()
     )
     has_open_claim = exists().where(
-        Wait.project_id == Project.id,
-        Wait.what.in_((*ASKS, "reclaim")),
-        Wait.met_at.is_(None),
-        Wait.overdue_at.is_(None),
+        ProjectTask.project_id == Project.id,
+        ProjectTask.what.in_((*ASKS, "reclaim")),
+        ProjectTask.met_at.is_(None),
+        ProjectTask.overdue_at.is_(None),
     )
     has_open_payment = exists().where(
         PaymentRequest.project_id == Project.id,

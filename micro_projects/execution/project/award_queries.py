@@ -84,13 +84,13 @@ def _select_award(project_id: int) -> Select[Award]:
     return select(Award).where(Award.project_id == project_id, Award.cancelled_at.is_(None))
 
 
-def firm_person(contractor_id: int) -> int:
+def get_representative_id(contractor_id: int) -> int:
     """Return the person id of a contractor's representative."""
-    return db.session.scalars(*_select_firm_person(contractor_id)).one()
+    return db.session.scalars(*_select_representative_id(contractor_id)).one()
 
 
 @built_once
-def _select_firm_person(contractor_id: int) -> Select[int]:
+def _select_representative_id(contractor_id: int) -> Select[int]:
     """Build the query for the person id of a contractor's representative."""
     return select(Contractor.person_id).where(Contractor.id == contractor_id)
 

@@ -18,7 +18,7 @@ from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import Milestone
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.web.converters import parse_integer
@@ -51,7 +51,7 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
         Milestone.contract_id == Contract.id, Milestone.state == "verified"
     )
     overdue_count = select(func.count()).where(
-        Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.due_at <= now
+        ProjectTask.project_id == Project.id, ProjectTask.met_at.is_(None), ProjectTask.due_at <= now
     )
     return (
         select(

@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.execution.project import waiting
-from micro_projects.execution.project.disclosing import take
+from micro_projects.execution.project.disclosing import transition_and_disclose
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
@@ -22,11 +22,11 @@ def begin_evaluation(project: Project, number: int, by: Actor, now: datetime) ->
     the project to `evaluating`.
     """
     if project.state == "settled":
-        take(project, "begin_evaluation", by=by, at=now)
+        transition_and_disclose(project, "begin_evaluation", by=by, at=now)
     waiting.open_task(project, "evaluate", "residents", now, ref_id=number)
 
 
-def evaluated(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
+def finish_evaluation(project: Project, number: int, good: bool, by: Actor, now: datetime) -> None:
     """Complete the task for the residents' evaluation `number` of a project; the first evaluation closes the
     project, with reservations unless `good`.
     """

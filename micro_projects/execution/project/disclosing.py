@@ -62,7 +62,7 @@ def as_corrected(notice: Notice, project: Project) -> Notice:
     return corrections.corrected_by(notice, project.id) or notice
 
 
-def is_of_the_last(notice: Notice, project: Project) -> bool:
+def is_latest_notice(notice: Notice, project: Project) -> bool:
     """Return whether a notice, or its latest correction, is the project's newest notice of its kind."""
     newest = notices.newest(project.id, notice.kind)
     return newest is not None and newest[0].id == as_corrected(notice, project).id
@@ -97,7 +97,7 @@ TOLD_BY = {
 """The log entry kind that announces each other transition (`money.terminate` if money is returned)."""
 
 
-def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+def transition_and_disclose(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Apply the state transition `act` to a project and publish it in the public log. The caller must check
     permissions.
 
@@ -115,6 +115,6 @@ def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -
     )
 
 
-def on(day: date) -> dict[str, str]:
+def to_date_argument(day: date) -> dict[str, str]:
     """Wrap a date as a message argument, so that it is formatted in the reader's language."""
     return {"day": f"{day.isoformat()}T12:00:00+08:00"}

@@ -27,8 +27,8 @@ from micro_projects.community.files.forms import (
     TableField,
     UploadField,
 )
-from micro_projects.community.files.preparing import Prepared, prepare_with_exif
-from micro_projects.execution.firms.rules import Said, credit_code
+from micro_projects.community.files.preparing import StoredUpload, prepare_with_exif
+from micro_projects.execution.firms.rules import Registration, credit_code
 from micro_projects.execution.invoices.forms import RequestPayment as RequestPayment
 from micro_projects.execution.procurement.rules import PAPERS
 from micro_projects.execution.procurement.sealing import MOST_TEXT
@@ -44,7 +44,7 @@ from micro_projects.web.forms import (
 )
 
 
-def _yes_no(yes: Any, no: Any) -> list[SelectChoice]:
+def _build_yes_no_choices(yes: Any, no: Any) -> list[SelectChoice]:
     """Return "yes" and "no" select choices with the given labels."""
     return [SelectChoice("yes", yes), SelectChoice("no", no)]
 
@@ -76,10 +76,10 @@ class RegisterContractor(Form):
         description=_l("每行一个姓名；没有的不填。加密保存，不公开，只用来核对报价单位之间有没有关联。"),
     )
 
-    def said(self) -> Said:
+    def said(self) -> Registration:
         """Return the entered registration data, with the credit code normalised and shareholders deduplicated."""
         names = [name.strip() for name in (self.holders.data or "").splitlines()]
-        return Said(
+        return Registration(
             self.name.data,
             credit_code(self.credit_code.data),
             self.address.data,
@@ -104,7 +104,7 @@ class Invite(Form):
         _l("截止并当众开启的时间"), [required()], format=["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
     )
 
-    def papers(self) -> dict[str, Prepared]:
+    def papers(self) -> dict[str, StoredUpload]:
         """Return the documents uploaded with an invitation to quote, keyed by kind (`drawing`, `bill`, `other`)."""
         uploads = {name: self[name].prepared for name in PAPERS}
         return {name: upload for name, upload in uploads.items() if upload is not None}
@@ -160,7 +160,7 @@ class Reason(Form):
     )
 
 
-class NameSpeaker(Form):
+class RepresentativeForm(Form):
     """The login name of a contractor's new representative and the reason for the change."""
 
     account = StringField(
@@ -192,7 +192,7 @@ class EvidenceField(UploadField):
 
     told = exif.NOTHING
 
-    def prepares(self, stream: IO[bytes]) -> Prepared:
+    def prepares(self, stream: IO[bytes]) -> StoredUpload:
         """Prepare the upload and save its EXIF time and position in `told`, since stored copies omit them."""
         prepared, self.told = prepare_with_exif(stream)
         return prepared
@@ -226,7 +226,7 @@ class Check(Form):
     passed = RadioField(
         _l("现场查验结果"),
         [require_choice()],
-        choices=_yes_no(_l("合格"), _l("不合格，退回")),
+        choices=_build_yes_no_choices(_l("合格"), _l("不合格，退回")),
     )
     text = TextAreaField(
         _l("看到了什么"),

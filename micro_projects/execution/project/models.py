@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject
 from micro_projects.db.triggers import add_check_trigger, enforce_transitions, never_deleted
-from micro_projects.disclosure.log.models import not_let_go
+from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.execution.project.machine import MACHINE
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -58,7 +58,7 @@ class Project(IsSubject, HasState, Base):
         return self.proposal_id is None
 
 
-class Wait(Base):
+class ProjectTask(Base):
     """A project task with its responsible party and deadline. It is public and is escalated when overdue."""
 
     __tablename__ = "project_wait"
@@ -110,7 +110,7 @@ for source, target, kind in (("procuring", "contracted", "E1"), ("accepted", "se
         "project",
         when="UPDATE",
         columns="state",
-        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind),
+        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + build_not_released_sql(kind),
     )
 # Only a small purchase gets a contract without an award notice, and a project cannot become one later.
 add_check_trigger(

@@ -21,14 +21,14 @@ from micro_projects.execution.payments import queries as payment_queries
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.project import award_queries, parties, queries, rules, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import KEPT
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import LONGER_BY_HOLIDAYS, OVERDUE, STILL_YOURS, url
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.execution.settlement.rules import reply_days
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -78,7 +78,7 @@ AFTER_HEARING = {
 """Tasks that must wait for such a response, mapped to the cycle rule giving their working days."""
 
 
-def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
+def disclose_overdue(by: Actor, project: Project, wait: ProjectTask, now: datetime) -> None:
     """Publish an overdue task and notify its holder and their superiors, unless its deadline must be extended.
 
     For a supervisor's task, also emits `supervisor_overdue` so that the next person in the draw is called.
@@ -87,11 +87,11 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     if wait.met_at is not None or wait.due_at is None or wait.due_at > now:
         return
     if wait.what in waiting.ASKS:
-        _leave_open(by, project, wait, now)
+        _handle_missed_claim_deadline(by, project, wait, now)
         return
-    if wait.what in HEARINGS and _gain_holidays(by, project, wait, now):
+    if wait.what in HEARINGS and _extend_for_new_holidays(by, project, wait, now):
         return
-    if _move_limit(by, project, wait, now):
+    if _recompute_deadline(by, project, wait, now):
         return  # If the new deadline has also passed, the job is due again at once.
     wait.overdue_at = now
     db.session.flush()
@@ -102,7 +102,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
         role_holder.person_id
         for role_holder in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))
     }
-    recipients |= _holders(project, wait, now)
+    recipients |= _get_assignee_ids(project, wait, now)
     inbox.send_notification(
         recipients,
         build_message(OVERDUE, title=project.title, holder=holder),
@@ -110,11 +110,11 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
         now,
         at_once=True,
     )
-    waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
+    waiting.request_substitute(project, wait.what, wait.holder, now, wait.ref_id)
     task_label = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     # Neither a repayment nor a staff purchase needs the contractor role.
     if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
-        _ask_for_a_term(project, _holders(project, wait, now), now)
+        _notify_of_expired_role(project, _get_assignee_ids(project, wait, now), now)
     if wait.holder == "supervisor":
         project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)
     message = build_message(
@@ -124,7 +124,7 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     disclose(project, "overdue", message, now, facts)
 
 
-def _ask_for_a_term(project: Project, representative_ids: set[int], now: datetime) -> None:
+def _notify_of_expired_role(project: Project, representative_ids: set[int], now: datetime) -> None:
     """Notify the representatives, officers and administrators if any of the contractor's representatives
     (`representative_ids`) no longer holds the contractor role.
     """
@@ -140,9 +140,9 @@ def _ask_for_a_term(project: Project, representative_ids: set[int], now: datetim
         )
 
 
-def _gain_holidays(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
+def _extend_for_new_holidays(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
     """Extend a contractor's response deadline for holidays added since it was set; return whether it moved."""
-    ruleset, is_termination = pack_of(project), task.what == "hear_firm"
+    ruleset, is_termination = get_ruleset(project), task.what == "hear_firm"
     new_deadline = places.due_after(
         task.since, ruleset.answer_days if is_termination else reply_days(ruleset.settle_days)
     )
@@ -159,15 +159,15 @@ def _gain_holidays(by: Actor, project: Project, task: Wait, now: datetime) -> bo
     message = build_message(
         LONGER_BY_HOLIDAYS, title=project.title, what=build_message(rules.WAITS[task.what]), at=new_deadline
     )
-    inbox.send_notification(_holders(project, task, now), message, url(project), now)
-    _wait_for_firm(by, project, new_deadline, now)
+    inbox.send_notification(_get_assignee_ids(project, task, now), message, url(project), now)
+    _extend_dependent_deadlines(by, project, new_deadline, now)
     return True
 
 
-def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) -> None:
+def _extend_dependent_deadlines(by: Actor, project: Project, until: datetime, now: datetime) -> None:
     """Extend the deadlines of tasks that follow a contractor's response, whose own deadline moved to `until`."""
-    ruleset = pack_of(project)
-    for task in queries.waits(project.id):
+    ruleset = get_ruleset(project)
+    for task in queries.list_open_tasks(project.id):
         if task.what not in AFTER_HEARING or task.due_at is None or task.overdue_at is not None:
             continue
         since = task.since if task.what == "settle" else until
@@ -179,37 +179,37 @@ def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) 
             )
 
 
-def move_limits(by: Actor, project: Project, now: datetime) -> None:
+def recompute_deadlines(by: Actor, project: Project, now: datetime) -> None:
     """Recompute the deadlines of a project's open tasks, except overdue ones, after a block such as an objection,
     freeze or payment hold begins or ends.
     """
-    for task in queries.waits(project.id):
+    for task in queries.list_open_tasks(project.id):
         if task.overdue_at is None:
-            _move_limit(by, project, task, now)
+            _recompute_deadline(by, project, task, now)
 
 
-def _move_limit(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
+def _recompute_deadline(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
     """Clear a project task's deadline while an objection, freeze or hold blocks it, or restart the deadline
     afterwards; return whether it was updated.
 
     A council task instead follows its motion to the sub-district.
     """
     if task.what in MOTIONS:
-        return _follow_motion(by, project, task, now)
+        return _reassign_escalated_task(by, project, task, now)
     if task.what not in HELD:
         return False
-    unblocked_times = _holds_ended(project, task)
-    if unblocked_times is None or _is_stopped(project, task):
+    unblocked_times = _list_hold_end_times(project, task)
+    if unblocked_times is None or _is_task_blocked(project, task):
         task.due_at = None
         return True
     if task.what == "terminate_officer":
-        unblocked_times += claims.times_to_ask(project, now)
+        unblocked_times += claims.list_claim_deadlines(project, now)
     if task.due_at is None:
         unblocked_times.append(now)
     if not unblocked_times:
         return False
-    new_deadline = places.due_after(max(unblocked_times), getattr(pack_of(project), HELD[task.what]))
-    new_deadline = max(new_deadline, _day_told(project, task) or new_deadline)
+    new_deadline = places.due_after(max(unblocked_times), getattr(get_ruleset(project), HELD[task.what]))
+    new_deadline = max(new_deadline, _find_announced_deadline(project, task) or new_deadline)
     if task.due_at is not None and new_deadline <= task.due_at:
         return False
     task.due_at = new_deadline
@@ -219,7 +219,7 @@ def _move_limit(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
     return True
 
 
-def _day_told(project: Project, task: Wait) -> datetime | None:
+def _find_announced_deadline(project: Project, task: ProjectTask) -> datetime | None:
     """Return the payment or repayment deadline originally announced for a task, or None; it is never shortened."""
     if task.what == "release_payment":
         return db.session.get_one(PaymentRequest, task.ref_id).due_at
@@ -229,7 +229,7 @@ def _day_told(project: Project, task: Wait) -> datetime | None:
     return termination.reclaim_due_at if termination else None
 
 
-def _follow_motion(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
+def _reassign_escalated_task(by: Actor, project: Project, task: ProjectTask, now: datetime) -> bool:
     """Reassign a council task to the officer if its motion passed to the sub-district; return whether the deadline
     moved.
     """
@@ -246,7 +246,7 @@ def _follow_motion(by: Actor, project: Project, task: Wait, now: datetime) -> bo
     return moved
 
 
-def _holds_ended(project: Project, task: Wait) -> list[datetime] | None:
+def _list_hold_end_times(project: Project, task: ProjectTask) -> list[datetime] | None:
     """Return when each objection or account dispute stopped blocking a task, or None while one still does."""
     objections = clock_queries.objections_to(project.id, BEHIND[task.what]) if task.what in BEHIND else []
     draft = settlement_queries.draft(project.id) if task.what == "settle" else None
@@ -260,13 +260,13 @@ def _holds_ended(project: Project, task: Wait) -> list[datetime] | None:
     return ends
 
 
-def _is_stopped(project: Project, task: Wait) -> bool:
+def _is_task_blocked(project: Project, task: ProjectTask) -> bool:
     """Return whether a task is blocked by a freeze, payment hold, open payment or proposed termination.
 
     A pending reversal of an advance also blocks recording its repayment.
     """
     assert project.cycle_id is not None
-    if freeze_queries.over(project.id, project.cycle_id):
+    if freeze_queries.list_in_force(project.id, project.cycle_id):
         return True
     if task.what == "release_payment":
         return bool(parties.holds(project))
@@ -279,13 +279,15 @@ def _is_stopped(project: Project, task: Wait) -> bool:
     if task.what == "terminate_officer":
         return bool(queries.open_payments(project.id))
     if task.what == "settle":  # Finance can itself finish a verified payment that is not on hold.
-        unchecked = any(open_task.what == "verify_payment" for open_task in queries.waits(project.id))
+        unchecked = any(
+            open_task.what == "verify_payment" for open_task in queries.list_open_tasks(project.id)
+        )
         return unchecked or bool(parties.holds(project) and queries.open_payments(project.id))
     termination = queries.termination(project.id) if task.what == "contract" else None
     return termination is not None and termination.closed_at is None
 
 
-def _leave_open(by: Actor, project: Project, task: Wait, now: datetime) -> None:
+def _handle_missed_claim_deadline(by: Actor, project: Project, task: ProjectTask, now: datetime) -> None:
     """Handle a contractor's missed deadline for requesting payment: remind it, publish that and leave the money
     claimable.
 
@@ -297,7 +299,7 @@ def _leave_open(by: Actor, project: Project, task: Wait, now: datetime) -> None:
         db.session.get_one(PaymentRequest, task.ref_id) if task.what == "request_again" else None
     )
     contract = db.session.get_one(Contract, reversed_payment.contract_id if reversed_payment else task.ref_id)
-    unclaimed = _left_to_ask(project, contract, reversed_payment, now)
+    unclaimed = _get_claimable_amount(project, contract, reversed_payment, now)
     if not unclaimed:
         waiting.complete_task(project, task.what, now, task.ref_id)
         return
@@ -319,30 +321,32 @@ def _leave_open(by: Actor, project: Project, task: Wait, now: datetime) -> None:
     )
 
 
-def _left_to_ask(
+def _get_claimable_amount(
     project: Project, contract: Contract, reversed_payment: PaymentRequest | None, now: datetime
 ) -> Money:
     """Return what a contractor can still request: the reversed payment `reversed_payment`, or else its unrequested claim."""
     if reversed_payment and (
-        reversed_payment.kind in KEPT or not payment_conditions.is_alone(project, contract)
+        reversed_payment.kind in KEPT or not payment_conditions.is_contract_over(project, contract)
     ):
         return reversed_payment.amount
-    unclaimed = payment_conditions.unasked(project, contract, now)
+    unclaimed = payment_conditions.unrequested_amount(project, contract, now)
     return min(reversed_payment.amount, unclaimed) if reversed_payment else unclaimed
 
 
-def _holders(project: Project, task: Wait, now: datetime) -> set[int]:
+def _get_assignee_ids(project: Project, task: ProjectTask, now: datetime) -> set[int]:
     """Return the ids of the people responsible for a project task."""
     holder = task.holder
     if task.what == "reclaim" and task.ref_id:  # A replaced contractor's advance.
-        return {award_queries.firm_person(db.session.get_one(Contract, task.ref_id).contractor_id)}
+        return {award_queries.get_representative_id(db.session.get_one(Contract, task.ref_id).contractor_id)}
     if task.what == "mend":
-        return {award_queries.firm_person(db.session.get_one(Mending, task.ref_id).contractor_id)}
+        return {
+            award_queries.get_representative_id(db.session.get_one(RepairOrder, task.ref_id).contractor_id)
+        }
     if holder == "supervisor":
         return parties.supervisors(project)
     if holder == "contractor":
         contract = queries.contract(project.id)
-        return {award_queries.firm_person(contract.contractor_id)} if contract else set()
+        return {award_queries.get_representative_id(contract.contractor_id)} if contract else set()
     return {
         role_holder.person_id
         for role_holder in people.holders(project.path, now, OFFICES.get(holder, (holder,)))

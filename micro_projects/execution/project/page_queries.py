@@ -31,7 +31,7 @@ from micro_projects.execution.payments.models import PaymentRequest, Reversal
 from micro_projects.execution.procurement.models import Award, Procurement
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.evaluation_models import Evaluation
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.queries import OPEN_PAYMENTS
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination
@@ -124,7 +124,7 @@ class ProjectPage:
         return self.had - self.saved_elsewhere - self.balances["committed"] - self.contracted_now
 
 
-def _newest(model: Any, key: str = "id", having: str = "") -> Any:
+def _select_latest_key(model: Any, key: str = "id", having: str = "") -> Any:
     """Return a subquery for the highest `key` among the project's `model` rows, optionally with `having` set."""
     other = aliased(model)
     return (
@@ -135,7 +135,7 @@ def _newest(model: Any, key: str = "id", having: str = "") -> Any:
     )
 
 
-def _balance(kind: str) -> Any:
+def _select_balance(kind: str) -> Any:
     """Return a subquery for the balance of the project's ledger account of this kind."""
     return (
         select(LedgerAccount.balance)
@@ -145,7 +145,7 @@ def _balance(kind: str) -> Any:
     )
 
 
-def _owed() -> Any:
+def _select_advances_owed() -> Any:
     """Return a subquery for the unearned advances, in fen, that replaced contractors still owe the project."""
     return (
         select(func.sum(unearned_fen()))
@@ -157,7 +157,7 @@ def _owed() -> Any:
     )
 
 
-def _supplements() -> Any:
+def _select_supplements() -> Any:
     """Return a subquery for the total supplementary funding posted to the project."""
     return (
         select(func.sum(Posting.amount))
@@ -176,19 +176,22 @@ def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> 
     `reader_id` is the viewer to check for a conflict of interest. `brief` defers the invitation and award texts,
     which need lookups in the log.
     """
-    statement = _whole(code, reader_id, for_reader=bool(reader_id), brief=brief)
+    statement = _select_project_page(code, reader_id, for_reader=bool(reader_id), brief=brief)
     row: Any = require_found(db.session.execute(*statement).first(), NO_PROJECT)
-    balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
+    balances = {kind: _to_money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
     records: dict[str, Any] = dict(zip([field.name for field in fields(ProjectPage)], row[:14], strict=False))
     sums: dict[str, Any] = {
-        name: _money(getattr(row, name)) for name in ("contributed", "owed", "supplements", "saved_elsewhere")
+        name: _to_money(getattr(row, name))
+        for name in ("contributed", "owed", "supplements", "saved_elsewhere")
     }
     records |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
     return ProjectPage(**records, **sums, balances=balances, frozen=bool(row.frozen))
 
 
 @built_once
-def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Select[*tuple[Any, ...]]:
+def _select_project_page(
+    code: str, reader_id: int, *, for_reader: bool, brief: bool
+) -> Select[*tuple[Any, ...]]:
     """Build the single query that loads a project with its latest records and balances for its page."""
     before_photo, after_photo, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
     return (
@@ -207,14 +210,14 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
             Procurement,
             Award,
             Pause,
-            *(_balance(kind) for kind in KINDS),
+            *(_select_balance(kind) for kind in KINDS),
             contributed(Project.id).label("contributed"),
-            _owed().label("owed"),
+            _select_advances_owed().label("owed"),
             select(Project.approved - ImportedProject.contracted)
             .where(ImportedProject.project_id == Project.id)
             .correlate(Project)
             .label("saved_elsewhere"),
-            _supplements().label("supplements"),
+            _select_supplements().label("supplements"),
             frozen(Project.id, SubjectRow.cycle_id).label("frozen"),
             result,
             (has_interest(reader_id) if for_reader else false()).label("stands_aside"),
@@ -223,24 +226,24 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .outerjoin(Contract, Contract.id == _newest(Contract))
+        .outerjoin(Contract, Contract.id == _select_latest_key(Contract))
         .outerjoin(Award, (Award.project_id == Project.id) & Award.cancelled_at.is_(None))
         .outerjoin(Contractor, Contractor.id == func.coalesce(Award.contractor_id, Contract.contractor_id))
-        .outerjoin(Acceptance, Acceptance.id == _newest(Acceptance))
+        .outerjoin(Acceptance, Acceptance.id == _select_latest_key(Acceptance))
         .outerjoin(before_photo, before_photo.id == Acceptance.before_file_id)
         .outerjoin(after_photo, after_photo.id == Acceptance.after_file_id)
         .outerjoin(Settlement, Settlement.project_id == Project.id)
-        .outerjoin(Evaluation, Evaluation.id == _newest(Evaluation))
-        .outerjoin(result, result.id == _newest(Evaluation, having="closed_at"))
-        .outerjoin(Termination, Termination.id == _newest(Termination))
-        .outerjoin(Procurement, Procurement.id == _newest(Procurement))
+        .outerjoin(Evaluation, Evaluation.id == _select_latest_key(Evaluation))
+        .outerjoin(result, result.id == _select_latest_key(Evaluation, having="closed_at"))
+        .outerjoin(Termination, Termination.id == _select_latest_key(Termination))
+        .outerjoin(Procurement, Procurement.id == _select_latest_key(Procurement))
         .outerjoin(Pause, (Pause.project_id == Project.id) & Pause.resumed_at.is_(None))
         .where(SubjectRow.kind == "project", SubjectRow.code == code)
         .options(*([defer(Procurement.text_told), defer(Award.reason_told)] if brief else []))
     )
 
 
-def _money(value: Any) -> Money:
+def _to_money(value: Any) -> Money:
     """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if value is None:
         return ZERO
@@ -258,11 +261,11 @@ def milestones(contract_id: int | None) -> Sequence[MilestoneLine]:
     """Return a contract's milestones in order, each with its latest photo; empty if `contract_id` is None."""
     if contract_id is None:
         return []
-    return [MilestoneLine(*row) for row in db.session.execute(*_milestones(contract_id))]
+    return [MilestoneLine(*row) for row in db.session.execute(*_select_milestones(contract_id))]
 
 
 @built_once
-def _milestones(contract_id: int) -> Executable:
+def _select_milestones(contract_id: int) -> Executable:
     """Build the query for a contract's milestones, each with its latest submitted photo."""
     picture = aliased(File)
     newest = (
@@ -296,7 +299,7 @@ class PaymentLine(NamedTuple):
     """Finance's release deadline, loaded only by `payment`; None while the task is blocked."""
 
 
-def _payments(project_id: int) -> Any:
+def _select_payments(project_id: int) -> Any:
     """Build the query for a project's payment requests, with milestone titles and who verified and released each."""
     verifier, releaser = get_alias(Person, "verified"), get_alias(Person, "released")
     return (
@@ -312,17 +315,17 @@ def _payments(project_id: int) -> Any:
 
 def payments(project_id: int, after: int, limit: int) -> Sequence[PaymentLine]:
     """Return a page of a project's payment requests with numbers above `after`."""
-    query = _payments(project_id).where(PaymentRequest.number > after).limit(limit)
+    query = _select_payments(project_id).where(PaymentRequest.number > after).limit(limit)
     return [PaymentLine(*row) for row in db.session.execute(query)]
 
 
 def open_payments(project_id: int) -> Sequence[PaymentRequest]:
     """Return a project's payment requests that await verification, release or a reversal decision."""
-    return db.session.scalars(*_open_payments(project_id)).all()
+    return db.session.scalars(*_select_open_payments(project_id)).all()
 
 
 @built_once
-def _open_payments(project_id: int) -> Select[PaymentRequest]:
+def _select_open_payments(project_id: int) -> Select[PaymentRequest]:
     """Build the query for a project's payment requests that are in progress or have a pending reversal."""
     reversing = exists().where(Reversal.request_id == PaymentRequest.id, Reversal.decided_at.is_(None))
     query = select(PaymentRequest).where(
@@ -341,13 +344,17 @@ def payment(project_id: int, number: int) -> PaymentLine:
 @built_once
 def _select_payment(project_id: int, number: int) -> Any:
     """Build the query for one payment request's display row, with its release deadline."""
-    until = select(Wait.due_at).where(
-        Wait.project_id == project_id,
-        Wait.what == "release_payment",
-        Wait.ref_id == PaymentRequest.id,
-        Wait.met_at.is_(None),
+    until = select(ProjectTask.due_at).where(
+        ProjectTask.project_id == project_id,
+        ProjectTask.what == "release_payment",
+        ProjectTask.ref_id == PaymentRequest.id,
+        ProjectTask.met_at.is_(None),
     )
-    return _payments(project_id).add_columns(until.scalar_subquery()).where(PaymentRequest.number == number)
+    return (
+        _select_payments(project_id)
+        .add_columns(until.scalar_subquery())
+        .where(PaymentRequest.number == number)
+    )
 
 
 class ListLine(NamedTuple):
@@ -374,7 +381,7 @@ def listed(cycle_id: int, now: datetime, after: int, limit: int) -> Sequence[Lis
     )
     overdue_count = (
         select(func.count())
-        .where(Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.due_at <= now)
+        .where(ProjectTask.project_id == Project.id, ProjectTask.met_at.is_(None), ProjectTask.due_at <= now)
         .correlate(Project)
         .scalar_subquery()
     )

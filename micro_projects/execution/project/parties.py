@@ -63,7 +63,7 @@ def find_paper_provider(by: Actor, project: Project) -> Contractor | None:
     return contractor if contractor and is_clerk(by, project, contractor) else None
 
 
-def firm_of(by: Actor, project: Project | None = None) -> Contractor:
+def get_represented_contractor(by: Actor, project: Project | None = None) -> Contractor:
     """Return the contractor that `by` represents. Raises `Refused` if they have not registered one.
 
     In a `project`, staff stand for a provider that works on paper, or for themselves in a small purchase.
@@ -77,14 +77,14 @@ def firm_of(by: Actor, project: Project | None = None) -> Contractor:
 
 def require_contractor(by: Actor, project: Project) -> Contract:
     """Return the project's current contract; raise `Refused` unless `by` represents its contractor."""
-    contractor = firm_of(by, project)
+    contractor = get_represented_contractor(by, project)
     contract = queries.contract(project.id)
     require(contract is not None and contract.contractor_id == contractor.id, refusals.NOT_YOUR_CONTRACT)
     assert contract is not None
     return contract
 
 
-def require_going_on(project: Project) -> None:
+def require_no_open_termination(project: Project) -> None:
     """Raise `Refused` while a proposal to terminate the project or its contract is open."""
     termination = queries.termination(project.id)
     require(termination is None or termination.closed_at is not None, refusals.TERMINATION_OPEN)
@@ -95,10 +95,12 @@ def is_being_replaced(ending: Termination | None) -> bool:
     return ending is not None and ending.closed_at is None and ending.contract_id is not None
 
 
-def with_firm(project: Project, person_id: int) -> set[int | None]:
+def with_representative(project: Project, person_id: int) -> set[int | None]:
     """Return a set of `person_id` and the current contractor's representative, if any, to notify."""
     contract = queries.contract(project.id)
-    return {person_id, award_queries.firm_person(contract.contractor_id)} if contract else {person_id}
+    return (
+        {person_id, award_queries.get_representative_id(contract.contractor_id)} if contract else {person_id}
+    )
 
 
 def payee(request: PaymentRequest) -> int:
@@ -127,7 +129,7 @@ def open_findings(project: Project) -> list[int]:
     ]
 
 
-def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
+def pseudonymize_actors(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
     """Return `who` (step name -> person id) with each id replaced by a pseudonym that is stable within the project,
     for the public log (invariant 9).
 

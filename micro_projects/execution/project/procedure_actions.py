@@ -24,10 +24,10 @@ def apply_limit(by: Actor, project_id: int, now: datetime) -> None:
         return
     balances = funds.balances(project.id)
     cost = Money.sum(balances.get(kind, ZERO) for kind in _COST_ACCOUNTS)
-    if cost.fen > cycles.pack_for(project).simplified_limit:
+    if cost.fen > cycles.ruleset_for(project).simplified_limit:
         project.simplified = False
         if waiting.is_open(project, "purchase"):  # too large now to be bought against receipts
             waiting.complete_task(project, "purchase", now)
-            due = places.due_after(now, cycles.pack_for(project).procure_days)
+            due = places.due_after(now, cycles.ruleset_for(project).procure_days)
             waiting.open_task(project, "procure", "officer", now, due=due)
         announce_change(by, project, project.author_id, cost, now)

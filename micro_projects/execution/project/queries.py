@@ -20,12 +20,12 @@ from micro_projects.execution.procurement.models import Procurement
 from micro_projects.execution.project.award_queries import award as award
 from micro_projects.execution.project.award_queries import contractor as contractor
 from micro_projects.execution.project.award_queries import contractor_of as contractor_of
-from micro_projects.execution.project.award_queries import firm_person as firm_person
+from micro_projects.execution.project.award_queries import get_representative_id as get_representative_id
 from micro_projects.execution.project.award_queries import own_quotation as own_quotation
 from micro_projects.execution.project.award_queries import procurement as procurement
 from micro_projects.execution.project.award_queries import quotations as quotations
 from micro_projects.execution.project.award_queries import was_awarded as was_awarded
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.refusals import NO_PROJECT, NO_SUCH_PART
 from micro_projects.execution.settlement.models import Settlement, Termination
 from micro_projects.extensions import db
@@ -40,12 +40,12 @@ OPEN_VARIATIONS = ("proposed", "moved", "noticed")
 
 def project(code: str) -> Project:
     """Return the project with this code. Raises `Refused` (404) if there is none."""
-    row: Project | None = db.session.scalars(*_project(code)).first()
+    row: Project | None = db.session.scalars(*_select_project(code)).first()
     return require_found(row, NO_PROJECT)
 
 
 @built_once
-def _project(code: str) -> Select[Project]:
+def _select_project(code: str) -> Select[Project]:
     """Build the query for the project with this code."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.kind == "project", SubjectRow.code == code)
@@ -61,22 +61,22 @@ def by_id(project_id: int) -> Project:
 
 def contract(project_id: int) -> Contract | None:
     """Return the project's current contract, or None."""
-    return db.session.scalars(*_contract(project_id)).first()
+    return db.session.scalars(*_select_contract(project_id)).first()
 
 
 @built_once
-def _contract(project_id: int) -> Select[Contract]:
+def _select_contract(project_id: int) -> Select[Contract]:
     """Build the query for a project's contract in force."""
     return select(Contract).where(Contract.project_id == project_id, Contract.ended_at.is_(None))
 
 
 def contracts(project_id: int) -> Sequence[Contract]:
     """Return all of a project's contracts, oldest first."""
-    return db.session.scalars(*_contracts(project_id)).all()
+    return db.session.scalars(*_select_contracts(project_id)).all()
 
 
 @built_once
-def _contracts(project_id: int) -> Select[Contract]:
+def _select_contracts(project_id: int) -> Select[Contract]:
     """Build the query for all of a project's contracts, oldest first."""
     return select(Contract).where(Contract.project_id == project_id).order_by(Contract.id)
 
@@ -171,22 +171,22 @@ def _select_variations(project_id: int) -> Select[Variation]:
 
 def open_variation(project_id: int) -> Variation | None:
     """Return the project's undecided variation, or None."""
-    return db.session.scalars(*_open_variation(project_id)).first()
+    return db.session.scalars(*_select_open_variation(project_id)).first()
 
 
 @built_once
-def _open_variation(project_id: int) -> Select[Variation]:
+def _select_open_variation(project_id: int) -> Select[Variation]:
     """Build the query for a project's pending variation."""
     return select(Variation).where(Variation.project_id == project_id, Variation.state.in_(OPEN_VARIATIONS))
 
 
-def effective(contract_id: int) -> Sequence[Variation]:
+def effective_variations(contract_id: int) -> Sequence[Variation]:
     """Return a contract's variations that have taken effect, in order."""
-    return db.session.scalars(*_select_effective(contract_id)).all()
+    return db.session.scalars(*_select_effective_variations(contract_id)).all()
 
 
 @built_once
-def _select_effective(contract_id: int) -> Select[Variation]:
+def _select_effective_variations(contract_id: int) -> Select[Variation]:
     """Build the query for a contract's variations that have taken effect, in order."""
     query = select(Variation).where(Variation.contract_id == contract_id, Variation.state == "effective")
     return query.order_by(Variation.number)
@@ -213,7 +213,7 @@ def requested(contract_id: int, kind: str, milestone_id: int | None = None) -> M
 
     Returned and reversed requests do not count, unless they were reversed as not owed.
     """
-    return _money(
+    return _to_money(
         db.session.scalar(*_select_requested(contract_id, kind, milestone_id, whole=milestone_id is None))
     )
 
@@ -235,11 +235,11 @@ def _select_requested(contract_id: int, kind: str, milestone_id: int | None, *, 
 
 def paid(contract_id: int, kind: str) -> Money:
     """Return the total of a contract's released payments of this kind, before retention is deducted."""
-    return _money(db.session.scalar(*_paid(contract_id, kind)))
+    return _to_money(db.session.scalar(*_select_paid_total(contract_id, kind)))
 
 
 @built_once
-def _paid(contract_id: int, kind: str) -> Select[Money]:
+def _select_paid_total(contract_id: int, kind: str) -> Select[Money]:
     """Build the query for the total released under a contract for one payment kind."""
     return select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id,
@@ -248,15 +248,15 @@ def _paid(contract_id: int, kind: str) -> Select[Money]:
     )
 
 
-def done_with(contract_id: int, kind: str) -> Money:
+def sum_closed_payments(contract_id: int, kind: str) -> Money:
     """Return the amount of one payment kind (such as `advance`) that can no longer be claimed under a contract:
     released, or reversed as not owed.
     """
-    return _money(db.session.scalar(*_done_with(contract_id, kind)))
+    return _to_money(db.session.scalar(*_select_closed_total(contract_id, kind)))
 
 
 @built_once
-def _done_with(contract_id: int, kind: str) -> Select[Money]:
+def _select_closed_total(contract_id: int, kind: str) -> Select[Money]:
     """Build the query for the total of a contract's payments of one kind that were released or are no longer owed."""
     of_kind = (PaymentRequest.contract_id == contract_id, PaymentRequest.kind == kind)
     return select(func.sum(PaymentRequest.amount)).where(
@@ -300,10 +300,10 @@ def verified_worth(contract_id: int) -> Money:
             Milestone.state == "verified",
         )
     )
-    return _money(db.session.scalar(base)) + _money(db.session.scalar(varied))
+    return _to_money(db.session.scalar(base)) + _to_money(db.session.scalar(varied))
 
 
-def _money(value: object) -> Money:
+def _to_money(value: object) -> Money:
     """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if value is None:
         return Money(0)
@@ -315,11 +315,11 @@ def _money(value: object) -> Money:
 
 def acceptance(project_id: int) -> Acceptance | None:
     """Return the project's latest acceptance, or None."""
-    return db.session.scalars(*_acceptance(project_id)).first()
+    return db.session.scalars(*_select_acceptance(project_id)).first()
 
 
 @built_once
-def _acceptance(project_id: int) -> Select[Acceptance]:
+def _select_acceptance(project_id: int) -> Select[Acceptance]:
     """Build the query for a project's latest acceptance round."""
     query = select(Acceptance).where(Acceptance.project_id == project_id)
     return query.order_by(Acceptance.number.desc()).limit(1)
@@ -334,13 +334,13 @@ def stood_accepted(project_id: int, at: datetime) -> bool:
     return confirmed is not None and confirmed < at
 
 
-def first_asked(project_id: int) -> datetime:
+def get_first_acceptance_request_time(project_id: int) -> datetime:
     """Return when acceptance was first requested for the project."""
-    return db.session.scalars(*_select_first_asked(project_id)).one()
+    return db.session.scalars(*_select_first_acceptance_request_time(project_id)).one()
 
 
 @built_once
-def _select_first_asked(project_id: int) -> Select[datetime]:
+def _select_first_acceptance_request_time(project_id: int) -> Select[datetime]:
     """Build the query for the time at which a project's acceptance was first requested."""
     return select(func.min(Acceptance.requested_at)).where(Acceptance.project_id == project_id)
 
@@ -369,11 +369,11 @@ def settlement(project_id: int) -> Settlement | None:
 
 def termination(project_id: int) -> Termination | None:
     """Return the latest proposal to terminate the project or its contract, or None."""
-    return db.session.scalars(*_termination(project_id)).first()
+    return db.session.scalars(*_select_termination(project_id)).first()
 
 
 @built_once
-def _termination(project_id: int) -> Select[Termination]:
+def _select_termination(project_id: int) -> Select[Termination]:
     """Build the query for a project's latest termination or contractor replacement."""
     query = select(Termination).where(Termination.project_id == project_id)
     return query.order_by(Termination.id.desc()).limit(1)
@@ -391,22 +391,24 @@ def newest_contract(project_id: int) -> Contract | None:
     return db.session.scalar(query.order_by(Contract.id.desc()).limit(1))
 
 
-def waits(project_id: int) -> Sequence[Wait]:
+def list_open_tasks(project_id: int) -> Sequence[ProjectTask]:
     """Return a project's open tasks, earliest deadline first."""
-    return db.session.scalars(*_waits(project_id)).all()
+    return db.session.scalars(*_select_open_tasks(project_id)).all()
 
 
 @built_once
-def _waits(project_id: int) -> Select[Wait]:
+def _select_open_tasks(project_id: int) -> Select[ProjectTask]:
     """Build the query for a project's open tasks, earliest deadline first."""
-    query = select(Wait).where(Wait.project_id == project_id, Wait.met_at.is_(None))
-    return query.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id)
+    query = select(ProjectTask).where(ProjectTask.project_id == project_id, ProjectTask.met_at.is_(None))
+    return query.order_by(ProjectTask.due_at.is_(None), ProjectTask.due_at, ProjectTask.id)
 
 
-def late(project_id: int, now: datetime) -> Sequence[Wait]:
+def list_overdue_tasks(project_id: int, now: datetime) -> Sequence[ProjectTask]:
     """Return a project's overdue tasks, earliest deadline first."""
-    query = select(Wait).where(Wait.project_id == project_id, Wait.met_at.is_(None), Wait.due_at <= now)
-    return db.session.scalars(query.order_by(Wait.due_at, Wait.id)).all()
+    query = select(ProjectTask).where(
+        ProjectTask.project_id == project_id, ProjectTask.met_at.is_(None), ProjectTask.due_at <= now
+    )
+    return db.session.scalars(query.order_by(ProjectTask.due_at, ProjectTask.id)).all()
 
 
 def reported_in(contract_id: int, start: datetime, end: datetime) -> bool:

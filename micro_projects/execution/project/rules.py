@@ -26,7 +26,7 @@ def method(approved: Money, quotations_from: int) -> str:
     return "single" if approved.fen < quotations_from else "several"
 
 
-def enough(have: int, need: int, attempt: int) -> bool:
+def has_enough_quotations(have: int, need: int, attempt: int) -> bool:
     """Return whether there are enough quotations to award: `need`, or at least one on the second attempt (X3)."""
     return have >= need or (attempt >= 2 and have >= 1)
 
@@ -48,7 +48,9 @@ def progress(milestones: Sequence[tuple[int, str]]) -> int:
     return sum(weight for weight, state in milestones if state == "verified")
 
 
-def passes_council(amounts: Sequence[Money], delta: Money, contract: Money, share: int, scope: bool) -> bool:
+def needs_council_approval(
+    amounts: Sequence[Money], delta: Money, contract: Money, share: int, scope: bool
+) -> bool:
     """Return whether a variation needs the council's approval (X6).
 
     It does if the scope changes, or if the absolute values of the earlier `amounts` and `delta` total more than

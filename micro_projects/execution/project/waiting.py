@@ -1,4 +1,4 @@
-"""Project tasks (`Wait` rows): opening and completing them, recusal from them and moving their deadlines."""
+"""Project tasks (`ProjectTask` rows): opening and completing them, recusal from them and moving their deadlines."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.queries import reversal
 from micro_projects.execution.procurement.tie_queries import barred_from, whole_finance_tied
 from micro_projects.execution.project import asked_queries, queries, rules
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.notifications import ALL_APART, url
 from micro_projects.execution.project.rules import ASKS as ASKS
 from micro_projects.extensions import db
@@ -89,7 +89,7 @@ def open_task(
     if due is None and what in LIMITS and project.cycle_id is not None:
         due = places.due_after(now, getattr(cycles.by_id(project.cycle_id).pack, LIMITS[what]))
     db.session.add(
-        Wait(
+        ProjectTask(
             project_id=project.id,
             what=what,
             ref_id=ref_id,
@@ -102,10 +102,10 @@ def open_task(
         )
     )
     db.session.flush()
-    ask_for_another(project, what, holder, now, ref_id)
+    request_substitute(project, what, holder, now, ref_id)
 
 
-def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref_id: int) -> None:
+def request_substitute(project: Project, what: str, holder: str, now: datetime, ref_id: int) -> None:
     """Ask administrators for another appointee if every holder of the task's role is recused.
 
     The role's holders and the officers are notified too, since the task is on no one's task list.
@@ -113,17 +113,17 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     if what == "reclaim":  # The contractor repays, but the task stays open until finance records it.
         contract = db.session.get(Contract, ref_id) if ref_id else queries.newest_contract(project.id)
         if contract and whole_finance_tied(project.path, contract.contractor_id, now):
-            _tell_all_apart(project, "finance", now)
+            _notify_all_recused(project, "finance", now)
     if what not in OF_OFFICES:
         return
     roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
     holder_ids = {role_holder.person_id for role_holder in people.holders(project.path, now, roles)}
-    eligible_ids = holder_ids - apart_from(project, what, ref_id, now)
+    eligible_ids = holder_ids - get_recused_ids(project, what, ref_id, now)
     if holder_ids and all(what in OF_PAYMENTS and administers(person_id, now) for person_id in eligible_ids):
-        _tell_all_apart(project, holder, now)
+        _notify_all_recused(project, holder, now)
 
 
-def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
+def _notify_all_recused(project: Project, holder: str, now: datetime) -> None:
     """Notify the role's holders, officers and administrators that everyone in the role is recused from a task."""
     recipients = people.holders(project.path, now, (holder, "officer", "admin"))
     message = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
@@ -132,9 +132,9 @@ def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
     )
 
 
-def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
+def get_recused_ids(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
     """Return the ids of people recused from a task by an earlier step or a conflict of interest."""
-    recused = hands_before(project, what, ref_id) | asked_queries.list_recused_people(project.id)
+    recused = get_earlier_actor_ids(project, what, ref_id) | asked_queries.list_recused_people(project.id)
     if what in OF_PAYMENTS:
         recused |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
     return recused
@@ -146,7 +146,7 @@ def administers(person_id: int, now: datetime) -> bool:
     return actor is not None and "admin" in actor.roles
 
 
-def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
+def get_earlier_actor_ids(project: Project, what: str, ref_id: int) -> set[int | None]:
     """Return the ids of the people who took the steps that this task checks, and so may not do it."""
     if what in PAYING:
         request = db.session.get_one(PaymentRequest, ref_id)
@@ -168,16 +168,21 @@ def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
 
 def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
     """Return whether the project has an open task `what` for the record `ref_id`."""
-    query = select(Wait.id).where(
-        Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at.is_(None)
+    query = select(ProjectTask.id).where(
+        ProjectTask.project_id == project.id,
+        ProjectTask.what == what,
+        ProjectTask.ref_id == ref_id,
+        ProjectTask.met_at.is_(None),
     )
     return db.session.scalar(query) is not None
 
 
-def until(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
+def get_deadlines(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
     """Return the deadline of the open task `what` in each given project, keyed by project id."""
-    query = select(Wait.project_id, Wait.due_at).where(
-        Wait.project_id.in_([project.id for project in projects]), Wait.what == what, Wait.met_at.is_(None)
+    query = select(ProjectTask.project_id, ProjectTask.due_at).where(
+        ProjectTask.project_id.in_([project.id for project in projects]),
+        ProjectTask.what == what,
+        ProjectTask.met_at.is_(None),
     )
     return {row[0]: row[1] for row in db.session.execute(query)} if projects else {}
 
@@ -185,15 +190,15 @@ def until(projects: Collection[Project], what: str) -> dict[int, datetime | None
 def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -> None:
     """Mark the project's open task `what` for `ref_id` as done; do nothing if there is none."""
     session = db.session()
-    for key in session.scalars(*_update_met(project.id, what, ref_id, now)).all():
-        if (loaded := session.identity_map.get(session.identity_key(Wait, key))) is not None:
+    for key in session.scalars(*_build_completion_update(project.id, what, ref_id, now)).all():
+        if (loaded := session.identity_map.get(session.identity_key(ProjectTask, key))) is not None:
             attributes.set_committed_value(loaded, "met_at", now)
 
 
 @built_once
-def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
+def _build_completion_update(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
     """Build the statement that completes a project's matching open tasks and returns their ids."""
-    table = cast(Table, Wait.__table__)
+    table = cast(Table, ProjectTask.__table__)
     conditions = (
         table.c.project_id == project,
         table.c.what == step,
@@ -203,35 +208,43 @@ def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUp
     return update(table).where(*conditions).values(met_at=now).returning(table.c.id)
 
 
-def take_up(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:
+def reopen_task(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:
     """Reopen the task that was completed at `met_at`, with its original deadline."""
     conditions = (
-        Wait.project_id == project.id,
-        Wait.what == what,
-        Wait.ref_id == ref_id,
-        Wait.met_at == met_at,
+        ProjectTask.project_id == project.id,
+        ProjectTask.what == what,
+        ProjectTask.ref_id == ref_id,
+        ProjectTask.met_at == met_at,
     )
-    db.session.execute(update(Wait).where(*conditions).values(met_at=None))
+    db.session.execute(update(ProjectTask).where(*conditions).values(met_at=None))
 
 
-def meet_all(project: Project, now: datetime) -> None:
+def complete_all_tasks(project: Project, now: datetime) -> None:
     """Close all of a project's open tasks except contractor claims, repayments, repairs and replies to residents."""
     exempt_tasks = (*OF_FIRMS, "mend", "answer_impression")
-    conditions = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(exempt_tasks))
-    db.session.execute(update(Wait).where(*conditions).values(met_at=now))
+    conditions = (
+        ProjectTask.project_id == project.id,
+        ProjectTask.met_at.is_(None),
+        ProjectTask.what.not_in(exempt_tasks),
+    )
+    db.session.execute(update(ProjectTask).where(*conditions).values(met_at=now))
 
 
 def hand_to(project: Project, what: str, holder: str) -> None:
     """Reassign the project's open task `what` to another role, with the same deadline."""
-    conditions = (Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None))
-    db.session.execute(update(Wait).where(*conditions).values(holder=holder))
+    conditions = (
+        ProjectTask.project_id == project.id,
+        ProjectTask.what == what,
+        ProjectTask.met_at.is_(None),
+    )
+    db.session.execute(update(ProjectTask).where(*conditions).values(holder=holder))
 
 
 def pause(project: Project) -> None:
     """Clear the deadlines of the contractor's delivery tasks while the work is paused."""
     db.session.execute(
-        update(Wait)
-        .where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
+        update(ProjectTask)
+        .where(ProjectTask.project_id == project.id, ProjectTask.met_at.is_(None), ProjectTask.what.in_(WORK))
         .values(due_at=None)
     )
 
@@ -261,7 +274,9 @@ def postpone(project: Project, days: int, now: datetime, milestone_id: int | Non
         for milestone_row in moved
     }
     deadlines[0] = get_report_deadline(project, contract.ends_on, "request_acceptance")
-    query = select(Wait).where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
+    query = select(ProjectTask).where(
+        ProjectTask.project_id == project.id, ProjectTask.met_at.is_(None), ProjectTask.what.in_(WORK)
+    )
     for task in db.session.scalars(query):
         if task.ref_id in deadlines and project.state != "suspended":
             task.due_at = max(deadlines[task.ref_id], now)

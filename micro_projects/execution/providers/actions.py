@@ -17,7 +17,7 @@ from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.execution.firms import actions as firms
 from micro_projects.execution.firms import queries as firm_queries
 from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.firms.rules import LOCAL_PREFIX, Said, is_credit_code
+from micro_projects.execution.firms.rules import LOCAL_PREFIX, Registration, is_credit_code
 from micro_projects.execution.firms.speaker_actions import WORKS_ELSEWHERE
 from micro_projects.execution.procurement import actions as procurement
 from micro_projects.execution.procurement.tie_queries import require_untied
@@ -43,7 +43,13 @@ ON_PAPER = {
 
 
 def invite_provider(
-    by: Actor, details: Said, contact: str, now: datetime, *, social: bool = False, on_paper: bool = False
+    by: Actor,
+    details: Registration,
+    contact: str,
+    now: datetime,
+    *,
+    social: bool = False,
+    on_paper: bool = False,
 ) -> Contractor:
     """Register a provider in the officer's area, represented by a new person named `contact`.
 
@@ -85,7 +91,7 @@ def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:
     # Whoever holds the code can act as the provider, so the limits on changing its representative apply.
     require_found(firm_queries.office_for(by, firm), WORKS_ELSEWHERE)
     require_untied(by.id, firm.id, now)
-    codes = activation.draw([firm.person_id])
+    codes = activation.generate_codes([firm.person_id])
     activation.put_in_force(by, area.id, codes, now)
     return codes[firm.person_id]
 

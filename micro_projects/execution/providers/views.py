@@ -14,7 +14,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.people.activation.rules import LIFE
 from micro_projects.execution.bank.accounts import actions as bank_accounts
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.forms import Account
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.project import award_queries, parties
@@ -120,11 +120,11 @@ def enter_quotation(code: str) -> Any:
 def enter_payee_account(code: str) -> Any:
     """Show and handle the bank account form for a reimbursement or a provider that works on paper."""
     project = projects.project(code)
-    form = Account(holder=parties.firm_of(get_actor(), project).name)
+    form = Account(holder=parties.get_represented_contractor(get_actor(), project).name)
 
     def save_account(at: datetime) -> None:
         """Store the account for finance to verify."""
-        details = Details(form.number.data, form.bank.data, form.bank_code.data or "")
+        details = AccountDetails(form.number.data, form.bank.data, form.bank_code.data or "")
         bank_accounts.enter_project_account(get_actor(), project, form.holder.data, details, at)
 
     return handle_project_form(

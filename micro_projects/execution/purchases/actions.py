@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from micro_projects.community.files.exif import Told
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.exif import ExifData
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters import actions as inbox
@@ -24,11 +24,11 @@ from micro_projects.execution.acceptance.actions import HandOver
 from micro_projects.execution.acceptance.rules import RECEIPTS
 from micro_projects.execution.contracts import actions as contracts
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.contracts.template import Part
+from micro_projects.execution.contracts.template import PlannedMilestone
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.firms.rules import STAFF_PREFIX
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.kinds.rules import Feedback, Line, may_purchase
+from micro_projects.execution.kinds.rules import DeliveredItem, Feedback, may_purchase
 from micro_projects.execution.milestones import actions as milestones
 from micro_projects.execution.milestones import evidence_actions
 from micro_projects.execution.milestones.models import Milestone
@@ -38,8 +38,8 @@ from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.procurement.actions import require_not_suspended
 from micro_projects.execution.project import award_queries, parties, refusals, waiting
 from micro_projects.execution.project import queries as projects
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.disclosing import disclose, on
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.disclosing import disclose, to_date_argument
 from micro_projects.execution.project.machine import MACHINE, PAYMENT
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import url
@@ -67,8 +67,8 @@ class Purchase:
 
     method: str
     text: str
-    lines: Sequence[Line]
-    photos: Sequence[tuple[Prepared, Told]]
+    lines: Sequence[DeliveredItem]
+    photos: Sequence[tuple[StoredUpload, ExifData]]
     receipts: Sequence[Receipt]
     feedback: Feedback | None = None
 
@@ -76,7 +76,7 @@ class Purchase:
 def can_purchase(project: Project) -> bool:
     """Return whether the project is small enough, contributions included, and no quotations have been invited."""
     return project.state == "funded" and may_purchase(
-        project.paperwork, ledger.balance(project.id, "committed"), pack_of(project)
+        project.paperwork, ledger.balance(project.id, "committed"), get_ruleset(project)
     )
 
 
@@ -87,10 +87,10 @@ def announce_date(by: Actor, project: Project, day: date, now: datetime) -> None
     require(day >= now.astimezone(ZONE).date(), rules.DATE_PASSED)
     project.planned_on = day
     waiting.complete_task(project, "purchase", now)
-    due = places.due_after(waiting.end_of(day), pack_of(project).procure_days)
+    due = places.due_after(waiting.end_of(day), get_ruleset(project).procure_days)
     waiting.open_task(project, "purchase", "worker", now, due=due)
     journal.write_audit_entry(by, "project.announce_date", project.ref, now)
-    message = build_message(ANNOUNCED, code=project.code, title=project.title, day=on(day))
+    message = build_message(ANNOUNCED, code=project.code, title=project.title, day=to_date_argument(day))
     inbox.send_notification(parties.supervisors(project), message, url(project), now)
     disclose(project, "date_announced", message, now, {"planned_on": day.isoformat()})
 
@@ -102,7 +102,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
     require(can_purchase(project), rules.NOT_SMALL)
     require(purchase.method in rules.METHODS, refusals.NO_SUCH_PART)
     parties.require_no_conflict_of_interest(by, project)
-    parties.require_going_on(project)
+    parties.require_no_open_termination(project)
     require(parties.supervisors(project) - with_households([by.id]), rules.NO_SUPERVISOR)
     project.purchase = purchase.method
     waiting.complete_task(project, "procure", now)
@@ -117,7 +117,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
 
 def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetime) -> Milestone:
     """Reserve the project's money for reimbursing `by`, start the project and return its only milestone."""
-    ruleset, today = pack_of(project), now.astimezone(ZONE).date()
+    ruleset, today = get_ruleset(project), now.astimezone(ZONE).date()
     contract = Contract(
         project_id=project.id,
         contractor_id=_get_payee(by, now).id,
@@ -134,7 +134,7 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         at=now,
     )
     check_deadline = places.due_after(now, ruleset.inspect_days + ruleset.accept_days).astimezone(ZONE).date()
-    part = Part(RECEIPTS, MILESTONE_EVIDENCE, 100, contract.amount, check_deadline)
+    part = PlannedMilestone(RECEIPTS, MILESTONE_EVIDENCE, 100, contract.amount, check_deadline)
     contracts.store_contract(by, project, contract, [part], "purchase", now)
     apply_transition(project, MACHINE, "start", by=by, at=now)
     return projects.milestone_of(contract.id, 1)
@@ -184,7 +184,7 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
         invoice_issuer=payee.credit_code,
         requested_by=by.id,
         requested_at=now,
-        due_at=places.due_after(now, pack_of(project).pay_days),
+        due_at=places.due_after(now, get_ruleset(project).pay_days),
         state=PAYMENT.start,
         state_since=now,
     )

@@ -8,7 +8,7 @@ from sqlalchemy import func, select
 
 from micro_projects.execution.kinds.rules import may_purchase
 from micro_projects.execution.payments.models import PaymentRequest
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases.models import PurchaseReceipt
 from micro_projects.extensions import db
@@ -28,7 +28,7 @@ def check_purchases() -> Iterator[Finding]:
     for project, claim, receipts in db.session.execute(query).all():
         if receipts != claim.amount:
             yield Finding(LEDGER, f"project {project.code}: payment {claim.number} differs from its receipts")
-        if not may_purchase(project.paperwork, max(project.approved, claim.amount), pack_of(project)):
+        if not may_purchase(project.paperwork, max(project.approved, claim.amount), get_ruleset(project)):
             yield Finding(
                 LEDGER, f"project {project.code}: its rules do not allow a purchase without quotations"
             )

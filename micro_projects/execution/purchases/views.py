@@ -16,7 +16,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.answering import (
     attach_project_file,
     handle_project_form,
-    require_theirs,
+    require_project_permission,
 )
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.purchases import actions, forms, queries, rules
@@ -52,7 +52,7 @@ def announce_date(code: str) -> Any:
 def record_purchase(code: str) -> Any:
     """Show and handle the one form for what was done, its photos and its receipts."""
     project = projects.project(code)
-    require_theirs(project, "project.purchase")
+    require_project_permission(project, "project.purchase")
     require(project.state == "funded", WRONG_STATE)
     require(actions.can_purchase(project), rules.NOT_SMALL)
     is_service = project.kind == "service"
@@ -147,7 +147,7 @@ def _store_receipts(
 def settle_purchase(code: str) -> Any:
     """Show and handle the form with which finance reimburses and settles in one step."""
     project, form = projects.project(code), Settle(text=_("按核对过的票据报销，余款退回。"))
-    require_theirs(project, "project.settle")
+    require_project_permission(project, "project.settle")
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     record_version(claim.id)
 
@@ -172,7 +172,9 @@ def settle_purchase(code: str) -> Any:
         step="settle",
         template="execution/purchases/settle.html",
         claim=claim,
-        unmet=[conditions.shown(condition) for condition in release_conditions if not condition.met],
+        unmet=[
+            conditions.format_condition(condition) for condition in release_conditions if not condition.met
+        ],
     )
 
 

@@ -14,9 +14,9 @@ from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds import project_actions as funds
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.payments.conditions import unasked
+from micro_projects.execution.payments.conditions import unrequested_amount
 from micro_projects.execution.project import award_queries, parties, queries, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.machine import KEPT, MACHINE
 from micro_projects.execution.project.models import Project
@@ -66,14 +66,14 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
     if project.purchase:
         _await_reimbursement(project, now)
     elif draft := settlement_queries.draft(project.id):
-        _take_up(project, draft, now)
+        _resume_draft(project, draft, now)
     else:
-        _draft(project, now)
+        _create_and_publish_draft(project, now)
 
 
 def _await_reimbursement(project: Project, now: datetime) -> None:
     """Pass a small purchase straight to finance, since no contractor reviews its account."""
-    ruleset = pack_of(project)
+    ruleset = get_ruleset(project)
     if settlement_queries.draft(project.id) is None:
         _add_draft(project, parties.contract_in_force(project), now)
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, ruleset.settle_days))
@@ -83,21 +83,23 @@ def _await_reimbursement(project: Project, now: datetime) -> None:
     )
 
 
-def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
+def _resume_draft(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Resume a project's existing draft final account after a repeated acceptance: reopen its tasks with new
     deadlines, notify whoever must respond and publish that.
     """
-    days = pack_of(project).settle_days
+    days = get_ruleset(project).settle_days
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
     if draft.state in rules.TURNS:
         draft.due_at = places.due_after(now, rules.reply_days(days))
         waiting.open_task(project, *rules.TURNS[draft.state], now, due=draft.due_at)
     if draft.state in rules.SILENT:
-        representative_id = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
+        representative_id = award_queries.get_representative_id(
+            parties.contract_in_force(project).contractor_id
+        )
         message = build_message(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
         inbox.send_notification([representative_id], message, f"/projects/{project.code}/account", now)
     elif draft.state in rules.TURNS:
-        reply_actions.tell_office(project, draft, now)
+        reply_actions.assign_dispute(project, draft, now)
     message = build_message(TAKEN_UP, code=project.code, title=project.title)
     disclose(
         project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
@@ -108,12 +110,12 @@ def draft_missing(now: datetime) -> None:
     """Draft final accounts for projects that entered settlement before drafts were introduced."""
     for project in settlement_queries.undrafted():
         waiting.complete_task(project, "settle", now)
-        _draft(project, now)
+        _create_and_publish_draft(project, now)
 
 
 def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
     """Store the draft final account and return the deadline for replies and remaining claims."""
-    due = places.due_after(now, rules.reply_days(pack_of(project).settle_days))
+    due = places.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
     draft = SettlementDraft(
         project_id=project.id,
         contract_id=contract.id,
@@ -126,16 +128,16 @@ def _add_draft(project: Project, contract: Contract, now: datetime) -> datetime:
     return due
 
 
-def _draft(project: Project, now: datetime) -> None:
+def _create_and_publish_draft(project: Project, now: datetime) -> None:
     """Create and publish the draft final account, with tasks for the contractor to reply and finance to settle."""
-    contract, days = parties.contract_in_force(project), pack_of(project).settle_days
+    contract, days = parties.contract_in_force(project), get_ruleset(project).settle_days
     due = _add_draft(project, contract, now)
     waiting.open_task(project, "reply_account", "contractor", now, due=due)
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
-    representative_id = award_queries.firm_person(contract.contractor_id)
+    representative_id = award_queries.get_representative_id(contract.contractor_id)
     message = build_message(ACCOUNT_DRAFTED, title=project.title, at=due)
     inbox.send_notification([representative_id], message, f"/projects/{project.code}/account", now)
-    if unclaimed := unasked(project, contract, now):
+    if unclaimed := unrequested_amount(project, contract, now):
         message = build_message(TO_ASK_IN_TIME, title=project.title, amount=unclaimed, at=due)
         inbox.send_notification([representative_id], message, f"/projects/{project.code}/payments/new", now)
     _disclose_draft(project, contract, due, now)
@@ -165,7 +167,7 @@ def _disclose_draft(project: Project, contract: Contract, due: datetime, now: da
         "reply_until": due.isoformat(),
         "variations": [
             {"days": variation.days, "fen": variation.amount.fen, "number": variation.number}
-            for variation in queries.effective(contract.id)
+            for variation in queries.effective_variations(contract.id)
         ],
     }
     disclose(project, "account_drafted", message, now, facts)
@@ -184,11 +186,11 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     for condition in conditions(project, late_penalty.stands, draft, now):
         require(condition.met, condition.refusal, **condition.facts)
     apply_transition(project, MACHINE, "settle", by=by, at=now)
-    waiting.meet_all(project, now)
+    waiting.complete_all_tasks(project, now)
     if draft.state in rules.SILENT:
         step = "reimburse" if project.purchase else "stand"
         apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
-    return _close(by, project, contract, late_penalty, draft.state, text, now)
+    return _close_final_account(by, project, contract, late_penalty, draft.state, text, now)
 
 
 PAID = N_("核实的工作都已付清。")
@@ -208,7 +210,7 @@ class Condition:
 def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: datetime) -> list[Condition]:
     """Return the conditions for settling: no open payments, verified work paid and the contractor's review over."""
     open_count = queries.open_payments(project.id)
-    unclaimed = Money.sum(claims.staying_open(project, now).values())
+    unclaimed = Money.sum(claims.get_overdue_claims(project, now).values())
     due = unpaid(project) - penalty - unclaimed
     base_conditions = [
         Condition(open_count == 0, N_("没有还没办完的请款。"), refusals.PAYMENTS_OPEN, {"open": open_count}),
@@ -225,7 +227,7 @@ def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: da
     return [*base_conditions, Condition(ended, N_("承接单位同意，或者分歧已经了结。"), rules.DISPUTED, state)]
 
 
-def _close(
+def _close_final_account(
     by: Actor,
     project: Project,
     contract: Contract,
@@ -238,9 +240,9 @@ def _close(
     account.
     """
     params = {"code": project.code, "title": project.title}
-    open_claims = claims.staying_open(project, now)
+    open_claims = claims.get_overdue_claims(project, now)
     reserved = claims.kept_under_contract(project, Money.sum(open_claims.values()))
-    penalty = _take_penalty(by, project, late_penalty, reserved, now)
+    penalty = _deduct_penalty(by, project, late_penalty, reserved, now)
     balances = ledger.balances(project.id)
     remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - reserved
     funds.settle(
@@ -266,17 +268,19 @@ def _close(
     )
     db.session.add(settlement)
     db.session.flush()
-    let_ask_all(project, open_claims, now)
-    message = _in_words(params, settlement)
+    open_claim_tasks(project, open_claims, now)
+    message = _build_summary(params, settlement)
     if project.paperwork != "works" and not (settlement.retention or settlement.owed):
         message = build_message(
             SETTLED_NO_RETENTION, **params, paid=settlement.paid, remainder=settlement.remainder
         )
-    _post(by, project, settlement, message, {"days_late": late_penalty.delay.days, "reply": reply}, now)
+    _post_settlement_notice(
+        by, project, settlement, message, {"days_late": late_penalty.delay.days, "reply": reply}, now
+    )
     return settlement
 
 
-def _in_words(params: Mapping[str, str], settlement: Settlement) -> Sentence:
+def _build_summary(params: Mapping[str, str], settlement: Settlement) -> Sentence:
     """Build the sentence summarising a final account, mentioning any amount still owed or left over."""
     sums = {"paid": settlement.paid, "retention": settlement.retention}
     if settlement.owed and settlement.remainder:
@@ -290,7 +294,7 @@ def _in_words(params: Mapping[str, str], settlement: Settlement) -> Sentence:
     return build_message(SETTLED_EVEN, **params, **sums)
 
 
-def _take_penalty(
+def _deduct_penalty(
     by: Actor, project: Project, late_penalty: Penalty, reserved: Money, now: datetime
 ) -> Money:
     """Post the late penalty to the pool, up to the contract balance not `reserved` for contractors, and return it."""
@@ -303,7 +307,7 @@ def _take_penalty(
     return amount
 
 
-def _post(
+def _post_settlement_notice(
     by: Actor,
     project: Project,
     settlement: Settlement,
@@ -343,22 +347,22 @@ def unpaid(project: Project) -> Money:
 
 def require_paid(project: Project, now: datetime | None = None) -> None:
     """Raise `Refused` if verified work is unpaid; with `now`, claims past their deadline are ignored."""
-    due = unpaid(project) - Money.sum(claims.staying_open(project, now).values() if now else ())
+    due = unpaid(project) - Money.sum(claims.get_overdue_claims(project, now).values() if now else ())
     require(due <= ZERO, refusals.WORK_UNPAID, amount=due)
 
 
-def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
+def open_claim_tasks(project: Project, sums: Mapping[int, Money], now: datetime) -> None:
     """When a project ends, give each contractor in `sums` (contract id -> amount still owed) a task to request
     payment, and close such tasks of the other contracts.
     """
     for contract in queries.contracts(project.id):
         if contract.id in sums:
-            let_ask(project, contract, sums[contract.id], now, TO_ASK_LEFT)
+            open_claim_task(project, contract, sums[contract.id], now, TO_ASK_LEFT)
         else:
-            all_asked(project, contract, now)
+            close_claim_tasks(project, contract, now)
 
 
-def all_asked(project: Project, contract: Contract, now: datetime) -> None:
+def close_claim_tasks(project: Project, contract: Contract, now: datetime) -> None:
     """Close a contract's tasks to claim payment, including those to request reversed payments again."""
     waiting.complete_task(project, "ask_rest", now, contract.id)
     for payment in queries.payments(project.id):
@@ -366,17 +370,19 @@ def all_asked(project: Project, contract: Contract, now: datetime) -> None:
             waiting.complete_task(project, "request_again", now, payment.id)
 
 
-def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = "") -> None:
+def open_claim_task(
+    project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = ""
+) -> None:
     """Open a task for the contractor to claim `sum_`, and notify it if the message id `letter` is given.
 
     Does nothing if the amount is zero or the task is already open.
     """
     if not sum_ or waiting.is_open(project, "ask_rest", contract.id):
         return
-    due = now + timedelta(days=pack_of(project).pay_days)
+    due = now + timedelta(days=get_ruleset(project).pay_days)
     waiting.open_task(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
     if letter:
         message = build_message(letter, title=project.title, amount=sum_, at=due)
         inbox.send_notification(
-            [award_queries.firm_person(contract.contractor_id)], message, url(project), now
+            [award_queries.get_representative_id(contract.contractor_id)], message, url(project), now
         )

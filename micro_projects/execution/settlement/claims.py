@@ -19,8 +19,8 @@ from micro_projects.execution.imported.queries import find_paid_before
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import queries, rules
-from micro_projects.execution.project.actions import pack_of
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.actions import get_ruleset
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.execution.project.waiting import ASKS
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.extensions import db
@@ -30,8 +30,10 @@ from micro_projects.kernel.money import ZERO, Money
 def owed(contract: Contract) -> Money:
     """Return what a contractor has earned by verified work and not been paid, including its share of the advance."""
     earned = rules.earned_advance(contract.advance, queries.progress(contract.id))
-    advance = max(earned - queries.done_with(contract.id, "advance"), ZERO)
-    return queries.verified_worth(contract.id) - queries.done_with(contract.id, "milestone") + advance
+    advance = max(earned - queries.sum_closed_payments(contract.id, "advance"), ZERO)
+    return (
+        queries.verified_worth(contract.id) - queries.sum_closed_payments(contract.id, "milestone") + advance
+    )
 
 
 def earned(contract: Contract) -> Money:
@@ -57,14 +59,14 @@ def claim(project: Project, contract: Contract, now: datetime) -> Money:
     return max(owed(contract) - deduction, ZERO)
 
 
-def staying_open(project: Project, now: datetime) -> dict[int, Money]:
+def get_overdue_claims(project: Project, now: datetime) -> dict[int, Money]:
     """Return the amounts that a project's contractors are still owed but did not request by their deadline, keyed
     by contract id.
     """
-    deadlines = _limits(project)
+    deadlines = _get_task_deadlines(project)
     amounts = {}
     for contract in queries.contracts(project.id):
-        until = _until(project, contract, now)
+        until = _get_claim_deadline(project, contract, now)
         if (
             until <= now
             and deadlines.get(contract.id, now) <= now
@@ -74,14 +76,14 @@ def staying_open(project: Project, now: datetime) -> dict[int, Money]:
     return amounts
 
 
-def times_to_ask(project: Project, now: datetime) -> list[datetime]:
+def list_claim_deadlines(project: Project, now: datetime) -> list[datetime]:
     """Return the deadlines for requesting payment of the project's contractors that are still owed money."""
     unpaid_contracts = [
         contract for contract in queries.contracts(project.id) if claim(project, contract, now)
     ]
-    return [_until(project, contract, now) for contract in unpaid_contracts] + [
+    return [_get_claim_deadline(project, contract, now) for contract in unpaid_contracts] + [
         due
-        for contract_id, due in _limits(project).items()
+        for contract_id, due in _get_task_deadlines(project).items()
         if contract_id in {contract.id for contract in unpaid_contracts}
     ]
 
@@ -93,12 +95,12 @@ def kept_under_contract(project: Project, owed_: Money) -> Money:
     return min(owed_, ledger.balance(project.id, "contracted"))
 
 
-def _until(project: Project, contract: Contract, now: datetime) -> datetime:
+def _get_claim_deadline(project: Project, contract: Contract, now: datetime) -> datetime:
     """Return a contractor's deadline for requesting unpaid money, which follows from its replacement, a termination
     or the draft final account; a day from `now` if none applies.
     """
     if contract.ended_at is not None:
-        return contract.ended_at + timedelta(days=pack_of(project).pay_days)
+        return contract.ended_at + timedelta(days=get_ruleset(project).pay_days)
     termination = queries.termination(project.id)
     if (
         termination is not None
@@ -113,26 +115,31 @@ def _until(project: Project, contract: Contract, now: datetime) -> datetime:
 
 def asked_until(project: Project, carried_at: datetime) -> datetime:
     """Return the deadline for claiming verified work after a termination motion was carried at `carried_at`."""
-    return places.due_after(carried_at, pack_of(project).vary_days)
+    return places.due_after(carried_at, get_ruleset(project).vary_days)
 
 
-def _limits(project: Project) -> dict[int, datetime]:
+def _get_task_deadlines(project: Project) -> dict[int, datetime]:
     """Return the latest deadline of the project's open tasks for contractors to request payment, keyed by contract
     id.
     """
     deadlines: dict[int, datetime] = {}
-    for task_kind, ref, contract, due in db.session.execute(*_select_limits(project.id)):
+    for task_kind, ref, contract, due in db.session.execute(*_select_task_deadlines(project.id)):
         contract_id = contract if task_kind == "request_again" else ref
         deadlines[contract_id] = max(due, deadlines.get(contract_id, due))
     return deadlines
 
 
 @built_once
-def _select_limits(project_id: int) -> Select[*tuple[Any, ...]]:
+def _select_task_deadlines(project_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the deadlines of a project's open tasks to request payment."""
-    contract_id = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
-    return select(Wait.what, Wait.ref_id, contract_id, Wait.due_at).where(
-        Wait.project_id == project_id, Wait.what.in_(ASKS), Wait.met_at.is_(None), Wait.due_at.is_not(None)
+    contract_id = (
+        select(PaymentRequest.contract_id).where(PaymentRequest.id == ProjectTask.ref_id).scalar_subquery()
+    )
+    return select(ProjectTask.what, ProjectTask.ref_id, contract_id, ProjectTask.due_at).where(
+        ProjectTask.project_id == project_id,
+        ProjectTask.what.in_(ASKS),
+        ProjectTask.met_at.is_(None),
+        ProjectTask.due_at.is_not(None),
     )
 
 

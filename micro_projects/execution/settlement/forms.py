@@ -16,7 +16,7 @@ PUBLIC = _l("会公开。")
 LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，不变的不填。")
 
 
-def _answer(label: Any) -> TextAreaField:
+def _build_answer_field(label: Any) -> TextAreaField:
     """Build the required text field for a published reply that accepts or rejects, with reasons."""
     description = _l("写明接受还是不接受、为什么。会公开。")
     return TextAreaField(label, [required(), at_most(1000)], description=description)
@@ -53,9 +53,9 @@ class Dispute(Form):
 class Answers(Form):
     """The sub-district's answers to the disputed points; the view removes the fields of undisputed topics."""
 
-    delay = _answer(_l("答复：逾期天数或违约金"))
-    work = _answer(_l("答复：核实的工作或金额"))
-    other = _answer(_l("答复：其他"))
+    delay = _build_answer_field(_l("答复：逾期天数或违约金"))
+    work = _build_answer_field(_l("答复：核实的工作或金额"))
+    other = _build_answer_field(_l("答复：其他"))
     penalty = MoneyField(_l("还要扣的违约金"), [Optional()], description=LEFT)
 
 
@@ -138,7 +138,7 @@ class DecideReplacement(Form):
     )
 
 
-class Side(Form):
+class ContractorResponseForm(Form):
     """The contractor's response to a proposed termination or replacement."""
 
     text = TextAreaField(
@@ -146,13 +146,13 @@ class Side(Form):
     )
 
 
-class Reclaimed(Form):
+class RepaidAdvanceForm(Form):
     """The choice of which advance was repaid; shown only if several are owed."""
 
     contract = RadioField(_l("到账的款项"), [require_choice()], coerce=int)
 
 
-class Mend(Form):
+class RepairOrderForm(Form):
     """An order for another company to repair a defect."""
 
     defect = SelectField(_l("缺陷"), [require_choice()], coerce=int)

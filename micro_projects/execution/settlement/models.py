@@ -14,7 +14,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import ZERO, Money
 
 
-def _one_of(column: str, codes: object) -> str:
+def _build_in_condition(column: str, codes: object) -> str:
     """Return the SQL condition that restricts `column` to `codes`, for a check constraint."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
@@ -48,7 +48,7 @@ class SettlementDraft(HasState, Base):
 
     __tablename__ = "settlement_draft"
     __table_args__ = (
-        CheckConstraint(f"how IS NULL OR {_one_of('how', DECIDED)}", name="how"),
+        CheckConstraint(f"how IS NULL OR {_build_in_condition('how', DECIDED)}", name="how"),
         CheckConstraint(
             "state <> 'decided' OR (decided_by IS NOT NULL AND decided_by <> answered_by)", name="decider"
         ),
@@ -80,7 +80,7 @@ class SettlementPoint(Base):
 
     __tablename__ = "settlement_point"
     __table_args__ = (
-        CheckConstraint(_one_of("about", POINTS), name="about"),
+        CheckConstraint(_build_in_condition("about", POINTS), name="about"),
         CheckConstraint("text <> ''", name="said"),
         UniqueConstraint("draft_id", "about"),
     )
@@ -94,7 +94,7 @@ class SettlementPoint(Base):
         telling.redact_column(
             text,
             "project",
-            telling.through(SettlementDraft.project_id, draft_id),
+            telling.select_by_id(SettlementDraft.project_id, draft_id),
             "project.account_reply",
             "said",
         )
@@ -139,7 +139,7 @@ class Termination(Base):
             postgresql_where=text("closed_at IS NULL"),
         ),
         CheckConstraint("confirmed_at IS NULL OR carried", name="carried"),
-        CheckConstraint(_one_of("fault", FAULTS), name="fault"),
+        CheckConstraint(_build_in_condition("fault", FAULTS), name="fault"),
         CheckConstraint(
             "carried IS NULL OR hear_until IS NULL OR heard_at IS NOT NULL OR carried_at >= hear_until",
             name="heard",
@@ -189,7 +189,7 @@ def reason_withheld(words: Any, project_id: Any) -> ColumnElement[bool]:
     return same.where(Termination.reason_told == telling.WITHHELD).correlate_except(Termination)
 
 
-class Mending(Base):
+class RepairOrder(Base):
     """An order for another company to repair a contractor's defect, paid from the retention (代修, X11)."""
 
     __tablename__ = "mending"

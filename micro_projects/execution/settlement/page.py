@@ -18,13 +18,13 @@ from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import claims
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement.models import SettlementDraft
-from micro_projects.execution.settlement.queries import Penalty, Plan, Worked
+from micro_projects.execution.settlement.queries import EarlierContractWork, PaymentPlanTotals, Penalty
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.errors import translate_refusal
 
 
 @dataclass(frozen=True, slots=True)
-class Replaced:
+class ReplacedContractAccount:
     """The financial outcome of a replaced contractor's contract."""
 
     firm: str
@@ -51,7 +51,7 @@ class Account:
 
     variations: list[Variation]
     late: Penalty
-    plan: Plan
+    plan: PaymentPlanTotals
     left: Money
     """The balance of the project's `contracted` and `committed` accounts."""
     back: dict[str, Money]
@@ -60,7 +60,7 @@ class Account:
     """The unearned part of the advance if the contract ended early, otherwise None."""
     owed: Money
     """Unpaid verified work, if the contract ended early."""
-    before: Sequence[Replaced] = ()
+    before: Sequence[ReplacedContractAccount] = ()
     """The contractors that were replaced before this one."""
     not_owed: Money = ZERO
     """Mistaken payments that this contractor returned after settlement."""
@@ -131,16 +131,19 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
     late_penalty, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
     remaining = whole.balances["contracted"] + whole.balances["committed"]
     earlier_work = settlement_queries.worked_before(contract)
-    returned = settlement_queries.given_back(whole.project.id) if whole.settlement or earlier_work else {}
+    returned = (
+        settlement_queries.sum_returned_funds(whole.project.id) if whole.settlement or earlier_work else {}
+    )
     ended_early = contract.ended_at is not None or whole.project.state == "terminated"
     has_later_returns = whole.settlement and Money.sum(returned.values()) > whole.settlement.remainder
     reversed_amounts = (
-        settlement_queries.came_back(whole.project.id)
+        settlement_queries.sum_reversed_payments(whole.project.id)
         if has_later_returns or (ended_early and earlier_work)
         else {}
     )
     earlier_accounts = [
-        _replaced(earlier, reversed_amounts.get(earlier.contract.id, ZERO)) for earlier in earlier_work
+        _summarize_replaced_contract(earlier, reversed_amounts.get(earlier.contract.id, ZERO))
+        for earlier in earlier_work
     ]
     if not ended_early:
         settlement = whole.settlement
@@ -177,11 +180,11 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
     )
 
 
-def _replaced(work: Worked, not_owed: Money) -> Replaced:
+def _summarize_replaced_contract(work: EarlierContractWork, not_owed: Money) -> ReplacedContractAccount:
     """Summarise a replaced contractor's account: amount released, unearned advance and amount still owed."""
     share = earned_advance(work.contract.advance, work.done)
     owed = work.worth - work.paid + max(share - work.advanced, ZERO)
-    return Replaced(
+    return ReplacedContractAccount(
         work.firm,
         work.contract.number,
         released=work.advanced + work.paid,
@@ -190,7 +193,7 @@ def _replaced(work: Worked, not_owed: Money) -> Replaced:
     )
 
 
-def standing(
+def describe_conditions(
     project: Project, account: Account | None, draft: SettlementDraft | None, now: datetime
 ) -> list[tuple[str, bool]]:
     """Return (translated text, whether met) for each settlement condition; empty without a draft account."""

@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import Executable, Select, exists, func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.contracts.models import Contract, Variation
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
@@ -29,7 +29,7 @@ from micro_projects.execution.settlement.models import (
     SettlementPoint,
     Termination,
 )
-from micro_projects.execution.settlement.rules import Delay, Showing
+from micro_projects.execution.settlement.rules import AcceptanceAttempt, Delay
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.formatting import ZONE
@@ -64,14 +64,14 @@ def penalty(contract: Contract, now: datetime) -> Penalty:
 
 def waiver(contract: Contract) -> PenaltyWaiver | None:
     """Return the latest penalty waiver granted during a contract or used in its settlement, or None."""
-    statement = _waiver(
+    statement = _select_waiver(
         contract.project_id, contract.at, contract.ended_at, ended=contract.ended_at is not None
     )
     return db.session.scalars(*statement).first()
 
 
 @built_once
-def _waiver(
+def _select_waiver(
     project_id: int, since: datetime, until: datetime | None, *, ended: bool
 ) -> Select[PenaltyWaiver]:
     """Build the query for the latest penalty waiver that applies to the contract running from `since` to `until`."""
@@ -88,7 +88,7 @@ def delay(contract: Contract, now: datetime) -> Delay:
     """Return a contract's delay: from its current end date until completion, the start of a pause or `now`."""
     if last_session := _find_last_session(contract):
         return Delay(contract.planned_on or contract.ends_on, contract.ends_on, last_session, finished=True)
-    presented_at = rules.shown_at(_showings(contract.project_id))
+    presented_at = rules.find_completion_time(_list_acceptance_attempts(contract.project_id))
     current_pause = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
     return Delay(
         signed=contract.planned_on or contract.ends_on,
@@ -107,19 +107,19 @@ def _find_last_session(contract: Contract) -> date | None:
     return db.session.scalar(last.where(~unreported))
 
 
-def _showings(project_id: int) -> list[Showing]:
+def _list_acceptance_attempts(project_id: int) -> list[AcceptanceAttempt]:
     """Return, for each of a project's acceptances in order, when the work was last presented and its result."""
-    rows: Any = db.session.execute(*_select_showings(project_id))
-    return [Showing(bool(row[0]), max(row[1], row[2] or row[1]), bool(row[3])) for row in rows]
+    rows: Any = db.session.execute(*_select_acceptance_attempts(project_id))
+    return [AcceptanceAttempt(bool(row[0]), max(row[1], row[2] or row[1]), bool(row[3])) for row in rows]
 
 
 @built_once
-def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
+def _select_acceptance_attempts(project_id: int) -> Select[bool, datetime, datetime, bool]:
     """Build the query for each acceptance round: confirmed, time requested, last rectification, any item failing."""
     rectified_at = (
-        select(func.max(CheckTurn.at))
-        .join(CheckItem, CheckItem.id == CheckTurn.item_id)
-        .where(CheckItem.acceptance_id == Acceptance.id, CheckTurn.kind == "answered")
+        select(func.max(CheckItemEvent.at))
+        .join(CheckItem, CheckItem.id == CheckItemEvent.item_id)
+        .where(CheckItem.acceptance_id == Acceptance.id, CheckItemEvent.kind == "answered")
         .correlate(Acceptance)
         .scalar_subquery()
     )
@@ -158,7 +158,7 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
         return ZERO
     if is_accepted(project.id):
         return within_unpaid(contract, penalty(contract, now).stands)
-    return rules.last_part(contract.amount, contract.penalty, contract.penalty_most)
+    return rules.compute_penalty_holdback(contract.amount, contract.penalty, contract.penalty_most)
 
 
 def is_ending(project_id: int) -> bool:
@@ -177,7 +177,7 @@ def _select_is_ending(project_id: int) -> Select[int]:
     return query.limit(1)
 
 
-class Worked(NamedTuple):
+class EarlierContractWork(NamedTuple):
     """The work done and payments made under an earlier contract."""
 
     contract: Contract
@@ -191,24 +191,24 @@ class Worked(NamedTuple):
     """Released milestone payments."""
 
 
-def worked_before(contract: Contract) -> list[Worked]:
+def worked_before(contract: Contract) -> list[EarlierContractWork]:
     """Return the work and payments under the project's contracts before this one, oldest first."""
-    rows: Any = db.session.execute(*_worked_before(contract.project_id, contract.id))
+    rows: Any = db.session.execute(*_select_earlier_work(contract.project_id, contract.id))
     return [
-        Worked(
+        EarlierContractWork(
             earlier_contract,
             contractor_name,
             int(progress or 0),
-            Money(_fen(worth) + _fen(variations)),
-            Money(_fen(advanced)),
-            Money(_fen(paid)),
+            Money(_to_fen(worth) + _to_fen(variations)),
+            Money(_to_fen(advanced)),
+            Money(_to_fen(paid)),
         )
         for earlier_contract, contractor_name, progress, worth, variations, advanced, paid in rows
     ]
 
 
 @built_once
-def _worked_before(project_id: int, contract_id: int) -> Executable:
+def _select_earlier_work(project_id: int, contract_id: int) -> Executable:
     """Build the query for a project's earlier contracts, each with its verified work and released payments."""
     verified = (Milestone.contract_id == Contract.id, Milestone.state == "verified")
     released = (PaymentRequest.contract_id == Contract.id, PaymentRequest.state == "released")
@@ -228,7 +228,7 @@ def _worked_before(project_id: int, contract_id: int) -> Executable:
     )
 
 
-class Plan(NamedTuple):
+class PaymentPlanTotals(NamedTuple):
     """Totals of a contract's payment plan: advance, milestones and variations, without retention payouts."""
 
     whole: Money
@@ -242,10 +242,10 @@ class Plan(NamedTuple):
         return self.whole - self.asked
 
 
-def plan(contract_id: int) -> Plan:
+def plan(contract_id: int) -> PaymentPlanTotals:
     """Return a contract's planned, requested and released totals."""
-    advance, milestones, variations, requested, released = _planned(contract_id)
-    return Plan(Money(advance + milestones + variations), Money(requested), Money(released))
+    advance, milestones, variations, requested, released = _load_plan_totals(contract_id)
+    return PaymentPlanTotals(Money(advance + milestones + variations), Money(requested), Money(released))
 
 
 def within_unpaid(contract: Contract, penalty: Money) -> Money:
@@ -255,39 +255,41 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
     """
     if not penalty:
         return ZERO
-    advance, milestones, variations, _, *released = _planned(contract.id, _released_at_draft(contract))
+    advance, milestones, variations, _, *released = _load_plan_totals(
+        contract.id, _select_released_at_draft(contract)
+    )
     return min(penalty, Money(advance + milestones + variations - max(released)))
 
 
-def _released_at_draft(contract: Contract) -> Select[Any]:
+def _select_released_at_draft(contract: Contract) -> Select[Any]:
     """Select the total of a contract's advance and milestone payments that stood released when settlement began, by
     audit trail order; NULL before there is a draft final account.
     """
-    start_entry = get_alias(JournalEntry, "begun")
+    start_entry = get_alias(AuditEntry, "begun")
     first = select(func.min(start_entry.id)).where(
         start_entry.subject_id == contract.project_id, start_entry.act == "project.begin_settling"
     )
     before = exists().where(
-        JournalEntry.subject_id == PaymentRequest.id, JournalEntry.id < first.scalar_subquery()
+        AuditEntry.subject_id == PaymentRequest.id, AuditEntry.id < first.scalar_subquery()
     )
     return select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract.id,
         PaymentRequest.kind.in_(("advance", "milestone")),
-        before.where(JournalEntry.act == "payment.release"),
-        ~before.where(JournalEntry.act == "payment.reverse"),
+        before.where(AuditEntry.act == "payment.release"),
+        ~before.where(AuditEntry.act == "payment.reverse"),
     )
 
 
-def _planned(contract_id: int, *extra_sums: Select[Any]) -> list[int]:
+def _load_plan_totals(contract_id: int, *extra_sums: Select[Any]) -> list[int]:
     """Return a contract's advance, milestone, variation, requested and released totals in fen, then `further` sums."""
-    query, params = _sums(contract_id)
+    query, params = _select_plan_totals(contract_id)
     if extra_sums:
         query = query.add_columns(*(total.scalar_subquery() for total in extra_sums))
-    return [_fen(value) for value in db.session.execute(query, params).one()]
+    return [_to_fen(value) for value in db.session.execute(query, params).one()]
 
 
 @built_once
-def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
+def _select_plan_totals(contract_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a contract's payment plan: one row of (advance, milestone total, effective variations,
     requested, released).
     """
@@ -308,7 +310,7 @@ def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
     return query.where(Contract.id == contract_id)
 
 
-def _fen(value: object) -> int:
+def _to_fen(value: object) -> int:
     """Return a `Money` or numeric amount as integer fen, treating NULL as zero."""
     return value.fen if isinstance(value, Money) else int(value or 0)  # type: ignore[call-overload]
 
@@ -335,12 +337,12 @@ def points(draft_id: int) -> Sequence[SettlementPoint]:
 
 def drafted(project_id: int) -> tuple[SettlementDraft | None, list[SettlementPoint]]:
     """Return the project's draft account (or None) and its disputed points, in one query."""
-    rows: Any = db.session.execute(*_drafted(project_id)).all()
+    rows: Any = db.session.execute(*_select_draft_with_points(project_id)).all()
     return (rows[0][0] if rows else None), [row[1] for row in rows if row[1] is not None]
 
 
 @built_once
-def _drafted(project_id: int) -> Executable:
+def _select_draft_with_points(project_id: int) -> Executable:
     """Build the query for a project's draft final account with its disputed points."""
     return (
         select(SettlementDraft, SettlementPoint)
@@ -350,7 +352,7 @@ def _drafted(project_id: int) -> Executable:
     )
 
 
-HAD_A_HAND = JournalEntry.act.not_in(
+HAD_A_HAND = AuditEntry.act.not_in(
     [f"objection.{act}" for act in ("acknowledge", "reveal", "reject", "reject_finally")]
 )
 """A SQL condition for audit entries that count as handling a project; hearing and rejecting an objection does not."""
@@ -358,29 +360,30 @@ HAD_A_HAND = JournalEntry.act.not_in(
 
 def took_part(project_id: int, person_id: int) -> bool:
     """Return whether the audit trail shows that a person has ever handled the project."""
-    query = select(JournalEntry.id).where(
-        JournalEntry.about_id == project_id, JournalEntry.person_id == person_id, HAD_A_HAND
+    query = select(AuditEntry.id).where(
+        AuditEntry.about_id == project_id, AuditEntry.person_id == person_id, HAD_A_HAND
     )
     return db.session.scalar(query.limit(1)) is not None
 
 
-def came_back(project_id: int) -> dict[int, Money]:
+def sum_reversed_payments(project_id: int) -> dict[int, Money]:
     """Return the payments reversed as not owed after the project ended, summed by contract id."""
     query = select(PaymentRequest.contract_id, func.sum(PaymentRequest.amount)).where(
         PaymentRequest.project_id == project_id, PaymentRequest.kind.in_(("advance", "milestone")), not_owed()
     )
     return {
-        row[0]: Money(_fen(row[1])) for row in db.session.execute(query.group_by(PaymentRequest.contract_id))
+        row[0]: Money(_to_fen(row[1]))
+        for row in db.session.execute(query.group_by(PaymentRequest.contract_id))
     }
 
 
-def given_back(project_id: int) -> dict[str, Money]:
+def sum_returned_funds(project_id: int) -> dict[str, Money]:
     """Return the unused money a project has returned so far, keyed by destination account kind."""
-    return {row[0]: Money(_fen(row[1])) for row in db.session.execute(*_given_back(project_id))}
+    return {row[0]: Money(_to_fen(row[1])) for row in db.session.execute(*_select_returned_funds(project_id))}
 
 
 @built_once
-def _given_back(project_id: int) -> Executable:
+def _select_returned_funds(project_id: int) -> Executable:
     """Build the query for the money returned at a project's settlement, summed by receiving account kind."""
     return (
         select(LedgerAccount.kind, func.sum(Posting.amount))

@@ -15,7 +15,7 @@ from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.execution.payments.rules import AFTER_SETTLEMENT
 from micro_projects.execution.project import asked_queries, award_queries, parties, refusals, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.disclosing import disclose
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.project.notifications import (
@@ -51,14 +51,14 @@ WAIVED = N_("项目%(code)s“%(title)s”逾期%(days)d天，违约金由%(was)
 
 def agree(by: Actor, project: Project, now: datetime) -> None:
     """Record the contractor's agreement with the draft account, or with the answer to its dispute."""
-    draft = _of_contractor(by, project, "agree", now)
+    draft = _require_contractor_draft(by, project, "agree", now)
     draft.replied_by = by.id
-    _reply(by, project, draft, "agree", now)
+    _advance_draft(by, project, draft, "agree", now)
 
 
 def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetime) -> None:
     """Record the contractor's dispute of the draft account; `points` maps keys of `rules.POINTS` to its text."""
-    draft = _of_contractor(by, project, "dispute", now)
+    draft = _require_contractor_draft(by, project, "dispute", now)
     disputed = {topic: text for topic, text in points.items() if text.strip()}
     require(disputed, rules.NO_POINT)
     db.session.add_all(
@@ -66,8 +66,8 @@ def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetim
         for topic, text in disputed.items()
     )
     draft.replied_by = by.id
-    _reply(by, project, draft, "dispute", now, holder="officer", next_task="answer_account")
-    tell_office(project, draft, now)
+    _advance_draft(by, project, draft, "dispute", now, holder="officer", next_task="answer_account")
+    assign_dispute(project, draft, now)
 
 
 def answer(
@@ -92,20 +92,20 @@ def answer(
         delay_point = next(
             (disputed_point for disputed_point in points if disputed_point.about == "delay"), points[0]
         )
-        _lower(by, project, penalty, answers[delay_point.about], now)
-    _reply(by, project, draft, "answer", now, holder="contractor", next_task="reply_account")
-    _tell_firm(project, draft, now)
+        _reduce_penalty(by, project, penalty, answers[delay_point.about], now)
+    _advance_draft(by, project, draft, "answer", now, holder="contractor", next_task="reply_account")
+    _notify_contractor(project, draft, now)
 
 
 def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
     """Record that the contractor rejects the officer's answer to its dispute of the draft final account, and refer
     the dispute for an independent decision.
     """
-    draft = _of_contractor(by, project, "insist", now)
+    draft = _require_contractor_draft(by, project, "insist", now)
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
-    _reply(by, project, draft, "insist", now, holder="officer", next_task="decide_account")
-    tell_office(project, draft, now)
+    _advance_draft(by, project, draft, "insist", now, holder="officer", next_task="decide_account")
+    assign_dispute(project, draft, now)
 
 
 def decide(
@@ -125,25 +125,27 @@ def decide(
     permit(by, "project.decide_account", project.place_id, project.path)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
     rules.DRAFT.target(draft.state, "decide")
-    require(not _took_part(project, draft, by.id), rules.TOOK_PART)
+    require(not _has_taken_part(project, draft, by.id), rules.TOOK_PART)
     parties.require_no_conflict_of_interest(by, project)
     require(text.strip(), refusals.REASON_NEEDED)
     require(how in rules.DECIDED, refusals.NO_SUCH_PART)
     require(how == "decision" or met_on is not None, rules.NO_MEETING_DAY)
     draft.decided_by, draft.how, draft.met_on, draft.decision = by.id, how, met_on, text
     if penalty is not None:
-        _lower(by, project, penalty, text, now)
-    _reply(by, project, draft, "decide", now)
-    _tell_firm(project, draft, now)
+        _reduce_penalty(by, project, penalty, text, now)
+    _advance_draft(by, project, draft, "decide", now)
+    _notify_contractor(project, draft, now)
 
 
 def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
     """Reduce the late penalty to `stands`, publish the reason, notify the council and return the waiver."""
     permit(by, "project.waive_penalty", project.place_id, project.path)
-    return _lower(by, project, stands, reason, now)
+    return _reduce_penalty(by, project, stands, reason, now)
 
 
-def _lower(by: Actor, project: Project, new_penalty: Money, reason: str, now: datetime) -> PenaltyWaiver:
+def _reduce_penalty(
+    by: Actor, project: Project, new_penalty: Money, reason: str, now: datetime
+) -> PenaltyWaiver:
     """Reduce the late penalty to `new_penalty`, notify the council, publish the reason and return the waiver.
 
     Raises `Refused` without a reason, with a conflict of interest, after settlement or if the amount is not lower.
@@ -168,7 +170,7 @@ def _lower(by: Actor, project: Project, new_penalty: Money, reason: str, now: da
     inbox.send_notification(
         council,
         build_message(PENALTY_WAIVED, title=project.title, was=row.was, stands=new_penalty),
-        _url(project),
+        _build_account_url(project),
         now,
     )
     message = build_message(
@@ -190,7 +192,7 @@ def _lower(by: Actor, project: Project, new_penalty: Money, reason: str, now: da
     return row
 
 
-def _of_contractor(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
+def _require_contractor_draft(by: Actor, project: Project, step: str, now: datetime) -> SettlementDraft:
     """Return the draft account; raise `Refused` unless `by` is the contractor and can still take `step` in time."""
     permit(by, "project.reply_account", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
@@ -201,7 +203,7 @@ def _of_contractor(by: Actor, project: Project, step: str, now: datetime) -> Set
     return draft
 
 
-def _reply(
+def _advance_draft(
     by: Actor,
     project: Project,
     draft: SettlementDraft,
@@ -216,13 +218,13 @@ def _reply(
     for task in ("reply_account", "answer_account", "decide_account"):
         waiting.complete_task(project, task, now)
     if next_task:
-        draft.due_at = places.due_after(now, rules.reply_days(pack_of(project).settle_days))
+        draft.due_at = places.due_after(now, rules.reply_days(get_ruleset(project).settle_days))
         waiting.open_task(project, next_task, holder, now, due=draft.due_at)
     apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
-    _disclose(project, draft, now)
+    _disclose_review_stage(project, draft, now)
 
 
-def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
+def _disclose_review_stage(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Publish the current stage of the contractor's review of the draft final account."""
     late_penalty = claims.penalty_taken(parties.contract_in_force(project), now)
     facts: dict[str, Any] = {"penalty": late_penalty.stands.fen, "reply": draft.state}
@@ -250,14 +252,14 @@ def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
     disclose(project, "account_reply", message, now, facts)
 
 
-def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
+def _has_taken_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
     """Return whether a person answered the contractor's dispute of the final account or, by the audit trail, has
     ever handled the project.
     """
     return person_id == draft.answered_by or settlement_queries.took_part(project.id, person_id)
 
 
-def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
+def filter_impartial_ids(project: Project, draft: SettlementDraft, person_ids: Iterable[int]) -> set[int]:
     """Return those of `person_ids` who may handle a contractor's dispute of the final account: they have no
     conflict of interest and, for the final ruling, have never handled the project.
     """
@@ -265,11 +267,11 @@ def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int])
     return {
         person_id
         for person_id in unrecused
-        if draft.state != "insisted" or not _took_part(project, draft, person_id)
+        if draft.state != "insisted" or not _has_taken_part(project, draft, person_id)
     }
 
 
-def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
+def assign_dispute(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Assign a disputed final account to eligible officers, else to district staff, and notify them.
 
     If no one is eligible, all of them and the administrators are asked for another appointee.
@@ -277,7 +279,7 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
     holders = people.holders(project.path, now, ("officer", "district", "admin"))
     recipients, template = {holder.person_id for holder in holders}, ACCOUNT_NOBODY
     for role in ("officer", "district"):
-        if eligible_ids := free_of(
+        if eligible_ids := filter_impartial_ids(
             project, draft, (holder.person_id for holder in holders if holder.role == role)
         ):
             recipients, template = (
@@ -287,22 +289,25 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
             waiting.hand_to(project, rules.TURNS[draft.state][0], role)
             break
     inbox.send_notification(
-        recipients, build_message(template, title=project.title, at=draft.due_at), _url(project), now
-    )
-
-
-def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
-    """Notify the contractor that its disputed points have been answered."""
-    contract = parties.contract_in_force(project)
-    representative_id = award_queries.firm_person(contract.contractor_id)
-    inbox.send_notification(
-        [representative_id],
-        build_message(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at),
-        _url(project),
+        recipients,
+        build_message(template, title=project.title, at=draft.due_at),
+        _build_account_url(project),
         now,
     )
 
 
-def _url(project: Project) -> str:
+def _notify_contractor(project: Project, draft: SettlementDraft, now: datetime) -> None:
+    """Notify the contractor that its disputed points have been answered."""
+    contract = parties.contract_in_force(project)
+    representative_id = award_queries.get_representative_id(contract.contractor_id)
+    inbox.send_notification(
+        [representative_id],
+        build_message(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at),
+        _build_account_url(project),
+        now,
+    )
+
+
+def _build_account_url(project: Project) -> str:
     """Return the URL path of the project's final account page."""
     return f"/projects/{project.code}/account"

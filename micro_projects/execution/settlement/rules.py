@@ -34,7 +34,7 @@ class Delay:
         return max(0, (self.until - self.last).days)
 
 
-class Showing(NamedTuple):
+class AcceptanceAttempt(NamedTuple):
     """A summary of one acceptance, used to determine when the work was completed."""
 
     confirmed: bool
@@ -44,7 +44,7 @@ class Showing(NamedTuple):
     """Whether an item still awaits rectification."""
 
 
-def shown_at(showings: Sequence[Showing]) -> datetime | None:
+def find_completion_time(showings: Sequence[AcceptanceAttempt]) -> datetime | None:
     """Return the completion time from the first confirmed acceptance, else from the latest one if no item is
     failing.
 
@@ -62,7 +62,7 @@ def penalty(contract: Money, daily: int, most: int, days: int) -> Money:
     return contract * Fraction(min(daily * days, most), 10_000)
 
 
-def last_part(contract: Money, daily: int, most: int) -> Money:
+def compute_penalty_holdback(contract: Money, daily: int, most: int) -> Money:
     """Return the amount to hold back until acceptance: the maximum penalty, or zero without a daily rate."""
     return contract * Fraction(most, 10_000) if daily else ZERO
 

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.blueprint import bp
 from micro_projects.execution.funds import rules as ledger_rules
 from micro_projects.execution.project import page_queries, parties, queries
-from micro_projects.execution.project.answering import handle_project_form, require_theirs
+from micro_projects.execution.project.answering import handle_project_form, require_project_permission
 from micro_projects.execution.project.forms import Confirm
 from micro_projects.execution.project.models import Project
 from micro_projects.execution.settlement import claims, forms, rules
@@ -42,7 +42,7 @@ def account(code: str) -> Any:
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
         firm=parties.acts_for(by, project, page.contractor),
-        stands_aside=lambda: draft and not actions.free_of(project, draft, [get_actor().id]),
+        stands_aside=lambda: draft and not actions.filter_impartial_ids(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft
         and draft.state in rules.SILENT
@@ -55,7 +55,7 @@ def account(code: str) -> Any:
     )
 
 
-def _account(code: str) -> str:
+def _build_account_url(code: str) -> str:
     """Return the URL of the project's final account page."""
     return url_for("projects.account", code=code)
 
@@ -65,9 +65,9 @@ def _account(code: str) -> str:
 def agree(code: str) -> Any:
     """Show and handle the contractor's agreement with the draft account; it fails if the figures have changed."""
     project, form = queries.project(code), Confirm()
-    require_theirs(project, "project.reply_account")
+    require_project_permission(project, "project.reply_account")
     points = settlement_queries.drafted(project.id)[1]
-    state, due, penalty = _to_agree(project, now())
+    state, due, penalty = _get_terms_to_agree(project, now())
     record_version(str((state, due, penalty)))
     lede = _("您的单位一共应得%(due)s。同意后由财务办理决算。还没付的款照样付。", due=due)
     if penalty:
@@ -80,7 +80,7 @@ def agree(code: str) -> Any:
     def agree_if_unchanged(at: datetime) -> None:
         """Record the contractor's agreement to the draft account, unless it changed after the page was loaded."""
         # Otherwise the command reports why it is not possible.
-        if (current_terms := _to_agree(project, at))[0] in rules.SILENT:
+        if (current_terms := _get_terms_to_agree(project, at))[0] in rules.SILENT:
             require_unchanged(str(current_terms))
         actions.agree(get_actor(), project, at)
 
@@ -94,13 +94,13 @@ def agree(code: str) -> Any:
         template="execution/account_points.html" if points else "execution/act.html",
         lede=lede,
         label=_("同意"),
-        back=_account(code),
+        back=_build_account_url(code),
         points=points,
         abouts=rules.POINTS,
     )
 
 
-def _to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
+def _get_terms_to_agree(project: Project, at: datetime) -> tuple[str, Money, Money]:
     """Return what the contractor is asked to agree to: (the draft final account's state or "", total due after the
     late penalty, the penalty).
     """
@@ -123,7 +123,7 @@ def dispute(code: str) -> Any:
         states=("settling",),
         lede=_("写明哪里不对、应该是多少。街道逐条答复；没有争议的款照样付。"),
         label=_("提交并公开"),
-        back=_account(code),
+        back=_build_account_url(code),
     )
 
 
@@ -150,7 +150,7 @@ def answer_account(code: str) -> Any:
         states=("settling",),
         template="execution/account_points.html",
         label=_("答复并公开"),
-        back=_account(code),
+        back=_build_account_url(code),
         points=points,
         abouts=rules.POINTS,
     )
@@ -170,7 +170,7 @@ def insist(code: str) -> Any:
         states=("settling",),
         lede=_("由没有经手过这个项目的人召集双方商定，或者裁定。"),
         label=_("提交并公开"),
-        back=_account(code),
+        back=_build_account_url(code),
     )
 
 
@@ -198,7 +198,7 @@ def decide(code: str) -> Any:
         states=("settling",),
         template="execution/account_points.html",
         label=_("了结并公开"),
-        back=_account(code),
+        back=_build_account_url(code),
         points=points,
         insisted=draft.insisted_told if draft else "",
         abouts=rules.POINTS,
@@ -220,5 +220,5 @@ def waive_penalty(code: str) -> Any:
         title=_("减免逾期违约金"),
         lede=_("违约金按合同自动计算。确有理由的可以减免，理由公开，并告知议事会成员。"),
         label=_("减免并公开"),
-        back=_account(code),
+        back=_build_account_url(code),
     )

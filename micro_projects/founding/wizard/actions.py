@@ -81,7 +81,7 @@ def _create_people(place: Place, setup: Setup, now: datetime) -> dict[str, Perso
         persons[bare(member.name)] = person
         if member.household:
             people_actions.enrol(
-                place.id, None, person.id, households.as_kept(place.id, member.household)[0], now
+                place.id, None, person.id, households.match_household(place.id, member.household)[0], now
             )
     return persons
 

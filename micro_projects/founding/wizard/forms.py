@@ -23,13 +23,13 @@ from wtforms.widgets import CheckboxInput, ListWidget
 from micro_projects.community.people.alike import bare
 from micro_projects.community.places.features import FEATURES
 from micro_projects.cycles import pack_rules
-from micro_projects.cycles.presets import PRESETS, build_pack
+from micro_projects.cycles.presets import PRESETS, build_ruleset
 from micro_projects.founding.wizard import rules
 from micro_projects.founding.wizard.rules import DUTIES, Member
 from micro_projects.tables import kinds
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.web.forms import Form, MoneyField, ValidationError, at_most, require_choice, required
-from micro_projects.web.import_feedback import Reads
+from micro_projects.web.import_feedback import CellValidator
 
 _AREA_NAME = re.compile(r"[^\W_][\w ·（）()\-#']{0,39}$")
 _PHONE = re.compile(r"(?<![\d-])(?:1\d\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}-?\d{7,8})(?!\d)")
@@ -72,7 +72,7 @@ class CommunityStep(Form):
 
     def validate_budget(self, field: Field) -> None:
         """Reject a budget with which no cycle could be planned."""
-        if pack_rules.faults(build_pack(budget=field.data)):
+        if pack_rules.faults(build_ruleset(budget=field.data)):
             raise ValidationError(_("金额太小或太大，请核对；单位是元。"))
 
 
@@ -86,7 +86,7 @@ def _check_separation(form: PeopleStep, field: Field) -> None:
 
 def _build_duty_field(role: str) -> StringField:
     """Return the field for the name of a duty's holder."""
-    checks = [required(), at_most(40), Reads(kinds.NAME), _check_separation]
+    checks = [required(), at_most(40), CellValidator(kinds.NAME), _check_separation]
     return StringField(_l(DUTIES[role].label), checks, description=_l(DUTIES[role].description))
 
 
@@ -182,7 +182,7 @@ class SettingsForm(Form):
         ),
     )
     address = StringField(_l("服务窗口的地址"), [at_most(100)])
-    phone = TelField(_l("服务窗口的电话"), [at_most(40), Reads(kinds.PHONE)])
+    phone = TelField(_l("服务窗口的电话"), [at_most(40), CellValidator(kinds.PHONE)])
     grids = TextAreaField(_l("添加网格"), [at_most(1000)], description=_l("一行一个，例如：第1网格。"))
 
     def read_grids(self) -> list[str]:

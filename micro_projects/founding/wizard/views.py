@@ -11,7 +11,7 @@ from flask import redirect, render_template, request, url_for
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.rules import require_login
-from micro_projects.community.people.sign_in.two_step_views import enter
+from micro_projects.community.people.sign_in.two_step_views import complete_sign_in
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.features import FEATURES
 from micro_projects.cycles.presets import PRESETS
@@ -80,7 +80,9 @@ def submit_wizard() -> Any:
     finally:
         sole_community.forget()
     opening.close()
-    return enter(created, url_for("founding.show_duties", place=places.communities()[0].code, created=1))
+    return complete_sign_in(
+        created, url_for("founding.show_duties", place=places.communities()[0].code, created=1)
+    )
 
 
 def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) -> str:

@@ -45,7 +45,7 @@ def appended(index: int, leaf: bytes, read: Read) -> list[tuple[int, int, bytes]
 
 def root(size: int, read: Read) -> bytes:
     """Return the Merkle root of the first `size` leaves."""
-    return _over(0, size, read) if size else EMPTY_ROOT
+    return _hash_range(0, size, read) if size else EMPTY_ROOT
 
 
 def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
@@ -70,7 +70,7 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
             digest = node_hash(edge.pop()[1], digest)
             level += 1
         edge.append((level, digest))
-    return _folded([digest for _, digest in edge]) if edge else EMPTY_ROOT
+    return _fold_peaks([digest for _, digest in edge]) if edge else EMPTY_ROOT
 
 
 def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
@@ -83,12 +83,12 @@ def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
     path: list[bytes] = []
     start, end = 0, size
     while end - start > 1:
-        middle = start + _split(end - start)
+        middle = start + _get_left_size(end - start)
         if index < middle:
-            path.append(_over(middle, end, read))
+            path.append(_hash_range(middle, end, read))
             end = middle
         else:
-            path.append(_over(start, middle, read))
+            path.append(_hash_range(start, middle, read))
             start = middle
     return path[::-1]
 
@@ -106,15 +106,15 @@ def consistency_proof(old: int, new: int, read: Read) -> list[bytes]:
     path: list[bytes] = []
     start, end = 0, new
     while end != old:
-        middle = start + _split(end - start)
+        middle = start + _get_left_size(end - start)
         if old <= middle:
-            path.append(_over(middle, end, read))
+            path.append(_hash_range(middle, end, read))
             end = middle
         else:
-            path.append(_over(start, middle, read))
+            path.append(_hash_range(start, middle, read))
             start = middle
     if start:  # the old tree is not one complete subtree, so include its last part
-        path.append(_over(start, end, read))
+        path.append(_hash_range(start, end, read))
     return path[::-1]
 
 
@@ -122,7 +122,7 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
     """Return whether `proof` shows the hash `leaf` at `index` in the tree of `size` with `root_hash` (RFC 9162
     §2.1.3.2).
     """
-    if not 0 <= index < size or not _hashes(leaf, root_hash, *proof):
+    if not 0 <= index < size or not _are_hashes(leaf, root_hash, *proof):
         return False
     node, last, digest = index, size - 1, leaf
     for sibling in proof:
@@ -143,7 +143,7 @@ def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, pro
 
     Every tree extends the empty one, whose root must be `EMPTY_ROOT`.
     """
-    if not 0 <= old <= new or not _hashes(old_root, new_root, *proof):
+    if not 0 <= old <= new or not _are_hashes(old_root, new_root, *proof):
         return False
     if old == new:
         return not proof and old_root == new_root and (old > 0 or old_root == EMPTY_ROOT)
@@ -155,10 +155,12 @@ def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, pro
     node, last = old - 1, new - 1
     while node & 1:
         node, last = node >> 1, last >> 1
-    return bool(path) and _walk(path, node, last, old_root, new_root)
+    return bool(path) and _verify_consistency_path(path, node, last, old_root, new_root)
 
 
-def _walk(path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root: bytes) -> bool:
+def _verify_consistency_path(
+    path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root: bytes
+) -> bool:
     """Recompute both roots from a consistency proof and return whether they match."""
     old_hash = new_hash = path[0]
     for sibling in path[1:]:
@@ -174,22 +176,22 @@ def _walk(path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root
     return last == 0 and old_hash == old_root and new_hash == new_root
 
 
-def _split(size: int) -> int:
+def _get_left_size(size: int) -> int:
     """Return the largest power of two below `size` (≥ 2), which is the size of the left subtree."""
     return 1 << ((size - 1).bit_length() - 1)
 
 
-def _over(start: int, end: int, read: Read) -> bytes:
+def _hash_range(start: int, end: int, read: Read) -> bytes:
     """Return the hash of the leaves from `start` up to `end`; `start` must be aligned to a subtree of that size."""
     peaks: list[bytes] = []
     while start < end:
         level = (end - start).bit_length() - 1
         peaks.append(read(level, start >> level))
         start += 1 << level
-    return _folded(peaks)
+    return _fold_peaks(peaks)
 
 
-def _folded(peaks: Sequence[bytes]) -> bytes:
+def _fold_peaks(peaks: Sequence[bytes]) -> bytes:
     """Combine complete subtree hashes, given left to right, into one root."""
     digest = peaks[-1]
     for left in reversed(peaks[:-1]):
@@ -197,6 +199,6 @@ def _folded(peaks: Sequence[bytes]) -> bytes:
     return digest
 
 
-def _hashes(*values: bytes) -> bool:
+def _are_hashes(*values: bytes) -> bool:
     """Return whether every value has the length of a SHA-256 hash."""
     return all(len(value) == HASH_BYTES for value in values)

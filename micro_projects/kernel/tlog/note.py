@@ -177,7 +177,7 @@ def open_note(raw: str | bytes, verifiers: Iterable[Verifies]) -> Note:
 
 def split(raw: str | bytes) -> tuple[str, list[Signature]]:
     """Split a note into its text and signatures without verifying them. Raises `BadNote` if it is malformed."""
-    content = _decoded(raw)
+    content = _decode_note(raw)
     separator = content.rfind("\n\n")
     if separator < 0:
         raise BadNote("there is no empty line before the signatures")
@@ -222,7 +222,7 @@ def parse_secret(line: str) -> Signer:
 
     Raises `BadNote` if it is malformed or its id does not match.
     """
-    name, key_id, data = _key_parts(line.removeprefix(SECRET), ED25519)
+    name, key_id, data = _split_key_line(line.removeprefix(SECRET), ED25519)
     signer = Signer(name, data)
     if not line.startswith(SECRET) or key_id != signer.key_hash.hex():
         raise BadNote("not a private key of that name")
@@ -234,13 +234,13 @@ def parse_key_of(line: str, kind: int) -> tuple[str, bytes]:
 
     Raises `BadNote` if it is malformed or its id does not match.
     """
-    name, key_id, data = _key_parts(line, kind)
+    name, key_id, data = _split_key_line(line, kind)
     if key_id != key_hash(name, kind, data).hex():
         raise BadNote("the id is not that of the key")
     return name, data
 
 
-def _key_parts(line: str, kind: int) -> tuple[str, str, bytes]:
+def _split_key_line(line: str, kind: int) -> tuple[str, str, bytes]:
     """Split a key line into its name, hex id and key bytes. Raises `BadNote` if it is malformed."""
     parts = line.split("+", 2)
     if len(parts) != 3 or len(line) > 2 * MOST_NAME:
@@ -312,7 +312,7 @@ def ed25519_verifies(public: bytes, message: bytes, signature: bytes) -> bool:
     return True
 
 
-def _decoded(raw: str | bytes) -> str:
+def _decode_note(raw: str | bytes) -> str:
     """Return a note as text. Raises `BadNote` if it is too long or not UTF-8."""
     data = raw.encode(errors="surrogatepass") if isinstance(raw, str) else raw
     if len(data) > MOST_BYTES:

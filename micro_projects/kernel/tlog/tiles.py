@@ -94,7 +94,7 @@ def all_tiles(size: int) -> Iterator[Tile]:
         item_count = size >> (level * HEIGHT)
         if not item_count:
             return
-        yield from _row(level, item_count)
+        yield from _iter_level_tiles(level, item_count)
 
 
 def all_paths(size: int) -> Iterator[str]:
@@ -104,7 +104,7 @@ def all_paths(size: int) -> Iterator[str]:
 
 def bundles(size: int) -> Iterator[Tile]:
     """Yield every entry bundle tile of a log of `size` entries."""
-    return _row(ENTRIES, size)
+    return _iter_level_tiles(ENTRIES, size)
 
 
 def bundle(entries: Iterable[bytes]) -> bytes:
@@ -143,7 +143,7 @@ def hashes(data: bytes) -> Sequence[bytes]:
     return [data[n * 32 : n * 32 + 32] for n in range(count)]
 
 
-def _row(level: int, item_count: int) -> Iterator[Tile]:
+def _iter_level_tiles(level: int, item_count: int) -> Iterator[Tile]:
     """Yield the transparency log tiles of one level that has `item_count` items, 256 per tile and the last possibly
     partial.
     """

@@ -81,7 +81,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
     partner.due_at = datetime.combine(partner.until_on, time(), ZONE)
     db.session.flush()
     for earlier in queries.ended_before(partner):
-        _hand_on(earlier)
+        _transfer_to_renewal(earlier)
     notifications.about_partner([partner.drafted_by], notifications.SIGNED, partner, now)
     place = db.session.get_one(Place, partner.place_id)
     message = build_message(
@@ -118,7 +118,7 @@ def end(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     require(by.id == partner.person_id or committee, rules.NOT_THE_PARTNER)
     require(clean_line(reason), rules.SAYS_NOTHING)
     pii.require_no_personal_numbers(reason)
-    _over(by, partner, clean_line(reason), now)
+    _end_agreement(by, partner, clean_line(reason), now)
 
 
 def expire(by: Actor, partner: Partner, now: datetime) -> None:
@@ -126,14 +126,14 @@ def expire(by: Actor, partner: Partner, now: datetime) -> None:
     permit(by, "partner.expire", partner.place_id, partner.path)
     require(partner.due_at is not None and partner.due_at <= now, rules.NOT_DUE)
     if partner.state == "in_force":
-        _over(by, partner, "", now)
+        _end_agreement(by, partner, "", now)
         return
     apply_transition(partner, PARTNER, "lapse", by=by, at=now)
     partner.due_at = None
     notifications.about_partner([partner.drafted_by], notifications.DECLINED, partner, now)
 
 
-def _hand_on(partner: Partner) -> None:
+def _transfer_to_renewal(partner: Partner) -> None:
     """Move the partner's open needs and offers to the agreement that renews this one, if any."""
     renewal = queries.renewal_of(partner)
     if renewal is None:
@@ -147,12 +147,12 @@ def _hand_on(partner: Partner) -> None:
     db.session.flush()
 
 
-def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
+def _end_agreement(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
     """End the agreement, transfer or relist its open needs, notify both sides and publish the ending."""
     apply_transition(partner, PARTNER, "end", by=by, at=now)
     partner.ended_at, partner.due_at, partner.reason = now, None, reason
     db.session.flush()
-    _hand_on(partner)
+    _transfer_to_renewal(partner)
     for need in queries.taken_by(partner.id):
         need_actions.put_back(by, need, "leave", "", now)
     notifications.about_partner([partner.person_id, partner.drafted_by], notifications.ENDED, partner, now)

@@ -29,7 +29,7 @@ LINES = {
 """Task kind to (message, endpoint, URL argument name)."""
 
 
-def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
+def select_tasks(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
     """Build the queries for the actor's exchange tasks; each selects kind, code, title and deadline."""
     current_time = bindparam("proposing_at", callable_=now, type_=Need.due_at.type)
     proposable = and_(

@@ -12,12 +12,12 @@ from wtforms.fields import SelectChoice
 from wtforms.validators import NumberRange, Optional
 
 from micro_projects.neighbourhood.exchange import rules
-from micro_projects.neighbourhood.exchange.queries import Offered
+from micro_projects.neighbourhood.exchange.queries import OfferWithPartner
 from micro_projects.web.converters import LARGEST
 from micro_projects.web.forms import Form, at_most, require_choice, required
 
 
-def _categories() -> list[SelectChoice]:
+def _build_category_choices() -> list[SelectChoice]:
     """Return the exchange categories as translated form choices."""
     return [SelectChoice(key, _l(label)) for key, label in rules.CATEGORIES.items()]
 
@@ -46,7 +46,7 @@ class Agreement(Form):
 class Resource(Form):
     """Form for adding a partner's offer."""
 
-    category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
+    category = RadioField(_l("哪一类"), [require_choice()], choices=_build_category_choices())
     text = StringField(
         _l("能提供什么"), [required(), at_most(80)], description=_l("例如：每月第一个周六，会议室免费借用。")
     )
@@ -55,7 +55,7 @@ class Resource(Form):
 class Register(Form):
     """Form for registering a need, by a resident or by a worker on their behalf."""
 
-    category = RadioField(_l("哪一类"), [require_choice()], choices=_categories())
+    category = RadioField(_l("哪一类"), [require_choice()], choices=_build_category_choices())
     text = TextAreaField(
         _l("需要什么"),
         [required(_l("请写一两句话。")), at_most(rules.LONGEST)],
@@ -72,12 +72,12 @@ class Listing(Form):
         [required(), at_most(rules.LONGEST_TITLE)],
         description=_l("一句话说清楚办什么。会公开，不写是谁、住哪里。"),
     )
-    category = SelectField(_l("哪一类"), choices=_categories())
+    category = SelectField(_l("哪一类"), choices=_build_category_choices())
     offer = SelectField(
         _l("匹配的资源"), [Optional(), NumberRange(0, LARGEST)], coerce=int, validate_choice=False
     )
 
-    def __init__(self, *args: Any, offers: Sequence[Offered], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, offers: Sequence[OfferWithPartner], **kwargs: Any) -> None:
         """Build the form for listing a resident's need publicly; `offers` are the partner offers it can be matched
         with.
         """
@@ -91,7 +91,7 @@ class Listing(Form):
         ]
 
 
-class Done(Form):
+class CompletionForm(Form):
     """Form in which a partner reports a need as done."""
 
     text = StringField(
@@ -101,7 +101,7 @@ class Done(Form):
     )
 
 
-class Why(Form):
+class ReasonForm(Form):
     """Form for the reason a need is declined or given up."""
 
     text = StringField(_l("原因"), [required(_l("请写一句话。")), at_most(200)])
@@ -130,7 +130,7 @@ class Rating(Form):
     )
 
 
-class Ending(Form):
+class EndAgreementForm(Form):
     """Form for the reason an agreement ends early."""
 
     reason = StringField(_l("提前结束的原因"), [required(), at_most(200)], description=_l("会公开。"))

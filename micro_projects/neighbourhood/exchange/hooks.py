@@ -9,23 +9,25 @@ from sqlalchemy import select
 
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.extensions import db
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.neighbourhood.exchange.models import Need, Partner
 
 
-def partners(ids: Sequence[int]) -> dict[int, Described]:
+def partners(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return a label and URL for each partner agreement, by id."""
     rows = db.session.scalars(select(Partner).where(Partner.id.in_(ids)))
     return {
-        partner.id: Described(_("%(name)s的共建协议", name=partner.name), f"/partners/{partner.code}")
+        partner.id: SubjectLink(_("%(name)s的共建协议", name=partner.name), f"/partners/{partner.code}")
         for partner in rows
     }
 
 
-def needs(ids: Sequence[int]) -> dict[int, Described]:
+def needs(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return a label and URL for each need, by id. The label shows only the code, as the text is private."""
     rows = db.session.scalars(select(Need).where(Need.id.in_(ids)))
-    return {need.id: Described(_("邻里需求%(code)s", code=need.code), f"/needs/{need.code}") for need in rows}
+    return {
+        need.id: SubjectLink(_("邻里需求%(code)s", code=need.code), f"/needs/{need.code}") for need in rows
+    }
 
 
 BINDINGS = (

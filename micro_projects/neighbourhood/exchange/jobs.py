@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from micro_projects.neighbourhood.exchange import actions, need_actions
 from micro_projects.neighbourhood.exchange.models import Need, Partner
-from micro_projects.neighbourhood.limits import at_limit
+from micro_projects.neighbourhood.limits import build_deadline_job
 
 JOBS = (
-    at_limit("need.keep_time", Need, need_actions.keep_time),
-    at_limit("partner.expire", Partner, actions.expire),
+    build_deadline_job("need.keep_time", Need, need_actions.handle_deadline),
+    build_deadline_job("partner.expire", Partner, actions.expire),
 )

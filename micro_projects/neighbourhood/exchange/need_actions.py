@@ -46,7 +46,7 @@ def register(
     person = resident.person_id if resident else by.id
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
-    require(queries.open_of(person) < rules.MOST_OPEN, rules.TOO_MANY_NEEDS, most=rules.MOST_OPEN)
+    require(queries.count_open_needs(person) < rules.MOST_OPEN, rules.TOO_MANY_NEEDS, most=rules.MOST_OPEN)
     subject = journal.new_subject("need", queries.next_code("need", place, "N"), place.id, place.path)
     need = Need(
         id=subject.id,
@@ -54,7 +54,7 @@ def register(
         person_id=person,
         helper_id=by.id if person != by.id else None,
         category=category,
-        words=_sealed(person, clean_paragraphs(text)),
+        words=_encrypt_text(person, clean_paragraphs(text)),
         title="",
         due_at=due_after(now, rules.LOOK_DAYS),
         state=NEED.start,
@@ -62,14 +62,14 @@ def register(
     )
     db.session.add(need)
     db.session.flush()
-    _note(need, "register", now)
+    _add_history_entry(need, "register", now)
     journal.write_audit_entry(
         by, "need.register", need.ref, now, on_behalf_of=person if person != by.id else None
     )
     return need
 
 
-def _sealed(person_id: int, text: str) -> bytes | None:
+def _encrypt_text(person_id: int, text: str) -> bytes | None:
     """Encrypt the text of a resident's need with the key of the person with id `person_id`; return None if they have
     no key.
     """
@@ -89,24 +89,24 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
     NEED.target(need.state, "list")
     need.title, need.category = clean_line(title)[: rules.LONGEST_TITLE], category
     need.offer_id = matched_offer.offer.id if matched_offer else None
-    _step(by, need, "list", now, now + rules.TO_TAKE)
-    notifications.about([need.person_id], notifications.LISTED, need, now)
+    _transition_need(by, need, "list", now, now + rules.TO_TAKE)
+    notifications.about_need([need.person_id], notifications.LISTED, need, now)
     if matched_offer:
-        notifications.about([matched_offer.partner.person_id], notifications.FITS, need, now)
+        notifications.about_need([matched_offer.partner.person_id], notifications.FITS, need, now)
 
 
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
     """Decline to list a need, with a reason, and notify the resident."""
     permit(by, "need.list", need.place_id, need.path)
     require(clean_line(reason), rules.SAYS_NOTHING)
-    _step(by, need, "decline", now, None, text=clean_line(reason))
-    notifications.about([need.person_id], notifications.NOT_LISTED, need, now)
+    _transition_need(by, need, "decline", now, None, text=clean_line(reason))
+    notifications.about_need([need.person_id], notifications.NOT_LISTED, need, now)
 
 
 def withdraw(by: Actor, need: Need, now: datetime) -> None:
     """Withdraw a need, as its resident or a worker on their behalf."""
     permit(by, "need.withdraw", need.place_id, need.path)
-    _step(by, need, "withdraw", now, None, on_behalf_of=_speaks_for(by, need))
+    _transition_need(by, need, "withdraw", now, None, on_behalf_of=_get_represented_resident(by, need))
 
 
 def take(by: Actor, need: Need, now: datetime) -> None:
@@ -116,8 +116,8 @@ def take(by: Actor, need: Need, now: datetime) -> None:
     require(by.id != need.person_id, rules.OWN_NEED)
     NEED.target(need.state, "take")
     need.partner_id = partner.id
-    _step(by, need, "take", now, now + rules.TO_DO)
-    notifications.about([need.person_id], notifications.TAKEN, need, now)
+    _transition_need(by, need, "take", now, now + rules.TO_DO)
+    notifications.about_need([need.person_id], notifications.TAKEN, need, now)
 
 
 def give_up(by: Actor, need: Need, reason: str, now: datetime) -> None:
@@ -136,10 +136,10 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
     ended).
     """
     until = whole_days(now, rules.TO_TAKE) if turn == "leave" else now + rules.TO_TAKE
-    _step(by, need, "give_up", now, until, history_act=turn, text=reason)
+    _transition_need(by, need, "give_up", now, until, history_act=turn, text=reason)
     need.partner_id = None
     db.session.flush()
-    notifications.about([need.person_id], notifications.BACK, need, now)
+    notifications.about_need([need.person_id], notifications.BACK, need, now)
 
 
 def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
@@ -148,81 +148,85 @@ def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
     _require_partner(by, need)
     require(clean_line(text), rules.SAYS_NOTHING)
     pii.require_no_personal_numbers(text)
-    _step(by, need, "finish", now, now + rules.TO_CONFIRM, text=clean_line(text))
-    notifications.about([need.person_id], notifications.DONE, need, now)
+    _transition_need(by, need, "finish", now, now + rules.TO_CONFIRM, text=clean_line(text))
+    notifications.about_need([need.person_id], notifications.DONE, need, now)
 
 
 def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
     """Confirm that a need was met and store the resident's rating."""
     permit(by, "need.reply", need.place_id, need.path)
-    on_behalf_of = _speaks_for(by, need)
+    on_behalf_of = _get_represented_resident(by, need)
     require(rating in rules.RATINGS, rules.SAYS_NOTHING)
     NEED.target(need.state, "confirm")
     need.rating = rating
-    _step(by, need, "confirm", now, None, on_behalf_of=on_behalf_of)
+    _transition_need(by, need, "confirm", now, None, on_behalf_of=on_behalf_of)
 
 
 def deny(by: Actor, need: Need, now: datetime) -> None:
     """Record that the resident denies completion, relist the need and notify the partner."""
     permit(by, "need.reply", need.place_id, need.path)
-    on_behalf_of, partner = _speaks_for(by, need), need.partner_id
-    _step(by, need, "deny", now, now + rules.TO_TAKE, on_behalf_of=on_behalf_of)
+    on_behalf_of, partner = _get_represented_resident(by, need), need.partner_id
+    _transition_need(by, need, "deny", now, now + rules.TO_TAKE, on_behalf_of=on_behalf_of)
     need.partner_id = None
     db.session.flush()
-    notifications.about([db.session.get_one(Partner, partner).person_id], notifications.NOT_DONE, need, now)
+    notifications.about_need(
+        [db.session.get_one(Partner, partner).person_id], notifications.NOT_DONE, need, now
+    )
 
 
 def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     """Create and return a draft proposal from an unclaimed need. Raises `Refused` outside the proposal period."""
     permit(by, "need.propose", need.place_id, need.path)
-    on_behalf_of = _speaks_for(by, need)
+    on_behalf_of = _get_represented_resident(by, need)
     NEED.target(need.state, "propose")
-    cycle = require_found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
+    cycle = require_found(cycles.find_for_new_proposal(need.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_opened(cycle)
     entry = require_found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
-    proposal = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if on_behalf_of else None)
+    proposal = proposal_actions.draft(
+        by, cycle, _build_proposal_text(need), now, entry=entry if on_behalf_of else None
+    )
     need.proposal_id = proposal.id
-    _step(by, need, "propose", now, None, on_behalf_of=on_behalf_of)
+    _transition_need(by, need, "propose", now, None, on_behalf_of=on_behalf_of)
     return proposal
 
 
-def _text(need: Need) -> Text:
+def _build_proposal_text(need: Need) -> Text:
     """Build a proposal's initial text from the need's title, text and history."""
     history = [
         f"{turn.at.astimezone(ZONE).date().isoformat()} {rules.TURNS[turn.act]}"
         + (f"：{turn.text}" if turn.text else "")
-        for turn in queries.turns(need.id)
+        for turn in queries.load_history(need.id)
     ]
-    problem = "\n".join([queries.words(need), "", f"邻里互助 {need.code}", *history])  # zh only
+    problem = "\n".join([queries.decrypt_need_text(need), "", f"邻里互助 {need.code}", *history])  # zh only
     return Text(need.title, problem, "", "", "", "", ZERO)
 
 
 # Scheduled steps
 
 
-def keep_time(by: Actor, need: Need, now: datetime) -> None:
+def handle_deadline(by: Actor, need: Need, now: datetime) -> None:
     """Handle a need's expired deadline: escalate, mark unclaimed, relist or close it, depending on its state."""
     permit(by, "need.keep_time", need.place_id, need.path)
     require(need.due_at is not None and need.due_at <= now, rules.NOT_DUE)
     if need.state == "registered":
-        _unseen(by, need, now)
+        _escalate_unreviewed(by, need, now)
     elif need.state == "listed":
-        _step(by, need, "expire", now, None)
+        _transition_need(by, need, "expire", now, None)
         template = notifications.STAYS if queries.why_no_proposal(need, now) else notifications.UNCLAIMED
-        notifications.about([need.person_id], template, need, now)
+        notifications.about_need([need.person_id], template, need, now)
     elif need.state == "taken":
         put_back(by, need, "late", "", now)
     else:
-        _step(by, need, "rest", now, None)
+        _transition_need(by, need, "rest", now, None)
 
 
-def _unseen(by: Actor, need: Need, now: datetime) -> None:
+def _escalate_unreviewed(by: Actor, need: Need, now: datetime) -> None:
     """Notify the committee, once, that no worker reviewed the need in time."""
-    _note(need, "overdue", now)
+    _add_history_entry(need, "overdue", now)
     need.due_at = None
     journal.write_audit_entry(by, "need.overdue", need.ref, now)
     recipients = [holder.person_id for holder in people.holders(need.path, now, ["committee"])]
-    notifications.about(recipients, notifications.UNSEEN, need, now)
+    notifications.about_need(recipients, notifications.UNSEEN, need, now)
 
 
 # Helpers
@@ -234,7 +238,7 @@ def _require_partner(by: Actor, need: Need) -> None:
     require(partner is not None and partner.person_id == by.id, rules.NOT_THE_PARTNER)
 
 
-def _speaks_for(by: Actor, need: Need) -> int | None:
+def _get_represented_resident(by: Actor, need: Need) -> int | None:
     """Return the id of the resident a worker acts for, or None if the actor is that resident.
 
     Raises `Refused` (403) for anyone else, and for a worker who represents the need's partner.
@@ -247,7 +251,7 @@ def _speaks_for(by: Actor, need: Need) -> int | None:
     return need.person_id
 
 
-def _step(
+def _transition_need(
     by: Actor,
     need: Need,
     act: str,
@@ -264,10 +268,10 @@ def _step(
     """
     apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=on_behalf_of)
     need.due_at = due_at
-    _note(need, history_act or act, now, text)
+    _add_history_entry(need, history_act or act, now, text)
 
 
-def _note(need: Need, act: str, now: datetime, text: str = "") -> None:
+def _add_history_entry(need: Need, act: str, now: datetime, text: str = "") -> None:
     """Append an entry to the need's history."""
     entry = NeedTurn(need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now)
     db.session.add(entry)

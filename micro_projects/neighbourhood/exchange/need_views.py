@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import still_helped
+from micro_projects.community.people.roll.helped import require_assisted_resident
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -32,10 +32,10 @@ from micro_projects.web.transactions import begin_create
 def register_need(place: str) -> Any:
     """Show the form for registering a need."""
     form = forms.Register(resident=request.args.get("resident"))
-    return _register_page(places.community(place), form)
+    return _render_register_page(places.community(place), form)
 
 
-def _register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
+def _render_register_page(place: Place, form: forms.Register, refused: Refused | None = None) -> str:
     """Render the need registration form with any error."""
     return render_template(
         "neighbourhood/exchange/register.html", place=place, form=form, extra=format_refusal_lines(refused)
@@ -50,7 +50,7 @@ def register_need_post(place: str) -> Any:
 
     def register(at: datetime) -> Need:
         """Register the need inside the write transaction."""
-        resident = still_helped(form.resident.data)
+        resident = require_assisted_resident(form.resident.data)
         entry = resident.entry if resident else None
         return need_actions.register(
             get_actor(), community, form.category.data, form.text.data, at, resident=entry
@@ -59,7 +59,7 @@ def register_need_post(place: str) -> Any:
     return handle_form(
         form,
         register,
-        lambda refused: _register_page(community, form, refused),
+        lambda refused: _render_register_page(community, form, refused),
         lambda need: url_for("neighbourhood.need", code=need.code),
         within=begin_create,
     )
@@ -69,10 +69,10 @@ def register_need_post(place: str) -> Any:
 @allow("exchange.read")
 def need(code: str) -> Any:
     """Show a need. Its private text is visible only to the resident, staff and the claiming partner."""
-    return _page(code)
+    return _render_need_page(code)
 
 
-def _page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> str:
+def _render_need_page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> str:
     """Render the page of a resident's need with the forms available to the viewer; `sent` holds a rejected form by
     name. Raises `Refused` (404) if they may not see it.
     """
@@ -85,8 +85,8 @@ def _page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> 
     is_assisting = is_staff and not is_taker and may(actor, "need.help", row.place_id, row.path)
     is_claimable = row.state in ("listed", "unclaimed")
     unclaimed = row.state == "unclaimed" and (is_owner or is_assisting)
-    history = queries.turns(row.id)
-    record_version(_times_done(history))
+    history = queries.load_history(row.id)
+    record_version(_count_completions(history))
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
@@ -94,13 +94,17 @@ def _page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> 
         taker=taker,
         own=is_owner,
         helps=is_assisting,
-        words=queries.words(row) if is_owner or is_staff or (is_taker and row.state == "taken") else "",
+        words=queries.decrypt_need_text(row)
+        if is_owner or is_staff or (is_taker and row.state == "taken")
+        else "",
         course=history,
-        proposal=_proposal(row, can_see_draft=is_owner or (actor is not None and is_worker(actor, row.path))),
+        proposal=_find_visible_proposal(
+            row, can_see_draft=is_owner or (actor is not None and is_worker(actor, row.path))
+        ),
         rules=rules,
         extra=format_refusal_lines(refused),
         told=next(iter(submitted_forms), ""),
-        forms=_forms(
+        forms=_build_forms(
             row, submitted_forms, is_staff=is_staff, is_taker=is_taker, can_reply=is_owner or is_assisting
         ),
         takers=queries.takers(actor.id, row, now()) if actor and is_claimable and not is_owner else (),
@@ -109,12 +113,12 @@ def _page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> 
     )
 
 
-def _times_done(history: Sequence[NeedTurn]) -> int:
+def _count_completions(history: Sequence[NeedTurn]) -> int:
     """Count how often the need was reported as done; used as its version for optimistic locking."""
     return sum(turn.act == "finish" for turn in history)
 
 
-def _proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
+def _find_visible_proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
     """Return the proposal made from a resident's need, or None.
 
     An unsubmitted draft is returned only if `can_see_draft` is true (the viewer is that resident or a worker).
@@ -123,7 +127,7 @@ def _proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
     return proposal if proposal is not None and (can_see_draft or proposal.number is not None) else None
 
 
-def _forms(
+def _build_forms(
     row: Need, submitted_forms: dict[str, Any], *, is_staff: bool, is_taker: bool, can_reply: bool
 ) -> dict[str, Any]:
     """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from `submitted_forms`.
@@ -133,22 +137,24 @@ def _forms(
     """
     factories: dict[str, Callable[[], Any]] = {}
     if row.state == "registered" and is_staff:
-        factories["listing"] = lambda: _listing(row, category=row.category)
-        factories["declining"] = forms.Why
+        factories["listing"] = lambda: _build_listing_form(row, category=row.category)
+        factories["declining"] = forms.ReasonForm
     if row.state == "taken" and is_taker:
-        factories["finishing"] = forms.Done
-        factories["giving_up"] = lambda: forms.Why(public=True)
+        factories["finishing"] = forms.CompletionForm
+        factories["giving_up"] = lambda: forms.ReasonForm(public=True)
     if row.state == "done" and can_reply:
         factories["rating"] = forms.Rating
     return {name: submitted_forms.get(name) or make() for name, make in factories.items()}
 
 
-def _listing(row: Need, **defaults: Any) -> forms.Listing:
+def _build_listing_form(row: Need, **defaults: Any) -> forms.Listing:
     """Build the listing form with the community's current offers as choices."""
     return forms.Listing(offers=queries.offers(row.place_id, now()), **defaults)
 
 
-def _step(code: str, action: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:
+def _handle_need_form(
+    code: str, action: Callable[[Need, datetime], Any], form: Any = None, name: str = ""
+) -> Any:
     """Run `action` on the resident's need with this code in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`.
@@ -157,7 +163,7 @@ def _step(code: str, action: Callable[[Need, datetime], Any], form: Any = None, 
     return handle_form(
         form,
         lambda at: action(queries.need(code), at),
-        lambda refused: _page(code, refused, **submitted_forms),
+        lambda refused: _render_need_page(code, refused, **submitted_forms),
         url_for("neighbourhood.need", code=code),
     )
 
@@ -166,21 +172,21 @@ def _step(code: str, action: Callable[[Need, datetime], Any], form: Any = None, 
 @allow("need.list")
 def list_need(code: str) -> Any:
     """Publish a need on the service list."""
-    form = _listing(queries.need(code))
+    form = _build_listing_form(queries.need(code))
 
     def publish_need(row: Need, at: datetime) -> None:
         """List the need with the submitted title, category and offer."""
         need_actions.list_(get_actor(), row, form.title.data, form.category.data, form.offer.data or None, at)
 
-    return _step(code, publish_need, form, "listing")
+    return _handle_need_form(code, publish_need, form, "listing")
 
 
 @bp.post("/needs/<code>/decline")
 @allow("need.list")
 def decline_need(code: str) -> Any:
     """Decline to list a need, with a reason."""
-    form = forms.Why()
-    return _step(
+    form = forms.ReasonForm()
+    return _handle_need_form(
         code, lambda row, at: need_actions.decline(get_actor(), row, form.text.data, at), form, "declining"
     )
 
@@ -190,22 +196,22 @@ def decline_need(code: str) -> Any:
 def withdraw_need(code: str) -> Any:
     """Withdraw a need."""
     forget_submissions()
-    return _step(code, lambda row, at: need_actions.withdraw(get_actor(), row, at))
+    return _handle_need_form(code, lambda row, at: need_actions.withdraw(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/take")
 @allow("need.take")
 def take_need(code: str) -> Any:
     """Claim a need for the current user's organisation."""
-    return _step(code, lambda row, at: need_actions.take(get_actor(), row, at))
+    return _handle_need_form(code, lambda row, at: need_actions.take(get_actor(), row, at))
 
 
 @bp.post("/needs/<code>/give-up")
 @allow("need.take")
 def give_up_need(code: str) -> Any:
     """Give up a claimed need, with a reason."""
-    form = forms.Why(public=True)
-    return _step(
+    form = forms.ReasonForm(public=True)
+    return _handle_need_form(
         code, lambda row, at: need_actions.give_up(get_actor(), row, form.text.data, at), form, "giving_up"
     )
 
@@ -214,8 +220,8 @@ def give_up_need(code: str) -> Any:
 @allow("need.take")
 def finish_need(code: str) -> Any:
     """Report a claimed need as done."""
-    form = forms.Done()
-    return _step(
+    form = forms.CompletionForm()
+    return _handle_need_form(
         code, lambda row, at: need_actions.finish(get_actor(), row, form.text.data, at), form, "finishing"
     )
 
@@ -228,14 +234,14 @@ def reply_need(code: str) -> Any:
 
     def save_reply(row: Need, at: datetime) -> None:
         """Confirm or deny completion, unless the need changed since the page was loaded."""
-        require_unchanged(_times_done(queries.turns(row.id)))
+        require_unchanged(_count_completions(queries.load_history(row.id)))
         rating = int(form.done.data)
         if rating:
             need_actions.confirm(get_actor(), row, rating, at)
         else:
             need_actions.deny(get_actor(), row, at)
 
-    return _step(code, save_reply, form, "rating")
+    return _handle_need_form(code, save_reply, form, "rating")
 
 
 @bp.post("/needs/<code>/propose")
@@ -245,6 +251,6 @@ def propose_need(code: str) -> Any:
     return handle_form(
         None,
         lambda at: need_actions.propose(get_actor(), queries.need(code), at),
-        lambda refused: _page(code, refused),
+        lambda refused: _render_need_page(code, refused),
         lambda proposal: url_for("proposals.edit", code=proposal.code),
     )

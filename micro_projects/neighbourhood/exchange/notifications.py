@@ -35,7 +35,7 @@ def about_partner(people: Iterable[int | None], msgid: str, partner: Partner, no
     )
 
 
-def about(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -> None:
+def about_need(people: Iterable[int | None], msgid: str, need: Need, now: datetime) -> None:
     """Send `people` the notification `msgid` about a need. Those addressed to its resident are marked private."""
     facts: dict[str, object] = {"due": need.due_at} if "%(due)" in msgid else {}
     if msgid not in (UNSEEN, FITS, NOT_DONE):

@@ -32,7 +32,7 @@ def next_code(kind: str, place: Place, letter: str) -> str:
     return f"{place.code}-{letter}{(db.session.scalar(query) or 0) + 1}"
 
 
-def _of(model: Any, code: str) -> Any:
+def _find_by_code(model: Any, code: str) -> Any:
     """Return the `model` row with this subject code, or None."""
     query = select(model).join(SubjectRow, SubjectRow.id == model.id)
     return db.session.scalar(query.where(SubjectRow.kind == model.KIND, SubjectRow.code == code))
@@ -40,22 +40,22 @@ def _of(model: Any, code: str) -> Any:
 
 def partner(code: str) -> Partner:
     """Return the partner agreement with this code. Raises `Refused` (404) if there is none."""
-    row: Partner = require_found(_of(Partner, code), rules.NO_PARTNER)
+    row: Partner = require_found(_find_by_code(Partner, code), rules.NO_PARTNER)
     return row
 
 
 def need(code: str) -> Need:
     """Return the need with this code. Raises `Refused` (404) if there is none."""
-    row: Need = require_found(_of(Need, code), rules.NO_NEED)
+    row: Need = require_found(_find_by_code(Need, code), rules.NO_NEED)
     return row
 
 
-def _runs(day: date) -> ColumnElement[bool]:
+def _is_in_force(day: date) -> ColumnElement[bool]:
     """Build the SQL condition that a partner organisation's agreement is in force on the given day."""
     return and_(Partner.state == "in_force", Partner.from_on <= day, Partner.until_on > day)
 
 
-def _of_person(person_id: int, place_id: int) -> Select[Partner]:
+def _select_represented_partners(person_id: int, place_id: int) -> Select[Partner]:
     """Build a query for the agreements that a person represents in a community."""
     query = select(Partner).join(SubjectRow, SubjectRow.id == Partner.id)
     return query.where(SubjectRow.place_id == place_id, Partner.person_id == person_id)
@@ -77,55 +77,61 @@ def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
         PartnerOffer.category == need.category,
         PartnerOffer.withdrawn_at.is_(None),
     )
-    query = _of_person(person_id, need.place_id).where(_runs(_day(now)))
+    query = _select_represented_partners(person_id, need.place_id).where(_is_in_force(_to_local_date(now)))
     return db.session.scalars(query.order_by(matched.desc(), offers_category.desc(), Partner.id)).all()
 
 
 def renewal_of(partner: Partner) -> Partner | None:
     """Return the agreement that renews this one, starting at most a day after it ends, or None."""
-    query = _of_person(partner.person_id, partner.place_id).where(
+    query = _select_represented_partners(partner.person_id, partner.place_id).where(
         Partner.name == partner.name,
         Partner.state == "in_force",
-        Partner.from_on <= _over_on(partner) + timedelta(days=1),
-        Partner.until_on > _over_on(partner),
+        Partner.from_on <= _get_end_date(partner) + timedelta(days=1),
+        Partner.until_on > _get_end_date(partner),
     )
     return db.session.scalar(query.order_by(Partner.from_on, Partner.id).limit(1))
 
 
 def ended_before(partner: Partner) -> list[Partner]:
     """Return the ended agreements that this one renews."""
-    query = _of_person(partner.person_id, partner.place_id).where(Partner.ended_at.is_not(None))
+    query = _select_represented_partners(partner.person_id, partner.place_id).where(
+        Partner.ended_at.is_not(None)
+    )
     return [
-        earlier for earlier in db.session.scalars(query.order_by(Partner.id)) if _goes_on(earlier, partner)
+        earlier for earlier in db.session.scalars(query.order_by(Partner.id)) if _is_renewal(earlier, partner)
     ]
 
 
-class Offered(NamedTuple):
+class OfferWithPartner(NamedTuple):
     """An offer with its partner."""
 
     offer: PartnerOffer
     partner: Partner
 
 
-def offer(place_id: int, offer_id: int, now: datetime) -> Offered | None:
+def offer(place_id: int, offer_id: int, now: datetime) -> OfferWithPartner | None:
     """Return an available offer in the community by id, or None."""
-    row = db.session.execute(_offers(place_id, now).where(PartnerOffer.id == offer_id)).first()
-    return Offered(*row) if row else None
+    row = db.session.execute(_select_offers(place_id, now).where(PartnerOffer.id == offer_id)).first()
+    return OfferWithPartner(*row) if row else None
 
 
-def offers(place_id: int, now: datetime) -> list[Offered]:
+def offers(place_id: int, now: datetime) -> list[OfferWithPartner]:
     """Return the offers of the community's active partners, ordered by category."""
-    query = _offers(place_id, now).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
-    return [Offered(*row) for row in db.session.execute(query)]
+    query = _select_offers(place_id, now).order_by(PartnerOffer.category, PartnerOffer.id).limit(MOST)
+    return [OfferWithPartner(*row) for row in db.session.execute(query)]
 
 
-def _offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
+def _select_offers(place_id: int, now: datetime) -> Select[PartnerOffer, Partner]:
     """Build a query for a community's available offers with their partners."""
     return (
         select(PartnerOffer, Partner)
         .join(Partner, Partner.id == PartnerOffer.partner_id)
         .join(SubjectRow, SubjectRow.id == Partner.id)
-        .where(SubjectRow.place_id == place_id, _runs(_day(now)), PartnerOffer.withdrawn_at.is_(None))
+        .where(
+            SubjectRow.place_id == place_id,
+            _is_in_force(_to_local_date(now)),
+            PartnerOffer.withdrawn_at.is_(None),
+        )
     )
 
 
@@ -137,7 +143,7 @@ def offers_of(partner_id: int) -> Sequence[PartnerOffer]:
     return db.session.scalars(query.order_by(PartnerOffer.id)).all()
 
 
-class Standing(NamedTuple):
+class PartnerStats(NamedTuple):
     """A partner with its counts of completed needs."""
 
     partner: Partner
@@ -147,11 +153,11 @@ class Standing(NamedTuple):
     """How many of those residents were satisfied."""
 
 
-def partners(place_id: int) -> list[Standing]:
+def partners(place_id: int) -> list[PartnerStats]:
     """Return every signed partner agreement of a community, in signing order, with its counts of confirmed needs
     and satisfied residents.
     """
-    return [Standing(*row) for row in db.session.execute(*_select_partners(place_id))]
+    return [PartnerStats(*row) for row in db.session.execute(*_select_partners(place_id))]
 
 
 @built_once
@@ -166,34 +172,40 @@ def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def organisations(standings: Sequence[Standing]) -> list[Standing]:
+def organisations(standings: Sequence[PartnerStats]) -> list[PartnerStats]:
     """Merge each agreement with its renewals, returning one entry per organisation with summed counts."""
     return [
-        Standing(_current(terms), sum(term.done for term in terms), sum(term.pleased for term in terms))
-        for terms in _renewed(standings)
+        PartnerStats(
+            _get_current_agreement(terms),
+            sum(term.done for term in terms),
+            sum(term.pleased for term in terms),
+        )
+        for terms in _group_renewals(standings)
     ]
 
 
-def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
+def build_deputy_rota(standings: Sequence[PartnerStats]) -> list[rules.RotaEntry]:
     """Return each partner organisation's (name, signing date, end date) for the rotation of the exchange's deputy
     chair. A renewed agreement keeps its original position.
     """
-    ends = ((terms[0].partner, _current(terms).ended_at) for terms in _renewed(standings))
+    ends = (
+        (terms[0].partner, _get_current_agreement(terms).ended_at) for terms in _group_renewals(standings)
+    )
     return [
-        rules.Turn(first.name, _day(first.signed_at), _day(ended) if ended else None)
+        rules.RotaEntry(first.name, _to_local_date(first.signed_at), _to_local_date(ended) if ended else None)
         for first, ended in ends
         if first.signed_at
     ]
 
 
-def _renewed(partner_stats: Sequence[Standing]) -> list[list[Standing]]:
+def _group_renewals(partner_stats: Sequence[PartnerStats]) -> list[list[PartnerStats]]:
     """Group agreements into chains of a first agreement and its renewals."""
-    chains: list[list[Standing]] = []
-    by_name: dict[str, list[list[Standing]]] = {}
+    chains: list[list[PartnerStats]] = []
+    by_name: dict[str, list[list[PartnerStats]]] = {}
     for stats in partner_stats:
         same_name = by_name.setdefault(stats.partner.name, [])
         matching_chains = (
-            terms for terms in same_name if any(_goes_on(term.partner, stats.partner) for term in terms)
+            terms for terms in same_name if any(_is_renewal(term.partner, stats.partner) for term in terms)
         )
         if terms := next(matching_chains, None):
             terms.append(stats)
@@ -203,26 +215,27 @@ def _renewed(partner_stats: Sequence[Standing]) -> list[list[Standing]]:
     return chains
 
 
-def _goes_on(earlier: Partner, later: Partner) -> bool:
+def _is_renewal(earlier: Partner, later: Partner) -> bool:
     """Return whether agreement `later` renews `earlier` without a gap."""
     same = (earlier.name, earlier.person_id) == (later.name, later.person_id)
-    return same and later.from_on <= _over_on(earlier) + timedelta(days=1)
+    return same and later.from_on <= _get_end_date(earlier) + timedelta(days=1)
 
 
-def _over_on(partner: Partner) -> date:
+def _get_end_date(partner: Partner) -> date:
     """Return the day an agreement ends, allowing for early termination."""
-    return min(partner.until_on, _day(partner.ended_at)) if partner.ended_at else partner.until_on
+    return min(partner.until_on, _to_local_date(partner.ended_at)) if partner.ended_at else partner.until_on
 
 
-def _current(terms: Sequence[Standing]) -> Partner:
+def _get_current_agreement(terms: Sequence[PartnerStats]) -> Partner:
     """Return the first agreement in a renewal chain that has not ended, or else the one that ended last."""
     agreements = [term.partner for term in terms]
     return next(
-        (agreement for agreement in agreements if agreement.ended_at is None), max(agreements, key=_over_on)
+        (agreement for agreement in agreements if agreement.ended_at is None),
+        max(agreements, key=_get_end_date),
     )
 
 
-def _day(at: datetime) -> date:
+def _to_local_date(at: datetime) -> date:
     """Return the local date of an instant."""
     return at.astimezone(ZONE).date()
 
@@ -230,14 +243,14 @@ def _day(at: datetime) -> date:
 # Needs
 
 
-class Line(NamedTuple):
+class NeedRow(NamedTuple):
     """A listed need with the name of the partner that claimed it."""
 
     need: Need
     partner: str | None
 
 
-def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list[Line]:
+def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list[NeedRow]:
     """Return a page of a community's needs in `states`, newest first, with ids below `before` (0 for no bound)."""
     query = (
         select(Need, Partner.name)
@@ -247,7 +260,7 @@ def needs(place_id: int, states: Sequence[str], before: int, limit: int) -> list
     )
     if before:
         query = query.where(Need.id < before)
-    return [Line(*row) for row in db.session.execute(query.order_by(Need.id.desc()).limit(limit))]
+    return [NeedRow(*row) for row in db.session.execute(query.order_by(Need.id.desc()).limit(limit))]
 
 
 def counts(place_id: int) -> dict[str, int]:
@@ -266,7 +279,7 @@ def _select_counts(place_id: int) -> Select[str, int]:
     )
 
 
-def open_of(person_id: int) -> int:
+def count_open_needs(person_id: int) -> int:
     """Count a resident's open needs."""
     query = select(func.count()).where(
         Need.person_id == person_id, Need.state.in_(("registered", *rules.OPEN))
@@ -274,12 +287,12 @@ def open_of(person_id: int) -> int:
     return db.session.scalar(query) or 0
 
 
-def turns(need_id: int) -> Sequence[NeedTurn]:
+def load_history(need_id: int) -> Sequence[NeedTurn]:
     """Return the history entries of a need, oldest first."""
     return db.session.scalars(select(NeedTurn).where(NeedTurn.need_id == need_id).order_by(NeedTurn.id)).all()
 
 
-def words(need: Need) -> str:
+def decrypt_need_text(need: Need) -> str:
     """Decrypt the text of a need; return an empty string if the resident's key was destroyed."""
     key = people.key_of(need.person_id) if need.words else None
     return people.vault().open(key, "need", need.words) if key and need.words else ""

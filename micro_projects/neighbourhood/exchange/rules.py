@@ -170,7 +170,7 @@ NO_CYCLE = Refusal(
 NOT_DUE = Refusal("need_not_due", N_("还在期限内。"), N_("请等期限过后再看。"))
 
 
-class Half(NamedTuple):
+class HalfYear(NamedTuple):
     """A half-year; the partners meet once in each."""
 
     year: int
@@ -182,12 +182,12 @@ class Half(NamedTuple):
         return date(self.year, 7 if self.second else 1, 1)
 
 
-def half_of(day: date) -> Half:
+def half_of(day: date) -> HalfYear:
     """Return the half-year that contains `day`."""
-    return Half(day.year, day.month > 6)
+    return HalfYear(day.year, day.month > 6)
 
 
-class Turn(NamedTuple):
+class RotaEntry(NamedTuple):
     """A partner's entry in the deputy chair rota."""
 
     name: str
@@ -195,7 +195,7 @@ class Turn(NamedTuple):
     ended_on: date | None
 
 
-def deputy(partners: Sequence[Turn], today: date) -> str:
+def deputy(partners: Sequence[RotaEntry], today: date) -> str:
     """Return the name of this half-year's rotating deputy chair (轮值副主席), or an empty string.
 
     The rota holds the partners as of the start of the half-year, so new partners do not shift it. A partner that

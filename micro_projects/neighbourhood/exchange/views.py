@@ -37,7 +37,7 @@ def exchange(place: str) -> Any:
     page = paging.page(rows, key=lambda line: line.need.id)
     page_url = url_for("neighbourhood.exchange", place=place)
     partner_stats, actor = queries.partners(community.id), get_actor_or_none()
-    topic, deputy = _assembly(partner_stats, at)
+    topic, deputy = _get_assembly_topic_and_deputy(partner_stats, at)
     is_on_roll = actor is not None and actor.roll_entry(community.id) is not None
     return render_template(
         "neighbourhood/exchange/exchange.html",
@@ -60,14 +60,16 @@ def exchange(place: str) -> Any:
     )
 
 
-def _assembly(partner_stats: list[queries.Standing], at: datetime) -> tuple[str, str]:
+def _get_assembly_topic_and_deputy(
+    partner_stats: list[queries.PartnerStats], at: datetime
+) -> tuple[str, str]:
     """Return the agenda topic of this half-year's meeting of partner organisations, and the name of the one that is
     its deputy chair.
     """
     today = at.astimezone(ZONE).date()
     half = rules.half_of(today)
     topic = f"大邻里联盟{half.year}年{'下' if half.second else '上'}半年会议"  # zh only
-    return topic, rules.deputy(queries.turns_for(partner_stats), today)
+    return topic, rules.deputy(queries.build_deputy_rota(partner_stats), today)
 
 
 # Agreements
@@ -77,10 +79,10 @@ def _assembly(partner_stats: list[queries.Standing], at: datetime) -> tuple[str,
 @allow("partner.draft")
 def draft_partner(place: str) -> Any:
     """Show the form for drafting a partner agreement."""
-    return _draft_page(places.community(place), forms.Agreement())
+    return _render_draft_page(places.community(place), forms.Agreement())
 
 
-def _draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
+def _render_draft_page(place: Place, form: forms.Agreement, refused: Refused | None = None) -> str:
     """Render the agreement form. Raises `Refused` unless the user may draft agreements in `place`."""
     require(may(get_actor(), "partner.draft", place.id, place.path), NOT_ALLOWED)
     return render_template(
@@ -106,7 +108,7 @@ def draft_partner_post(place: str) -> Any:
             form.until_on.data,
             at,
         ),
-        lambda refused: _draft_page(community, form, refused),
+        lambda refused: _render_draft_page(community, form, refused),
         lambda partner: url_for("neighbourhood.partner", code=partner.code),
         within=begin_create,
     )
@@ -116,10 +118,10 @@ def draft_partner_post(place: str) -> Any:
 @allow("exchange.read")
 def partner(code: str) -> Any:
     """Show a partner's agreement, offers and claimed needs."""
-    return _partner_page(queries.partner(code))
+    return _render_partner_page(queries.partner(code))
 
 
-def _partner_page(
+def _render_partner_page(
     row: Partner, refused: Refused | None = None, resource: Any = None, ending: Any = None
 ) -> str:
     """Render a partner's page with the forms available to the viewer."""
@@ -144,7 +146,7 @@ def _partner_page(
         rules=rules,
         extra=format_refusal_lines(refused),
         resource=(resource or forms.Resource()) if is_representative and in_force else None,
-        ending=(ending or forms.Ending()) if can_end else None,
+        ending=(ending or forms.EndAgreementForm()) if can_end else None,
         told="ending" if ending else "resource" if resource else "",
     )
 
@@ -156,7 +158,7 @@ def sign_partner(code: str) -> Any:
     return handle_form(
         None,
         lambda at: actions.sign(get_actor(), queries.partner(code), at),
-        lambda refused: _partner_page(queries.partner(code), refused),
+        lambda refused: _render_partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
         within=publish,
     )
@@ -169,7 +171,7 @@ def decline_partner(code: str) -> Any:
     return handle_form(
         None,
         lambda at: actions.decline(get_actor(), queries.partner(code), at),
-        lambda refused: _partner_page(queries.partner(code), refused),
+        lambda refused: _render_partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
     )
 
@@ -178,11 +180,11 @@ def decline_partner(code: str) -> Any:
 @allow("partner.end")
 def end_partner(code: str) -> Any:
     """End a partner agreement early, with a reason."""
-    form = forms.Ending()
+    form = forms.EndAgreementForm()
     return handle_form(
         form,
         lambda at: actions.end(get_actor(), queries.partner(code), form.reason.data, at),
-        lambda refused: _partner_page(queries.partner(code), refused, ending=form),
+        lambda refused: _render_partner_page(queries.partner(code), refused, ending=form),
         url_for("neighbourhood.partner", code=code),
         within=publish,
     )
@@ -196,7 +198,7 @@ def offer(code: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.offer(get_actor(), queries.partner(code), form.category.data, form.text.data, at),
-        lambda refused: _partner_page(queries.partner(code), refused, resource=form),
+        lambda refused: _render_partner_page(queries.partner(code), refused, resource=form),
         url_for("neighbourhood.partner", code=code),
         within=begin_create,
     )
@@ -210,6 +212,6 @@ def withdraw_offer(code: str, number: int) -> Any:
     return handle_form(
         None,
         lambda at: actions.withdraw_offer(get_actor(), queries.partner(code), number, at),
-        lambda refused: _partner_page(queries.partner(code), refused),
+        lambda refused: _render_partner_page(queries.partner(code), refused),
         url_for("neighbourhood.partner", code=code),
     )

@@ -21,16 +21,18 @@ Counted = dict[str, dict[str, Cell]]
 def keep_turnout(by: Actor, round_: Round, counted: Counted, now: datetime) -> None:
     """Store a round's turnout permanently, with small cells suppressed."""
     permit(by, "round.keep_turnout", round_.place_id, round_.path)
-    db.session.add_all(row for part, cells in counted.items() for row in _rows(round_.id, part, cells))
+    db.session.add_all(
+        row for part, cells in counted.items() for row in _build_turnout_rows(round_.id, part, cells)
+    )
     journal.write_audit_entry(by, "round.keep_turnout", round_.ref, now)
 
 
-def _rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:
+def _build_turnout_rows(round_id: int, part: str, cells: dict[str, Cell]) -> Sequence[TurnoutCell]:
     """Build the turnout rows of a voting round for the breakdown `part` (``all``, ``grid`` or ``age``).
 
     `voted` is None in cells suppressed for privacy.
     """
-    hidden = rules.hidden(cells) if part != "all" else ()
+    hidden = rules.find_suppressed_keys(cells) if part != "all" else ()
     return [
         TurnoutCell(
             round_id=round_id,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from micro_projects.community.journal.queries import moved_lately
+from micro_projects.community.journal.queries import watch_recent_transitions
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
 from micro_projects.neighbourhood.indicators import actions, queries
@@ -14,7 +14,7 @@ from micro_projects.voting.rounds import queries as rounds
 from micro_projects.voting.rounds.models import Round
 
 
-def over(now: datetime) -> Iterator[Due]:
+def find_uncounted_rounds(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each finished voting round whose turnout is not stored yet."""
     for round_id, since in queries.uncounted():
         yield Due(str(round_id), since)
@@ -25,11 +25,16 @@ def count(due: Due) -> Counted:
     return queries.turnout(rounds.by_id(int(due.key)))
 
 
-def keep(due: Due, now: datetime, counted: Counted) -> None:
+def store_turnout(due: Due, now: datetime, counted: Counted) -> None:
     """Store the counted turnout of the round named by `due`."""
     actions.keep_turnout(CLOCK_ACTOR, rounds.by_id(int(due.key)), counted, now)
 
 
 JOB = Job(
-    "round.turnout", over, keep, ahead=count, among=Round.mark_root.is_not(None), turns_on=moved_lately(Round)
+    "round.turnout",
+    find_uncounted_rounds,
+    store_turnout,
+    ahead=count,
+    among=Round.mark_root.is_not(None),
+    turns_on=watch_recent_transitions(Round),
 )

@@ -25,13 +25,13 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators import timeliness
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
-from micro_projects.neighbourhood.indicators.rules import Cell, Figures, enough
+from micro_projects.neighbourhood.indicators.rules import Cell, Figures, drop_small_samples
 from micro_projects.neighbourhood.lists.models import ServiceRating
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.queries import stands
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.queries import is_not_hidden
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.voting.rounds.households import channel_of, of_its_place
+from micro_projects.voting.rounds.households import channel_of, match_round_community
 from micro_projects.voting.rounds.models import Round, RoundVoter
 from micro_projects.web.context import now
 from micro_projects.web.formatting import ZONE
@@ -46,7 +46,7 @@ ACCEPTED = ("accepted", "settling", "settled", "evaluating", "closed", "closed_w
 """Project states that count as in use. Earlier releases kept `in_use_on` after an acceptance was overturned."""
 
 
-class Year(NamedTuple):
+class YearFigures(NamedTuple):
     """One community's figures of one year."""
 
     code: str
@@ -56,53 +56,62 @@ class Year(NamedTuple):
     figures: Figures
 
 
-def of_years(*conditions: ColumnElement[bool]) -> Sequence[Year]:
+def of_years(*conditions: ColumnElement[bool]) -> Sequence[YearFigures]:
     """Return the indicators of every community and year matching `conditions`, by code, newest year first (five
     queries).
     """
-    return _read(db.session.execute(_select(YEARS, *conditions)).all())
+    return _build_year_figures(db.session.execute(_select_indicators(YEARS, *conditions)).all())
 
 
-def of_year(year: int, also_before: str = "") -> Sequence[Year]:
+def of_year(year: int, also_before: str = "") -> Sequence[YearFigures]:
     """Return all communities' indicators for `year`, plus the previous year's for the community coded
     `also_before`.
     """
-    return _read(db.session.execute(*_of_year(also_before, year=year)).all())
+    return _build_year_figures(db.session.execute(*_select_year_indicators(also_before, year=year)).all())
 
 
 @built_once
-def _of_year(code: str, *, year: int) -> Executable:
+def _select_year_indicators(code: str, *, year: int) -> Executable:
     """Build the query for all communities' performance indicators in `year`, plus the previous year's for the
     community `code`. Only adjacent years are bound, as each adds a dozen parameters.
     """
     nearby_years = range(year - 1, year + 2) if year in YEARS else YEARS
-    return _select(nearby_years, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
+    return _select_indicators(
+        nearby_years, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code))
+    )
 
 
-def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
+def _select_indicators(years_: range, *conditions: ColumnElement[bool]) -> Executable:
     """Build the query for performance indicator counts, one row per cycle matching `conditions`.
 
     Selects cycle id, community code, both names, year and the counts; `years_` are the years whose date ranges are
     bound.
     """
     return (
-        select(Cycle.id, Place.code, Place.name, Place.name_en, Cycle.year, *_counts(years_).values())
-        .join(_HERE, _HERE.id == Cycle.id)
-        .join(Place, Place.id == _HERE.place_id)
+        select(
+            Cycle.id,
+            Place.code,
+            Place.name,
+            Place.name_en,
+            Cycle.year,
+            *_build_count_subqueries(years_).values(),
+        )
+        .join(_CYCLE_SUBJECT, _CYCLE_SUBJECT.id == Cycle.id)
+        .join(Place, Place.id == _CYCLE_SUBJECT.place_id)
         .where(Cycle.pack_hash.is_not(None), *conditions)
         .order_by(Place.code, Cycle.year.desc())
     )
 
 
-def _read(rows: Sequence[Any]) -> Sequence[Year]:
-    """Convert indicator query rows to `Year` values, adding financial totals and timeliness figures."""
+def _build_year_figures(rows: Sequence[Any]) -> Sequence[YearFigures]:
+    """Convert indicator query rows to `YearFigures` values, adding financial totals and timeliness figures."""
     ids, at = [row[0] for row in rows], now()
-    days, totals = _days(ids), load_totals(ids)
+    days, totals = _load_days_to_use(ids), load_totals(ids)
     postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
     sums: defaultdict[tuple[str, str, str, int], dict[str, int]] = defaultdict(dict)
     durations: defaultdict[tuple[str, str, str, int], list[int]] = defaultdict(list)
     for cycle_id, code, name, name_en, year, *values in rows:
-        counts = dict(zip(_counts(YEARS), (int(value or 0) for value in values), strict=True))
+        counts = dict(zip(_build_count_subqueries(YEARS), (int(value or 0) for value in values), strict=True))
         counts |= _name_totals(totals[cycle_id])
         for share, checked in (("notices_in_time", postings), ("milestones_in_time", milestones)):
             counts |= {share: sum(checked[cycle_id]), f"of_{share}": len(checked[cycle_id])}
@@ -110,7 +119,9 @@ def _read(rows: Sequence[Any]) -> Sequence[Year]:
         for figure, count in counts.items():  # add up the year's batches
             sums[key][figure] = count + (0 if figure in _PER_YEAR else sums[key].get(figure, 0))
         durations[key].extend(days.get(cycle_id, []))
-    return [Year(*key, Figures(enough(counts), durations[key])) for key, counts in sums.items()]
+    return [
+        YearFigures(*key, Figures(drop_small_samples(counts), durations[key])) for key, counts in sums.items()
+    ]
 
 
 def _name_totals(totals: Totals) -> dict[str, int]:
@@ -131,7 +142,7 @@ def _name_totals(totals: Totals) -> dict[str, int]:
 
 def of_place(place_id: int) -> ColumnElement[bool]:
     """Build the filter for `of_years` that selects one community."""
-    return _HERE.place_id == place_id
+    return _CYCLE_SUBJECT.place_id == place_id
 
 
 def years() -> Sequence[int]:
@@ -140,12 +151,12 @@ def years() -> Sequence[int]:
     return db.session.scalars(query).all()
 
 
-_HERE = get_alias(SubjectRow, "of the cycle at hand")
+_CYCLE_SUBJECT = get_alias(SubjectRow, "of the cycle at hand")
 """The subject row of the cycle being counted."""
 
 
 @lru_cache(maxsize=4)
-def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
+def _build_count_subqueries(years_: range) -> dict[str, ScalarSelect[Any]]:
     """Build the count subqueries behind the performance indicators, by indicator code (``of_<code>`` for a
     denominator). Each is correlated with the outer query's cycle.
     """
@@ -155,86 +166,100 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     later = aliased(Proposal)
     carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
-    reported = and_(_in_year(Matter.reported_at, years_), Matter.joined_id.is_(None), stands())
-    rated = _newest_word(years_)
+    reported = and_(
+        _is_in_cycle_year(ServiceRequest.reported_at, years_),
+        ServiceRequest.joined_id.is_(None),
+        is_not_hidden(),
+    )
+    rated = _is_latest_rating(years_)
     voted = (
         select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id).where(Round.state != "void")
     )
     newest = voted.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == Round.KIND).correlate(Cycle)
     is_overall_cell = and_(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part == "all")
     return {
-        "turnout": _asked(select(TurnoutCell.voted).where(is_overall_cell)),
-        "of_turnout": _asked(select(TurnoutCell.on_roll).where(is_overall_cell)),
-        "approved": _of_cycle(Project),
-        "of_approved": _of_cycle(
+        "turnout": _to_cycle_subquery(select(TurnoutCell.voted).where(is_overall_cell)),
+        "of_turnout": _to_cycle_subquery(select(TurnoutCell.on_roll).where(is_overall_cell)),
+        "approved": _count_in_cycle(Project),
+        "of_approved": _count_in_cycle(
             Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), has_project), ~carried
         ),
         # An equality test would scan all upheld objections for each cycle.
-        "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
-        "of_objections_upheld": _asked(_objections().where(decided)),
-        "matters_solved": _of_place(Matter, reported, Matter.state.in_(("solved", "closed"))),
-        "of_matters_solved": _of_place(Matter, reported),
-        "services": _of_place(ServiceRating, rated, ServiceRating.word == "good"),
-        "of_services": _of_place(ServiceRating, rated),
-        "solved": _of_project(Evaluation, judged, Evaluation.solved.is_(True)),
-        "of_solved": _of_project(Evaluation, judged),
+        "objections_upheld": _to_cycle_subquery(
+            _select_objection_count().where(decided, Objection.state != "settled")
+        ),
+        "of_objections_upheld": _to_cycle_subquery(_select_objection_count().where(decided)),
+        "matters_solved": _count_in_place(
+            ServiceRequest, reported, ServiceRequest.state.in_(("solved", "closed"))
+        ),
+        "of_matters_solved": _count_in_place(ServiceRequest, reported),
+        "services": _count_in_place(ServiceRating, rated, ServiceRating.word == "good"),
+        "of_services": _count_in_place(ServiceRating, rated),
+        "solved": _count_in_projects(Evaluation, judged, Evaluation.solved.is_(True)),
+        "of_solved": _count_in_projects(Evaluation, judged),
     }
 
 
-def _asked(query: Select[Any]) -> ScalarSelect[Any]:
+def _to_cycle_subquery(query: Select[Any]) -> ScalarSelect[Any]:
     """Turn `query` into a scalar subquery correlated with the outer cycle."""
     return query.correlate(Cycle).scalar_subquery()
 
 
-def _objections() -> Select[int]:
+def _select_objection_count() -> Select[int]:
     """Build a count of objections joined to their notices."""
     return select(func.count(Objection.id)).join(Notice, Notice.id == Objection.notice_id)
 
 
-def _of_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+def _count_in_cycle(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     """Build a subquery counting the outer cycle's `model` rows that match `where`."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.id)
-    return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == model.KIND, *where))
+    return _to_cycle_subquery(
+        query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == model.KIND, *where)
+    )
 
 
-def _of_project(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+def _count_in_projects(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     """Build a subquery counting matching `model` rows that belong to the outer cycle's projects."""
     query = select(func.count(model.id)).join(SubjectRow, SubjectRow.id == model.project_id)
-    return _asked(query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where))
+    return _to_cycle_subquery(
+        query.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == "project", *where)
+    )
 
 
-def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
+def _count_in_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     """Build a subquery counting matching `model` rows in the outer cycle's community."""
     query, place_model = select(func.count(model.id)), model
     if issubclass(model, IsSubject):
         query = query.join(SubjectRow, SubjectRow.id == model.id).where(SubjectRow.kind == model.KIND)
         place_model = SubjectRow
     return (
-        query.where(place_model.place_id == _HERE.place_id, *where).correlate(Cycle, _HERE).scalar_subquery()
+        query.where(place_model.place_id == _CYCLE_SUBJECT.place_id, *where)
+        .correlate(Cycle, _CYCLE_SUBJECT)
+        .scalar_subquery()
     )
 
 
-def _newest_word(years_: range) -> ColumnElement[bool]:
+def _is_latest_rating(years_: range) -> ColumnElement[bool]:
     """Build the SQL condition that a rating is its author's latest for that service in the cycle's year."""
     later = aliased(ServiceRating)
     same = and_(later.code == ServiceRating.code, later.person_id == ServiceRating.person_id)
-    newer = select(later.id).where(same, later.id > ServiceRating.id, _in_year(later.at, years_))
-    return and_(_in_year(ServiceRating.at, years_), ~newer.correlate(ServiceRating, Cycle).exists())
+    newer = select(later.id).where(same, later.id > ServiceRating.id, _is_in_cycle_year(later.at, years_))
+    return and_(_is_in_cycle_year(ServiceRating.at, years_), ~newer.correlate(ServiceRating, Cycle).exists())
 
 
-def _in_year(at: Any, years_: range) -> ColumnElement[bool]:
+def _is_in_cycle_year(at: Any, years_: range) -> ColumnElement[bool]:
     """Build the SQL condition that timestamp `at` falls in the outer cycle's calendar year."""
     first = {year: datetime(year, 1, 1, tzinfo=ZONE) for year in years_}
     following = {year: first[year + 1] for year in years_[:-1]}
     return and_(at >= case(first, value=Cycle.year), at < case(following, value=Cycle.year))
 
 
-def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
+def _load_days_to_use(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
     """Return, by cycle id, the days from submission to first use of each project."""
     days_by_cycle: dict[int, list[int]] = {}
     rows: Any = db.session.execute(*_select_days(cycle_ids))
     for cycle_id, submitted_at, in_use_on in rows:
-        days_by_cycle.setdefault(cycle_id, []).append(_between(submitted_at, in_use_on))
+        days_by_cycle.setdefault(cycle_id, []).append(_count_days_between(submitted_at, in_use_on))
     return days_by_cycle
 
 
@@ -255,7 +280,7 @@ def _select_days(cycle_ids: Sequence[int]) -> Select[int | None, datetime | None
     )
 
 
-def _between(submitted_at: datetime, in_use_on: date) -> int:
+def _count_days_between(submitted_at: datetime, in_use_on: date) -> int:
     """Return the number of days from submission to first use."""
     return (in_use_on - submitted_at.astimezone(ZONE).date()).days
 
@@ -263,7 +288,7 @@ def _between(submitted_at: datetime, in_use_on: date) -> int:
 # Turnout
 
 
-class Shown(NamedTuple):
+class TurnoutRow(NamedTuple):
     """One row of a turnout table; `voted` is None if suppressed for privacy."""
 
     part: str
@@ -273,13 +298,13 @@ class Shown(NamedTuple):
     voted: int | None
 
 
-def cells(place_code: str, year: int) -> Sequence[Shown]:
+def cells(place_code: str, year: int) -> Sequence[TurnoutRow]:
     """Return the turnout by grid and age band of a community's latest round in `year`."""
-    return [Shown(*row) for row in db.session.execute(*_cells(f"{place_code}-{year}"))]
+    return [TurnoutRow(*row) for row in db.session.execute(*_select_turnout_cells(f"{place_code}-{year}"))]
 
 
 @built_once
-def _cells(code: str) -> Executable:
+def _select_turnout_cells(code: str) -> Executable:
     """Build the query for the turnout breakdown of the latest valid voting round in the cycle with this code.
 
     Selects breakdown, key, grid name, eligible voters and votes.
@@ -315,7 +340,7 @@ def turnout(round_: Round) -> dict[str, dict[str, Cell]]:
         .select_from(RoundVoter)
         .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
-        .where(RoundVoter.round_id == round_.id, of_its_place(round_.id))
+        .where(RoundVoter.round_id == round_.id, match_round_community(round_.id))
         .group_by(Place.code, RollEntry.age_band)
     )
     cells_by_part: dict[str, dict[str, Cell]] = {"all": {"": Cell(0, 0)}, "grid": {}, "age": {}}

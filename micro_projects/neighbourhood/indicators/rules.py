@@ -138,7 +138,7 @@ class Value(NamedTuple):
         return Money(self.number)
 
 
-def enough(counts: Mapping[str, int]) -> dict[str, int]:
+def drop_small_samples(counts: Mapping[str, int]) -> dict[str, int]:
     """Return the indicator `counts` without those based on individuals' answers (service ratings) where too few
     people answered to publish them.
     """
@@ -146,7 +146,7 @@ def enough(counts: Mapping[str, int]) -> dict[str, int]:
     return {code: number for code, number in counts.items() if code.removeprefix("of_") not in too_small}
 
 
-def together(every: Iterable[Figures]) -> Figures:
+def combine_figures(every: Iterable[Figures]) -> Figures:
     """Combine several `Figures` by summing their counts and pooling their durations."""
     counts: dict[str, int] = {}
     days: list[int] = []
@@ -172,7 +172,7 @@ class Cell(NamedTuple):
         return min(self.voted, self.on_roll - self.voted)
 
 
-def hidden(cells: Mapping[str, Cell]) -> Collection[str]:
+def find_suppressed_keys(cells: Mapping[str, Cell]) -> Collection[str]:
     """Return the keys of turnout cells to suppress for privacy.
 
     Small cells are suppressed, plus enough others that they cannot be derived from the published total.
@@ -183,13 +183,13 @@ def hidden(cells: Mapping[str, Cell]) -> Collection[str]:
     while (
         suppressed
         and visible
-        and (len(suppressed) == 1 or _sum(cells[key] for key in suppressed).least < FEWEST)
+        and (len(suppressed) == 1 or _sum_cells(cells[key] for key in suppressed).least < FEWEST)
     ):
         suppressed.append(visible.pop(0))
     return suppressed
 
 
-def _sum(cells: Iterable[Cell]) -> Cell:
+def _sum_cells(cells: Iterable[Cell]) -> Cell:
     """Add up turnout cells."""
     all_cells = list(cells)
     return Cell(sum(cell.on_roll for cell in all_cells), sum(cell.voted for cell in all_cells))

@@ -15,7 +15,7 @@ from micro_projects.disclosure.periods.rules import posting_deadline
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone
 from micro_projects.execution.milestones.plan import SUBMITTED, count_days_late
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import ProjectTask
 from micro_projects.extensions import db
 
 
@@ -56,10 +56,10 @@ def _select_milestones(cycle_ids: Sequence[int]) -> Select[int | None, date, dat
     milestones. Those paused or dropped in time never become overdue.
     """
     overdue = exists().where(
-        Wait.project_id == Contract.project_id,
-        Wait.what == "deliver",
-        Wait.ref_id == Milestone.id,
-        Wait.overdue_at.is_not(None),
+        ProjectTask.project_id == Contract.project_id,
+        ProjectTask.what == "deliver",
+        ProjectTask.ref_id == Milestone.id,
+        ProjectTask.overdue_at.is_not(None),
     )
     return (
         select(SubjectRow.cycle_id, Milestone.due_on, Milestone.verified_at)

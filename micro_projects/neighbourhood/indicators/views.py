@@ -14,8 +14,8 @@ from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import N_, require_found
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.indicators import queries
-from micro_projects.neighbourhood.indicators.queries import Shown, Year
-from micro_projects.neighbourhood.indicators.rules import INDICATORS, NO_YEAR, together
+from micro_projects.neighbourhood.indicators.queries import TurnoutRow, YearFigures
+from micro_projects.neighbourhood.indicators.rules import INDICATORS, NO_YEAR, combine_figures
 from micro_projects.tables.writing import Cell, as_csv
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
@@ -47,7 +47,7 @@ def indicators(place: str, year: int) -> Any:
         columns.append((str(year - 1), figures_by_year[year - 1]))
     district = [row.figures for row in year_rows if row.year == year]
     if len(district) > 1:
-        columns.append((_("全区%(year)d年", year=year), together(district)))
+        columns.append((_("全区%(year)d年", year=year), combine_figures(district)))
     rows = [
         (indicator, [(head, figures.value(indicator)) for head, figures in columns])
         for indicator in INDICATORS
@@ -59,7 +59,7 @@ def indicators(place: str, year: int) -> Any:
         year=year,
         heads=[head for head, _figures in columns],
         rows=rows,
-        parts=_parts(queries.cells(place, year)),
+        parts=_group_turnout_cells(queries.cells(place, year)),
     )
 
 
@@ -75,7 +75,7 @@ def compared(year: int) -> Any:
         years=queries.years(),
         indicators=columns,
         rows=[(row, [row.figures.value(indicator) for indicator in columns]) for row in rows],
-        whole=[together(row.figures for row in rows).value(indicator) for indicator in columns],
+        whole=[combine_figures(row.figures for row in rows).value(indicator) for indicator in columns],
     )
 
 
@@ -84,24 +84,24 @@ def compared(year: int) -> Any:
 def indicators_file(place: str) -> Any:
     """Download a community's indicators for all years as CSV."""
     community: Place = places.community(place)
-    return _file(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
+    return _build_csv_response(queries.of_years(queries.of_place(community.id)), f"{place}-indicators.csv")
 
 
 @bp.get("/indicators.csv")
 @allow("indicators.read")
 def compared_file() -> Any:
     """Download every community's indicators for all years as CSV."""
-    return _file(queries.of_years(), "indicators.csv")
+    return _build_csv_response(queries.of_years(), "indicators.csv")
 
 
-def _file(rows: Iterable[Year], name: str) -> Response:
+def _build_csv_response(rows: Iterable[YearFigures], name: str) -> Response:
     """Return the indicators as a CSV download called `name`."""
-    response = Response(as_csv(HEADINGS, _lines(rows), "utf-8-sig"), mimetype="text/csv")
+    response = Response(as_csv(HEADINGS, _iter_csv_rows(rows), "utf-8-sig"), mimetype="text/csv")
     save_as(response, name)
     return response
 
 
-def _lines(rows: Iterable[Year]) -> Iterator[tuple[Cell, ...]]:
+def _iter_csv_rows(rows: Iterable[YearFigures]) -> Iterator[tuple[Cell, ...]]:
     """Yield one CSV row per community, year and indicator that has a value."""
     for row in rows:
         for indicator in INDICATORS:
@@ -120,16 +120,16 @@ def _lines(rows: Iterable[Year]) -> Iterator[tuple[Cell, ...]]:
                 )
 
 
-def _parts(cells: Sequence[Shown]) -> list[tuple[str, list[tuple[str, Shown]]]]:
+def _group_turnout_cells(cells: Sequence[TurnoutRow]) -> list[tuple[str, list[tuple[str, TurnoutRow]]]]:
     """Group turnout cells into titled tables of (label, cell) rows."""
     return [
-        (_(name), [(_named(cell), cell) for cell in cells if cell.part == part])
+        (_(name), [(_get_cell_label(cell), cell) for cell in cells if cell.part == part])
         for part, name in PARTS.items()
         if any(cell.part == part for cell in cells)
     ]
 
 
-def _named(cell: Shown) -> str:
+def _get_cell_label(cell: TurnoutRow) -> str:
     """Return the display label of a turnout cell's grid or age band."""
     if not cell.key:
         return str(_("没有登记"))

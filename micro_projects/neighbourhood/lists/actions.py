@@ -16,7 +16,7 @@ from micro_projects.kernel.refusal import N_, require, require_found
 from micro_projects.neighbourhood import hookspecs as neighbourhood_hooks
 from micro_projects.neighbourhood.lists import queries, rules
 from micro_projects.neighbourhood.lists.models import ListEdition, ListLine, ServiceRating
-from micro_projects.neighbourhood.lists.table import Entry, written
+from micro_projects.neighbourhood.lists.table import Entry, to_csv
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -38,8 +38,8 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     names = [entry.name for entry in entries]
     duplicate = next((name for name, times in Counter(names).items() if times > 1), "")
     require(not duplicate, rules.TWICE, name=duplicate)
-    previous, table = queries.newest(place.id, kind), written(kind, entries)
-    require(previous is None or written(kind, queries.lines(previous.id)) != table, rules.UNCHANGED)
+    previous, table = queries.newest(place.id, kind), to_csv(kind, entries)
+    require(previous is None or to_csv(kind, queries.lines(previous.id)) != table, rules.UNCHANGED)
     edition = ListEdition(
         place_id=place.id,
         kind=kind,
@@ -49,7 +49,7 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     )
     db.session.add(edition)
     db.session.flush()
-    codes = rules.coded(place.code, kind, names, queries.codes(place.id, kind))
+    codes = rules.assign_codes(place.code, kind, names, queries.codes(place.id, kind))
     rows = [(edition.id, code, *entry) for code, entry in zip(codes, entries, strict=True)]
     bulk.insert_rows(ListLine, f"edition_id code {' '.join(Entry._fields)}", rows)
     lines = queries.lines(edition.id)

@@ -10,7 +10,7 @@ from micro_projects.extensions import Base
 from micro_projects.neighbourhood.lists.rules import KINDS, LEVELS, RATINGS
 
 
-def _one_of(column: str, codes: object) -> str:
+def _build_in_condition(column: str, codes: object) -> str:
     """Return SQL text requiring `column` to be one of `codes`."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
@@ -21,7 +21,7 @@ class ListEdition(Base):
     __tablename__ = "list_edition"
     __table_args__ = (
         UniqueConstraint("place_id", "kind", "number"),
-        CheckConstraint(_one_of("kind", KINDS), name="kind"),
+        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -39,8 +39,8 @@ class ListLine(Base):
     __table_args__ = (
         UniqueConstraint("edition_id", "code"),
         Index("ix_list_line_code", "code"),
-        CheckConstraint(f"level = '' OR {_one_of('level', LEVELS)}", name="level"),
-        CheckConstraint(f"helper = '' OR {_one_of('helper', LEVELS)}", name="helper"),
+        CheckConstraint(f"level = '' OR {_build_in_condition('level', LEVELS)}", name="level"),
+        CheckConstraint(f"helper = '' OR {_build_in_condition('helper', LEVELS)}", name="helper"),
         CheckConstraint("(level = '') = (days IS NULL)", name="duty"),
         CheckConstraint("days BETWEEN 1 AND 60", name="days"),
     )
@@ -74,7 +74,7 @@ class ServiceRating(Base):
 
     __tablename__ = "service_rating"
     __table_args__ = (
-        CheckConstraint(_one_of("word", RATINGS), name="word"),
+        CheckConstraint(_build_in_condition("word", RATINGS), name="word"),
         Index("ix_service_rating_code_person_id", "code", "person_id"),
     )
 

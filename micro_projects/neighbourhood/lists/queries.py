@@ -96,10 +96,10 @@ def codes(place_id: int, kind: str) -> dict[str, str]:
 
 def ratings(codes: Sequence[str]) -> Mapping[str, Mapping[str, int]]:
     """Return, by service code, how many people currently give each rating."""
-    return _counted(ServiceRating.code.in_(codes)) if codes else {}
+    return _count_latest_ratings(ServiceRating.code.in_(codes)) if codes else {}
 
 
-def _counted(condition: ColumnElement[bool]) -> dict[str, dict[str, int]]:
+def _count_latest_ratings(condition: ColumnElement[bool]) -> dict[str, dict[str, int]]:
     """Count each person's latest rating among those matching `condition`, by service code and rating."""
     last = (
         select(func.max(ServiceRating.id))
@@ -117,7 +117,7 @@ def _counted(condition: ColumnElement[bool]) -> dict[str, dict[str, int]]:
     return counts
 
 
-def own_word(code: str, person_id: int) -> str:
+def get_own_rating(code: str, person_id: int) -> str:
     """Return the person's latest rating of a service, or an empty string."""
     query = select(ServiceRating.word).where(ServiceRating.code == code, ServiceRating.person_id == person_id)
     return db.session.scalar(query.order_by(ServiceRating.id.desc()).limit(1)) or ""

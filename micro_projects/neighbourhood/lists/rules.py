@@ -42,7 +42,7 @@ UNCHANGED = Refusal(
 )
 
 
-class Line(Protocol):
+class MatchableLine(Protocol):
     """The attributes needed to match a list line against text."""
 
     @property
@@ -51,22 +51,22 @@ class Line(Protocol):
     def said(self) -> str: ...
 
 
-L = TypeVar("L", bound=Line)
+L = TypeVar("L", bound=MatchableLine)
 
 
-def meant(text: str, lines: Iterable[L]) -> L | None:
+def find_best_match(text: str, lines: Iterable[L]) -> L | None:
     """Return the list line that best matches `text`, or None if none matches or several tie.
 
     The longest match wins: a keyword found verbatim, or most of a line's name.
     """
     text = " ".join(list_numeral_spellings(to_simplified(text)))
-    scores = [(_score(text, line), line) for line in lines]
+    scores = [(_score_match(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)
     matches = [line for score, line in scores if score == best]
     return matches[0] if best and len(matches) == 1 else None
 
 
-def _score(text: str, line: Line) -> float:
+def _score_match(text: str, line: MatchableLine) -> float:
     """Score how well `text` matches a line, by about the number of characters matched; 0 for no match."""
     name, keywords = to_simplified(line.name), BETWEEN.split(to_simplified(line.said))
     longest = max((len(word) for word in (name, *keywords) if word in text), default=0)
@@ -76,7 +76,7 @@ def _score(text: str, line: Line) -> float:
     return max(longest, shared_count + share if share >= LIKE else 0.0)
 
 
-def coded(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
+def assign_codes(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
     """Return a stable code, such as ``FT-LH-S3``, for each name in a duty or service list: its existing one from
     `known`, or else the next unused.
     """

@@ -11,7 +11,7 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.neighbourhood.lists.rules import MOST_LINES
 from micro_projects.tables import Column, Kind, Table, kinds
 from micro_projects.tables.columns import CellError
-from micro_projects.tables.rows import quoted
+from micro_projects.tables.rows import escape_formula
 
 LONGEST = 200
 TOO_LONG = N_("“%(column)s”太长，最多%(most)d个字。")
@@ -35,21 +35,21 @@ class Entry(NamedTuple):
     phone: str = ""
 
 
-def _short(typed: str) -> str:
+def _require_short_text(typed: str) -> str:
     """Return the cell text, or raise `CellError` if it is too long."""
     if len(typed) > LONGEST:
         raise CellError(TOO_LONG, typed, most=LONGEST)
     return typed
 
 
-def _days(typed: str) -> int:
+def _parse_days(typed: str) -> int:
     """Parse a number of working days from 1 to 60, or raise `CellError`."""
     if not typed.isascii() or not typed.isdigit() or not 1 <= int(typed) <= 60:
         raise CellError(NOT_DAYS, typed)
     return int(typed)
 
 
-TEXT = kinds.checked(_short)
+TEXT = kinds.make_validated_type(_require_short_text)
 _LEVEL = {
     "网格": "grid",
     "网格员": "grid",
@@ -61,18 +61,22 @@ _LEVEL = {
     "区里": "district",
 }  # zh only
 LEVEL, HELPER = kinds.choice(_LEVEL), Kind(kinds.choice(_LEVEL).read, "", words=kinds.choice(_LEVEL).words)
-_SAID = Column("said", "居民怎么说", TEXT, "俗称 叫法 关键词")  # zh only
+_KEYWORDS = Column("said", "居民怎么说", TEXT, "俗称 叫法 关键词")  # zh only
 _UNIT = Column("unit", "责任单位", TEXT, "承办单位 主办单位 单位 提供单位", required=True)  # zh only
 _PHONE = Column("phone", "电话", kinds.PHONE, "联系电话 咨询电话")  # zh only
 
 DUTIES = Table(
     (
         Column("name", "事项", TEXT, "事项名称 责任事项 名称", required=True),  # zh only
-        _SAID,
+        _KEYWORDS,
         _UNIT,
         Column("level", "哪一级办", LEVEL, "层级 办理层级", required=True),  # zh only
         Column(
-            "days", "几个工作日", kinds.checked(_days, None), "时限 办理时限 工作日", required=True
+            "days",
+            "几个工作日",
+            kinds.make_validated_type(_parse_days, None),
+            "时限 办理时限 工作日",
+            required=True,
         ),  # zh only
         Column("ground", "依据", TEXT, "法律依据 政策依据", required=True),  # zh only
         Column("helper", "哪一级协办", HELPER, "协办 协办层级"),  # zh only
@@ -84,7 +88,7 @@ DUTIES = Table(
 SERVICES = Table(
     (
         Column("name", "服务", TEXT, "服务名称 服务项目 名称", required=True),  # zh only
-        _SAID,
+        _KEYWORDS,
         Column(
             "added",
             "哪一种",  # zh only
@@ -105,17 +109,17 @@ SERVICES = Table(
 TABLES = {"duties": DUTIES, "services": SERVICES}
 
 
-def written(kind: str, entries: Iterable[Any]) -> str:
+def to_csv(kind: str, entries: Iterable[Any]) -> str:
     """Return list entries as CSV text, in the format used for both publishing and import."""
     columns = TABLES[kind].columns
     text = StringIO()
     writer = csv.writer(text)
     writer.writerow([column.heading for column in columns])
     for entry in entries:
-        writer.writerow([_cell(column, getattr(entry, column.key)) for column in columns])
+        writer.writerow([_format_cell(column, getattr(entry, column.key)) for column in columns])
     return text.getvalue()
 
 
-def _cell(column: Column, value: Any) -> str:
+def _format_cell(column: Column, value: Any) -> str:
     """Format a value as a CSV cell, using the column's label for coded values."""
-    return "" if value is None else quoted(str(column.kind.words.get(value, value)))
+    return "" if value is None else escape_formula(str(column.kind.words.get(value, value)))

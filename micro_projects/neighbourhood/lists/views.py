@@ -32,7 +32,7 @@ from micro_projects.web.import_feedback import (
     read_column_choices,
 )
 from micro_projects.web.import_memory import remember_choices
-from micro_projects.web.preview import SEEN, Unseen, publish
+from micro_projects.web.preview import SEEN, PreviewRequired, publish
 
 MOST_FAULTS = 100
 KIND = "<any(duties, services):kind>"
@@ -63,7 +63,7 @@ def list_file(place: str, kind: str) -> Response:
     """Download the list in force as CSV; with no list, only the headings, as a template."""
     current = queries.in_force(places.place(place).path, kind)
     rows = queries.lines(current.edition.id) if current else []
-    response = Response("\ufeff" + table.written(kind, rows), mimetype="text/csv")
+    response = Response("\ufeff" + table.to_csv(kind, rows), mimetype="text/csv")
     save_as(response, f"{kind}.csv")
     return response
 
@@ -72,7 +72,7 @@ def list_file(place: str, kind: str) -> Response:
 @allow("list.read")
 def line_page(code: str) -> Any:
     """Show one duty or service from a list."""
-    return _line_page(code, Rating(formdata=None))
+    return _render_line_page(code, Rating(formdata=None))
 
 
 @bp.post("/lists/<code>/rate")
@@ -83,18 +83,18 @@ def rate(code: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.rate(get_actor(), code, form.word.data, at),
-        lambda refused: _line_page(code, form, refused),
+        lambda refused: _render_line_page(code, form, refused),
         url_for("neighbourhood.line_page", code=code),
     )
 
 
-def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
+def _render_line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
     """Render a list line with its ratings and, for a local resident, the rating form."""
     line, edition, place, is_removed = queries.by_code(code)
     actor = get_actor_or_none()
     home = next((roll for roll in actor.rolls if roll.path.startswith(place.path)), None) if actor else None
     if home and actor and not form.is_submitted():
-        form.word.data = queries.own_word(code, actor.id) or None
+        form.word.data = queries.get_own_rating(code, actor.id) or None
     return render_template(
         "neighbourhood/lists/line.html",
         line=line,
@@ -115,7 +115,7 @@ def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
 @allow("list.bring")
 def bring(place: str, kind: str) -> Any:
     """Show the upload form for a new list edition."""
-    return _choosing(_mine(place, kind), kind)
+    return _render_upload_page(_require_editable_area(place, kind), kind)
 
 
 @bp.post(f"/c/<place>/{KIND}/bring")
@@ -123,32 +123,32 @@ def bring(place: str, kind: str) -> Any:
 def bring_post(place: str, kind: str) -> Any:
     """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
     area, form, choices, sheet = (
-        _mine(place, kind),
+        _require_editable_area(place, kind),
         ListFile(),
         read_column_choices(TABLES[kind]),
         TABLES[kind],
     )
     if "token" not in request.form and not form.validate():
-        return _choosing(area, kind, form), 422
+        return _render_upload_page(area, kind, form), 422
     try:
         data, token = pending_files.read_upload(form.file, f"{kind}-{area.id}")
     except Refused as refused:  # the pending upload has expired
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(area, kind, form), refused.refusal.status
+        return _render_upload_page(area, kind, form), refused.refusal.status
     try:
         parsed = tables.read(tables.read_workbook(data), sheet, choices)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         questions = build_column_questions(sheet, refused, choices)
-        return _choosing(area, kind, form, questions=questions, token=token), refused.refusal.status
+        return _render_upload_page(area, kind, form, questions=questions, token=token), refused.refusal.status
     preview = build_preview(parsed, sheet, choices)
     if parsed.faults:
         faults = format_faults(parsed.faults, parsed.sheet)
-        return _choosing(area, kind, faults=faults, questions=preview.asked, token=token), 422
-    return _taken_over(area, kind, [Entry(**row.cells) for row in parsed.rows], form, preview, token)
+        return _render_upload_page(area, kind, faults=faults, questions=preview.asked, token=token), 422
+    return _preview_or_publish(area, kind, [Entry(**row.cells) for row in parsed.rows], form, preview, token)
 
 
-def _taken_over(
+def _preview_or_publish(
     area: Place, kind: str, entries: Sequence[Entry], form: ListFile, preview: ImportPreview, token: str
 ) -> Any:
     """Publish an imported duty or service list and redirect to it if the user confirmed its preview.
@@ -158,14 +158,14 @@ def _taken_over(
     try:
         with publish() as at:
             actions.publish(get_actor(), area, kind, entries, at)
-    except Unseen as unconfirmed:
+    except PreviewRequired as unconfirmed:
         return render_template(
             "neighbourhood/lists/check.html",
             place=area,
             kind=kind,
             rules=rules,
             brought=preview,
-            would=previewing.shown(unconfirmed.would),
+            would=previewing.build_previews(unconfirmed.would),
             changed=unconfirmed.changed,
             fields=[("token", token), (SEEN, unconfirmed.digest)],
             token=token,
@@ -173,20 +173,20 @@ def _taken_over(
         )
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(area, kind, form), refused.refusal.status
+        return _render_upload_page(area, kind, form), refused.refusal.status
     pending_files.drop(token)
     remember_choices(TABLES[kind], read_column_choices(TABLES[kind]))
     return redirect(url_for("neighbourhood.list_page", place=area.code, kind=kind), 303)
 
 
-def _mine(code: str, kind: str) -> Place:
+def _require_editable_area(code: str, kind: str) -> Place:
     """Return the area with this code. Raises `Refused` unless the user may publish its list of `kind`."""
     area = places.place(code)
     require(may(get_actor(), actions.ACTS[kind], area.id, area.path), NOT_ALLOWED)
     return area
 
 
-def _choosing(
+def _render_upload_page(
     place: Place,
     kind: str,
     form: ListFile | None = None,

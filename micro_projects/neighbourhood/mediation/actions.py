@@ -64,8 +64,8 @@ def request(
     )
     db.session.add(mediation)
     db.session.flush()
-    _add_part(mediation, "party", applicant)
-    note(mediation, "request", applicant, now, clean_paragraphs(text), code=code)
+    _add_participant(mediation, "party", applicant)
+    add_history_entry(mediation, "request", applicant, now, clean_paragraphs(text), code=code)
     journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", mediation.id), now)
     if contact:
         _call_mediator(mediation, applicant, contact, now)
@@ -82,10 +82,10 @@ def consent(by: Actor, case: Case, contact: str, now: datetime) -> None:
 def _call_mediator(mediation: Mediation, applicant: int, contact: str, now: datetime) -> None:
     """Record the consent and assign a mediator. Raises `Refused` if the community has none who is free to act."""
     require(clean_paragraphs(contact), rules.SAYS_NOTHING)
-    note(mediation, "consent", applicant, now, clean_paragraphs(contact))
+    add_history_entry(mediation, "consent", applicant, now, clean_paragraphs(contact))
     journal.write_audit_entry(UNNAMED, "mediation.consent", Subject("mediation", mediation.id), now)
     mediation.due_at = now + rules.TO_JOIN
-    require(_propose(mediation, now), rules.NO_MEDIATOR)
+    require(_propose_mediator(mediation, now), rules.NO_MEDIATOR)
 
 
 def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Mediation:
@@ -101,20 +101,22 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
     )
     mediation.code = None
     recipients = [
-        _person(mediation, participant) for participant in participants if participant.part in rules.READERS
+        _decrypt_person_id(mediation, participant)
+        for participant in participants
+        if participant.part in rules.READERS
     ]
     if not willing:
-        step(mediation, "refuse", now)
+        transition(mediation, "refuse", now)
         notifications.tell(recipients, now)
         return mediation
-    _add_part(mediation, "other", by.id)
-    note(mediation, "join", by.id, now)
-    step(mediation, "join", now, now + rules.TO_CHOOSE)
-    _propose(mediation, now)
+    _add_participant(mediation, "other", by.id)
+    add_history_entry(mediation, "join", by.id, now)
+    transition(mediation, "join", now, now + rules.TO_CHOOSE)
+    _propose_mediator(mediation, now)
     return mediation
 
 
-def _propose(mediation: Mediation, now: datetime) -> bool:
+def _propose_mediator(mediation: Mediation, now: datetime) -> bool:
     """Find the next mediator with no conflict of interest; return whether there is one.
 
     Two parties online are asked to accept; otherwise the mediator approaches them. Without one, a begun case ends.
@@ -123,11 +125,15 @@ def _propose(mediation: Mediation, now: datetime) -> bool:
     for participant in participants:
         participant.said = None
     parties = [
-        _person(mediation, participant) for participant in participants if participant.part in rules.PARTIES
+        _decrypt_person_id(mediation, participant)
+        for participant in participants
+        if participant.part in rules.PARTIES
     ]
     place = db.session.get_one(Place, mediation.place_id)
     recused = {
-        _person(mediation, participant) for participant in participants if participant.part != "mediator"
+        _decrypt_person_id(mediation, participant)
+        for participant in participants
+        if participant.part != "mediator"
     }
     for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
         recused |= close_to(home, parties, now.astimezone(ZONE).date())
@@ -136,23 +142,23 @@ def _propose(mediation: Mediation, now: datetime) -> bool:
     if current := next(
         (participant for participant in participants if participant.part == "mediator"), None
     ):  # who made the approach
-        if _person(mediation, current) in candidates.keys() - recused:
-            note(mediation, "propose", _person(mediation, current), now)
+        if _decrypt_person_id(mediation, current) in candidates.keys() - recused:
+            add_history_entry(mediation, "propose", _decrypt_person_id(mediation, current), now)
             return True
         current.part = "aside"
     person = rules.chosen(candidates, recused)
     if person is None:
-        note(mediation, "nobody", None, now)
+        add_history_entry(mediation, "nobody", None, now)
         if mediation.state != "requested":
-            step(mediation, "lapse", now)
+            transition(mediation, "lapse", now)
         return False
-    _add_part(mediation, "mediator", person)
+    _add_participant(mediation, "mediator", person)
     online = any(participant.part == "other" for participant in participants)
-    note(mediation, "propose" if online else "intake", person, now)
+    add_history_entry(mediation, "propose" if online else "intake", person, now)
     if not online:
         notifications.tell([person], now, notifications.ASSIGNED)
         if mediation.state == "choosing":
-            step(mediation, "begin", now, now + rules.TO_TALK)
+            transition(mediation, "begin", now, now + rules.TO_TALK)
     return True
 
 
@@ -164,18 +170,18 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
         mediation.state == "choosing" and own_part.part in rules.PARTIES and own_part.said is None,
         rules.NOT_NOW,
     )
-    if _replace(mediation, now):  # the scheduler has not replaced them yet
+    if _replace_expired_mediator(mediation, now):  # the scheduler has not replaced them yet
         return
-    note(mediation, "accept" if agreed else "reject", by.id, now)
+    add_history_entry(mediation, "accept" if agreed else "reject", by.id, now)
     if not agreed:
-        _set_aside(case)
+        _remove_mediator(case)
         mediation.due_at = now + rules.TO_CHOOSE
         journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
-        _propose(mediation, now)
+        _propose_mediator(mediation, now)
         return
     own_part.said = True
     if all(part.said for part in case.parts if part.part in rules.PARTIES):
-        step(mediation, "begin", now, now + rules.TO_TALK)
+        transition(mediation, "begin", now, now + rules.TO_TALK)
         notifications.tell(case.people(*rules.READERS), now)
 
 
@@ -183,41 +189,41 @@ def recuse(by: Actor, case: Case, now: datetime) -> None:
     """Recuse the actor as mediator of the case and propose another."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
-    note(case.mediation, "recuse", by.id, now)
+    add_history_entry(case.mediation, "recuse", by.id, now)
     if case.mediation.state == "requested":
         case.mediation.due_at = now + rules.TO_JOIN
         journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", case.mediation.id), now)
     else:
-        step(case.mediation, "change", now, now + rules.TO_CHOOSE)
-    _set_aside(case)
-    _propose(case.mediation, now)
+        transition(case.mediation, "change", now, now + rules.TO_CHOOSE)
+    _remove_mediator(case)
+    _propose_mediator(case.mediation, now)
 
 
 def replace_mediator(by: Actor, mediation: Mediation, now: datetime) -> None:
     """Replace a mediator whose term has ended. Called by the scheduler."""
     permit(by, "mediation.keep_time", 0, "")
-    require(_replace(mediation, now), rules.NOT_DUE)
+    require(_replace_expired_mediator(mediation, now), rules.NOT_DUE)
 
 
-def _replace(mediation: Mediation, now: datetime) -> bool:
+def _replace_expired_mediator(mediation: Mediation, now: datetime) -> bool:
     """Replace the case's mediator if their term has ended; return whether it had."""
     expired = next(iter(queries.out_of_office(now, mediation.id)), None)
     if expired is None:
         return False
-    note(mediation, "gone", _person(mediation, expired), now)
+    add_history_entry(mediation, "gone", _decrypt_person_id(mediation, expired), now)
     until = whole_days(now, rules.TO_JOIN if mediation.state == "requested" else rules.TO_CHOOSE)
     if mediation.state == "talking":
-        step(mediation, "change", now, until)
+        transition(mediation, "change", now, until)
     else:
         mediation.due_at = until
         journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
     expired.part = "aside"
     db.session.flush()
-    _propose(mediation, now)
+    _propose_mediator(mediation, now)
     return True
 
 
-def _set_aside(case: Case) -> None:
+def _remove_mediator(case: Case) -> None:
     """Mark the current mediator as removed from the case."""
     for part in case.parts:
         if part.part == "mediator":
@@ -228,7 +234,7 @@ def _set_aside(case: Case) -> None:
 # Helpers
 
 
-def _add_part(mediation: Mediation, role: str, person_id: int) -> None:
+def _add_participant(mediation: Mediation, role: str, person_id: int) -> None:
     """Add a participant to the mediation, with their identity encrypted."""
     sealed = sealing.seal(mediation.key, {"person": person_id})
     row = MediationPart(
@@ -238,19 +244,21 @@ def _add_part(mediation: Mediation, role: str, person_id: int) -> None:
     db.session.flush()
 
 
-def _person(mediation: Mediation, part: MediationPart) -> int:
+def _decrypt_person_id(mediation: Mediation, part: MediationPart) -> int:
     """Decrypt and return a participant's person id."""
     return int(sealing.opened(mediation.key, part.person)["person"])
 
 
-def note(mediation: Mediation, act: str, by: int | None, now: datetime, text: str = "", **more: str) -> None:
+def add_history_entry(
+    mediation: Mediation, act: str, by: int | None, now: datetime, text: str = "", **more: str
+) -> None:
     """Append an encrypted entry, including its author, to the mediation's history."""
     sealed = sealing.seal(mediation.key, {"act": act, "by": by, "text": text, **more})
     db.session.add(MediationLine(mediation_id=mediation.id, sealed=sealed, at=now))
     db.session.flush()
 
 
-def step(mediation: Mediation, act: str, now: datetime, due_at: datetime | None = None) -> None:
+def transition(mediation: Mediation, act: str, now: datetime, due_at: datetime | None = None) -> None:
     """Apply state transition `act` to a mediation with an anonymous audit entry, and set its next deadline to
     `due_at`. If the case ends, the deadline is instead when its encryption key is destroyed.
     """

@@ -24,7 +24,7 @@ LINES = {
 }
 
 
-def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
+def select_tasks(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...]]]:
     """Build the task list queries for the actor's mediations and legal questions; each selects kind, token, an
     empty title and deadline. `own` is the keyed hash of the actor's id.
     """

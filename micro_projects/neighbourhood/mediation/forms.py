@@ -9,7 +9,7 @@ from wtforms.fields import SelectChoice
 from micro_projects.neighbourhood.mediation import rules
 from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
 
-_SAY = _l("请写一两句话。")
+_TEXT_REQUIRED = _l("请写一两句话。")
 _CONTACT = _l("怎么找到您和对方")
 _CONTACT_HINT = _l("称呼、电话或住址。只给调解员看，对方看不到。")
 
@@ -24,7 +24,7 @@ class Request(Form):
     )
     text = TextAreaField(
         _l("出了什么事，您希望怎样"),
-        [required(_SAY), at_most(rules.LONGEST)],
+        [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
         description=_l("对方同意调解以后看得到，办理的调解员也看得到；别人都看不到。"),
     )
     consent = BooleanField(_l("同意把申请交给调解员，由调解员联系对方"))
@@ -60,13 +60,13 @@ class Invitation(Form):
     )
 
 
-class Say(Form):
+class MessageForm(Form):
     """Form for a message to the other participants."""
 
-    text = TextAreaField(_l("想说的话"), [required(_SAY), at_most(rules.LONGEST)])
+    text = TextAreaField(_l("想说的话"), [required(_TEXT_REQUIRED), at_most(rules.LONGEST)])
 
 
-class Sitting(Form):
+class MeetingForm(Form):
     """Form for the time and place of a mediation meeting."""
 
     text = StringField(_l("什么时候、在哪里见面"), [required(), at_most(200)])
@@ -77,7 +77,7 @@ class Agreement(Form):
 
     text = TextAreaField(
         _l("双方商定的事"),
-        [required(_SAY), at_most(rules.LONGEST)],
+        [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
         description=_l("谁做什么、做到什么样。双方都签了才算数。"),
     )
     until = DateField(_l("哪天以前做到"), [required()], description=_l("过了这一天，会问双方履行没有。"))
@@ -88,7 +88,7 @@ class Failure(Form):
 
     text = TextAreaField(
         _l("没有谈成，接下来可以怎么办"),
-        [required(_SAY), at_most(rules.LONGEST)],
+        [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
         description=_l("例如：向街道司法所申请，或者向法院起诉。"),
     )
 
@@ -98,7 +98,7 @@ class Question(Form):
 
     text = TextAreaField(
         _l("您的问题"),
-        [required(_SAY), at_most(rules.LONGEST)],
+        [required(_TEXT_REQUIRED), at_most(rules.LONGEST)],
         description=_l("只有您和社区法律顾问看得到。"),
     )
 
@@ -106,4 +106,4 @@ class Question(Form):
 class Answer(Form):
     """Form for the legal counsel's answer."""
 
-    text = TextAreaField(_l("答复"), [required(_SAY), at_most(rules.LONGEST)])
+    text = TextAreaField(_l("答复"), [required(_TEXT_REQUIRED), at_most(rules.LONGEST)])

@@ -12,7 +12,7 @@ from micro_projects.community.people.models import RoleHolding
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job
-from micro_projects.neighbourhood.limits import at_limit
+from micro_projects.neighbourhood.limits import build_deadline_job
 from micro_projects.neighbourhood.mediation import actions, legal_actions, queries, rules, talking_actions
 from micro_projects.neighbourhood.mediation.models import LegalQuestion, Mediation
 
@@ -31,8 +31,10 @@ def replace(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    at_limit("mediation.keep_time", Mediation, talking_actions.keep_time),
-    at_limit("legal.keep_time", LegalQuestion, legal_actions.keep_time, queries.kept_too_long),
+    build_deadline_job("mediation.keep_time", Mediation, talking_actions.handle_deadline),
+    build_deadline_job(
+        "legal.keep_time", LegalQuestion, legal_actions.handle_deadline, queries.kept_too_long
+    ),
     Job(
         "mediation.replace", out_of_office, replace, among=Mediation.state.in_(rules.MEDIATED) & _A_TERM_ENDED
     ),

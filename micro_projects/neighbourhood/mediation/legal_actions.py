@@ -55,7 +55,7 @@ def answer(by: Actor, row: LegalQuestion, place: Place, text: str, now: datetime
     notifications.tell([sealing.opened(row.key, row.question)["by"]], now)
 
 
-def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
+def handle_deadline(by: Actor, row: LegalQuestion, now: datetime) -> None:
     """Handle a legal question's deadline: alert the committee if it is overdue, or destroy its key after retention."""
     permit(by, "legal.keep_time", row.place_id, "")
     require(row.key is not None and (row.due_at or row.asked_at + rules.FORGOTTEN) <= now, rules.NOT_DUE)

@@ -25,10 +25,10 @@ from micro_projects.web.transactions import begin_create
 @allow("legal.ask")
 def ask_counsel(place: str) -> Any:
     """Show the form for asking the legal counsel a question."""
-    return _asking(places.community(place), forms.Question())
+    return _render_question_form(places.community(place), forms.Question())
 
 
-def _asking(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
+def _render_question_form(place: Place, form: forms.Question, refused: Refused | None = None) -> Any:
     """Render the uncached legal question form with any error."""
     counsel = queries.counsel_for(get_actor().id, place, now())
     return secret_page(
@@ -44,7 +44,7 @@ def ask_counsel_post(place: str) -> Any:
     return handle_form(
         form,
         lambda at: legal_actions.ask(get_actor(), community, form.text.data, at),
-        lambda refused: _asking(community, form, refused),
+        lambda refused: _render_question_form(community, form, refused),
         lambda question: url_for("neighbourhood.legal_question", token=question.token),
         within=begin_create,
     )
@@ -54,10 +54,10 @@ def ask_counsel_post(place: str) -> Any:
 @allow("mediation.read")
 def legal_question(token: str) -> Any:
     """Show a legal question and its answer to the asker or the counsel."""
-    return _page(token, forms.Answer())
+    return _render_question_page(token, forms.Answer())
 
 
-def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
+def _render_question_page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any:
     """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
     question, answer = sealing.opened(row.key, row.question), sealing.opened(row.key, row.answer)
@@ -88,5 +88,8 @@ def answer_question(token: str) -> Any:
         legal_actions.answer(get_actor(), row, place, form.text.data, at)
 
     return handle_form(
-        form, save_answer, lambda refused: _page(token, form, refused), url_for("neighbourhood.private")
+        form,
+        save_answer,
+        lambda refused: _render_question_page(token, form, refused),
+        url_for("neighbourhood.private"),
     )

@@ -21,7 +21,7 @@ def tell(people: Iterable[int | None], now: datetime, msgid: str = WAITS) -> Non
     """Send `people` a notification, without any details, that one of their mediations or legal questions has an
     update.
     """
-    inbox.press(people, build_message(msgid), URL, now)
+    inbox.send_urgent_throttled(people, build_message(msgid), URL, now)
 
 
 def remind(people: Iterable[int | None], place: str, now: datetime, *, counsel: bool = True) -> None:

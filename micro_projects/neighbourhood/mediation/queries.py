@@ -61,11 +61,11 @@ def case(by: Actor, token: str) -> Case:
     own_part = require_found(
         next((part for part in participants if part.who == person_hash), None), rules.NO_CASE
     )
-    require(mediation.key is not None and _readable([(mediation, own_part)]), rules.NO_CASE)
+    require(mediation.key is not None and _filter_readable([(mediation, own_part)]), rules.NO_CASE)
     return Case(mediation, participants, own_part)
 
 
-def _readable(
+def _filter_readable(
     participations: Sequence[tuple[Mediation, MediationPart]],
 ) -> list[tuple[Mediation, MediationPart]]:
     """Filter (mediation, participant) pairs to those of a party or of a mediator whom both parties accepted.
@@ -105,7 +105,7 @@ def invited(code: str) -> Mediation | None:
     return db.session.scalar(select(Mediation).where(Mediation.code == sealing.code_index(code)))
 
 
-class Line(NamedTuple):
+class HistoryEntry(NamedTuple):
     """A decrypted history entry of a mediation."""
 
     act: str
@@ -118,7 +118,7 @@ class Line(NamedTuple):
     """For an agreement: the date by which it must be performed."""
 
 
-def course(case_: Case) -> list[Line]:
+def load_history(case_: Case) -> list[HistoryEntry]:
     """Return the decrypted history of a mediation, oldest first."""
     query = select(MediationLine).where(MediationLine.mediation_id == case_.mediation.id)
     rows = db.session.scalars(query.order_by(MediationLine.id)).all()
@@ -127,7 +127,7 @@ def course(case_: Case) -> list[Line]:
     ]
     names = people.names([entry["by"] for entry, _ in entries if entry["by"]])
     return [
-        Line(
+        HistoryEntry(
             entry["act"],
             names.get(entry["by"], ""),
             entry["text"],
@@ -140,18 +140,20 @@ def course(case_: Case) -> list[Line]:
     ]
 
 
-def promised(case_: Case) -> str:
+def get_performance_date(case_: Case) -> str:
     """Return the ISO date by which the latest drafted agreement must be performed."""
-    return next(line.until for line in reversed(course(case_)) if line.act == "draft")
+    return next(line.until for line in reversed(load_history(case_)) if line.act == "draft")
 
 
-def mine(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, MediationPart]]:
+def list_own_cases(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, MediationPart]]:
     """Return a page of the mediations a person can read, newest first, with ids below `before`."""
-    page = paging.page(_own(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
-    return paging.Page(_readable(page.rows), page.next_key)
+    page = paging.page(_list_participations(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
+    return paging.Page(_filter_readable(page.rows), page.next_key)
 
 
-def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tuple[Mediation, MediationPart]]:
+def _list_participations(
+    person_id: int, before: int = 0, limit: int | None = None
+) -> list[tuple[Mediation, MediationPart]]:
     """Return the (mediation, participant) pairs of a person's cases, newest first, with ids below `before`.
 
     Leaves out erased cases and those where they are a rejected or merely proposed mediator.
@@ -179,7 +181,8 @@ def has_any(person_id: int) -> bool:
     """Return whether a person has a readable mediation or legal question. The audit trail does not record this."""
     is_own = (LegalQuestion.who == sealing.hash_person_id(person_id)) & LegalQuestion.key.is_not(None)
     return bool(
-        _readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(is_own).limit(1))
+        _filter_readable(_list_participations(person_id))
+        or db.session.scalar(select(LegalQuestion.id).where(is_own).limit(1))
     )
 
 

@@ -11,7 +11,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.subject import Subject
 from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.mediation import notifications, queries, rules
-from micro_projects.neighbourhood.mediation.actions import note, step
+from micro_projects.neighbourhood.mediation.actions import add_history_entry, transition
 from micro_projects.neighbourhood.mediation.models import Mediation
 from micro_projects.neighbourhood.mediation.queries import Case
 from micro_projects.neighbourhood.mediation.rules import MACHINE
@@ -29,10 +29,10 @@ def say(by: Actor, case: Case, text: str, now: datetime, *, sitting: bool = Fals
     require(case.mediation.state == "talking", rules.NOT_NOW)
     require(not sitting or case.mine.part == "mediator", rules.NOT_NOW)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
-    note(case.mediation, "sitting" if sitting else "say", by.id, now, clean_paragraphs(text))
+    add_history_entry(case.mediation, "sitting" if sitting else "say", by.id, now, clean_paragraphs(text))
     case.mediation.due_at = now + rules.TO_TALK
     journal.write_audit_entry(UNNAMED, "mediation.say", Subject("mediation", case.mediation.id), now)
-    _tell_others(by, case, now)
+    _notify_others(by, case, now)
 
 
 def draft(by: Actor, case: Case, text: str, perform_by: date, now: datetime) -> None:
@@ -42,32 +42,34 @@ def draft(by: Actor, case: Case, text: str, perform_by: date, now: datetime) -> 
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
     today = now.astimezone(ZONE).date()
     require(today < perform_by <= today + rules.LONGEST_TERM, rules.WRONG_DAY)
-    _ask_anew(case)
-    note(case.mediation, "draft", by.id, now, clean_paragraphs(text), until=perform_by.isoformat())
-    step(case.mediation, "draft", now, now + rules.TO_SIGN)
-    _tell_others(by, case, now)
+    _clear_answers(case)
+    add_history_entry(
+        case.mediation, "draft", by.id, now, clean_paragraphs(text), until=perform_by.isoformat()
+    )
+    transition(case.mediation, "draft", now, now + rules.TO_SIGN)
+    _notify_others(by, case, now)
 
 
 def answer_agreement(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     """Record a party's signature on the draft agreement, or reopen talks. It takes effect once both sign."""
     permit(by, "mediation.speak", 0, "")
-    _require_asked(case, "signing")
-    note(case.mediation, "sign" if agreed else "object", by.id, now)
+    _require_pending_answer(case, "signing")
+    add_history_entry(case.mediation, "sign" if agreed else "object", by.id, now)
     if not agreed:
-        step(case.mediation, "reopen", now, now + rules.TO_TALK)
-        _tell_others(by, case, now)
+        transition(case.mediation, "reopen", now, now + rules.TO_TALK)
+        _notify_others(by, case, now)
         return
     case.mine.said = True
-    if _all_said(case):
-        _conclude(case, now)
-        _tell_others(by, case, now)
+    if _have_all_agreed(case):
+        _conclude_agreement(case, now)
+        _notify_others(by, case, now)
 
 
-def _conclude(case: Case, now: datetime) -> None:
+def _conclude_agreement(case: Case, now: datetime) -> None:
     """Put the agreement into effect until the day after it is due."""
-    until = date.fromisoformat(queries.promised(case))
+    until = date.fromisoformat(queries.get_performance_date(case))
     after = datetime.combine(until + timedelta(days=1), time(), ZONE)
-    step(case.mediation, "agree", now, max(after, now))
+    transition(case.mediation, "agree", now, max(after, now))
 
 
 def record_in_person(by: Actor, case: Case, yes: bool, now: datetime) -> None:
@@ -80,44 +82,44 @@ def record_in_person(by: Actor, case: Case, yes: bool, now: datetime) -> None:
     )
     mediation.code = None
     if mediation.state == "requested":
-        note(mediation, "met" if yes else "declined", by.id, now)
-        step(mediation, "join" if yes else "refuse", now)
+        add_history_entry(mediation, "met" if yes else "declined", by.id, now)
+        transition(mediation, "join" if yes else "refuse", now)
         if yes:
-            step(mediation, "begin", now, now + rules.TO_TALK)
+            transition(mediation, "begin", now, now + rules.TO_TALK)
     elif mediation.state == "asked":
-        note(mediation, "kept" if yes else "broken", by.id, now)
-        step(mediation, "keep" if yes else "break", now)
+        add_history_entry(mediation, "kept" if yes else "broken", by.id, now)
+        transition(mediation, "keep" if yes else "break", now)
     elif yes:
-        note(mediation, "signed", by.id, now)
-        _conclude(case, now)
+        add_history_entry(mediation, "signed", by.id, now)
+        _conclude_agreement(case, now)
     else:
-        note(mediation, "object", by.id, now)
-        step(mediation, "reopen", now, now + rules.TO_TALK)
-    _tell_others(by, case, now)
+        add_history_entry(mediation, "object", by.id, now)
+        transition(mediation, "reopen", now, now + rules.TO_TALK)
+    _notify_others(by, case, now)
 
 
 def answer_kept(by: Actor, case: Case, kept: bool, now: datetime) -> None:
     """Record whether a party considers the agreement performed. It counts as performed only if both say so."""
     permit(by, "mediation.speak", 0, "")
-    _require_asked(case, "asked")
-    note(case.mediation, "kept" if kept else "broken", by.id, now)
+    _require_pending_answer(case, "asked")
+    add_history_entry(case.mediation, "kept" if kept else "broken", by.id, now)
     if not kept:
-        step(case.mediation, "break", now)
-        _tell_others(by, case, now)
+        transition(case.mediation, "break", now)
+        _notify_others(by, case, now)
         return
     case.mine.said = True
-    if _all_said(case):
-        step(case.mediation, "keep", now)
+    if _have_all_agreed(case):
+        transition(case.mediation, "keep", now)
 
 
 def leave(by: Actor, case: Case, now: datetime) -> None:
     """End the mediation because the acting party withdraws, and notify the others."""
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part in rules.PARTIES, rules.NOT_NOW)
-    note(case.mediation, "leave", by.id, now)
-    recipients = _readers(case) - {by.id}
+    add_history_entry(case.mediation, "leave", by.id, now)
+    recipients = _get_reader_ids(case) - {by.id}
     case.mediation.code = None
-    step(case.mediation, "withdraw", now)
+    transition(case.mediation, "withdraw", now)
     notifications.tell(recipients, now)
 
 
@@ -126,12 +128,12 @@ def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part == "mediator", rules.NOT_NOW)
     require(clean_paragraphs(text), rules.SAYS_NOTHING)
-    note(case.mediation, "fail", by.id, now, clean_paragraphs(text))
-    step(case.mediation, "fail", now)
-    _tell_others(by, case, now)
+    add_history_entry(case.mediation, "fail", by.id, now, clean_paragraphs(text))
+    transition(case.mediation, "fail", now)
+    _notify_others(by, case, now)
 
 
-def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
+def handle_deadline(by: Actor, mediation: Mediation, now: datetime) -> None:
     """Handle a mediation's expired deadline: advance or end the case, or destroy the key of an ended one."""
     permit(by, "mediation.keep_time", 0, "")
     require(mediation.due_at is not None and mediation.due_at <= now, rules.NOT_DUE)
@@ -140,47 +142,47 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
         journal.write_audit_entry(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
     case = Case(mediation, participants := queries.parts(mediation.id), participants[0])
-    recipients = _readers(case)
+    recipients = _get_reader_ids(case)
     if mediation.state == "signing":
-        step(mediation, "reopen", now, now + rules.TO_TALK)
+        transition(mediation, "reopen", now, now + rules.TO_TALK)
     elif mediation.state == "agreed":
-        _ask_anew(case)
-        step(mediation, "ask", now, now + rules.TO_SAY)
+        _clear_answers(case)
+        transition(mediation, "ask", now, now + rules.TO_SAY)
         recipients = set(case.people("mediator") if case.is_in_person else case.people(*rules.PARTIES))
     elif mediation.state == "asked":
-        step(mediation, "rest", now)
+        transition(mediation, "rest", now)
     else:
         mediation.code = None
-        step(mediation, "lapse", now)
+        transition(mediation, "lapse", now)
     notifications.tell(
         recipients, now, notifications.EXPIRED if mediation.state == "lapsed" else notifications.WAITS
     )
 
 
-def _require_asked(case: Case, state: str) -> None:
+def _require_pending_answer(case: Case, state: str) -> None:
     """Raise `Refused` unless the case is in `state` and the viewer is a party who has not answered yet."""
     must_answer = case.mine.part in rules.PARTIES and case.mine.said is None and not case.is_in_person
     require(case.mediation.state == state and must_answer, rules.NOT_NOW)
 
 
-def _ask_anew(case: Case) -> None:
+def _clear_answers(case: Case) -> None:
     """Clear the mediation participants' stored yes/no answers before a new question is put to them."""
     for part in case.parts:
         part.said = None
     db.session.flush()
 
 
-def _all_said(case: Case) -> bool:
+def _have_all_agreed(case: Case) -> bool:
     """Return whether both parties to the mediation answered yes to the pending question."""
     db.session.flush()
     return all(part.said for part in case.parts if part.part in rules.PARTIES)
 
 
-def _readers(case: Case) -> set[int]:
+def _get_reader_ids(case: Case) -> set[int]:
     """Return the person ids that may read an open case, excluding a mediator who is only proposed."""
     return set(case.people(*(rules.PARTIES if case.mediation.state == "choosing" else rules.READERS)))
 
 
-def _tell_others(by: Actor, case: Case, now: datetime) -> None:
+def _notify_others(by: Actor, case: Case, now: datetime) -> None:
     """Notify the parties and the mediator, except the actor."""
     notifications.tell(set(case.people(*rules.READERS)) - {by.id}, now)

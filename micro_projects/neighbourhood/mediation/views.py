@@ -10,7 +10,7 @@ from flask import make_response, render_template, request, url_for
 from flask_babel import gettext as _
 
 from micro_projects.community.people import queries as people
-from micro_projects.community.people.roll.helped import helped, still_helped
+from micro_projects.community.people.roll.helped import helped, require_assisted_resident
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -60,10 +60,10 @@ def mediation(place: str) -> Any:
 @allow("mediation.read")
 def private() -> Any:
     """Show the current user's mediations and legal questions, and the invitation form."""
-    return _private(forms.Invitation(formdata=None))
+    return _render_private_page(forms.Invitation(formdata=None))
 
 
-def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
+def _render_private_page(form: forms.Invitation, refused: Refused | None = None) -> Any:
     """Render the current user's confidential cases with the invitation form and any error."""
     actor = get_actor()
     community = db.session.get(Place, actor.rolls[0].place_id) if actor.rolls else None
@@ -72,7 +72,7 @@ def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
         place=community,
         form=form,
         extra=format_refusal_lines(refused),
-        mediations=queries.mine(actor.id, paging.after_id("cases")),
+        mediations=queries.list_own_cases(actor.id, paging.after_id("cases")),
         questions=queries.questions(actor, paging.after_id("questions")),
     )
 
@@ -85,7 +85,7 @@ def answer_invitation() -> Any:
     return handle_form(
         form,
         lambda at: actions.answer_invitation(get_actor(), form.code.data, form.willing.data == "yes", at),
-        lambda refused: _private(form, refused),
+        lambda refused: _render_private_page(form, refused),
         lambda case: (
             url_for("neighbourhood.mediation_case", token=case.token)
             if case.state != "refused"
@@ -123,7 +123,7 @@ def request_mediation_post(place: str) -> Any:
             if form.resident.data
             else url_for("neighbourhood.mediation_case", token=case.token)
         ),
-        ahead=lambda: still_helped(form.resident.data),
+        ahead=lambda: require_assisted_resident(form.resident.data),
         within=begin_create,
     )
 
@@ -148,16 +148,16 @@ def _render_request(place: Place, form: forms.Request, refused: Refused | None =
 @allow("mediation.read")
 def mediation_case(token: str) -> Any:
     """Show a mediation to one of its participants."""
-    return _page(token)
+    return _render_case_page(token)
 
 
-def _page(token: str, refused: Refused | None = None, **submitted_forms: Any) -> Any:
+def _render_case_page(token: str, refused: Refused | None = None, **submitted_forms: Any) -> Any:
     """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
     row, own_part = case.mediation, case.mine
-    history = queries.course(case)
+    history = queries.load_history(case)
     is_party = own_part.part in rules.PARTIES
-    record_version(_questions(history))
+    record_version(_get_case_version(history))
     return secret_page(
         "mediation.html",
         case=row,
@@ -169,16 +169,16 @@ def _page(token: str, refused: Refused | None = None, **submitted_forms: Any) ->
         proposed=next((line.by for line in reversed(history) if line.act == "propose"), ""),
         extra=format_refusal_lines(refused),
         told=next(iter(submitted_forms), ""),
-        forms=_forms(case) | submitted_forms,
+        forms=_build_forms(case) | submitted_forms,
     )
 
 
-def _questions(history: Sequence[queries.Line]) -> int:
+def _get_case_version(history: Sequence[queries.HistoryEntry]) -> int:
     """Count the mediators and agreements proposed so far; used as the case's version for optimistic locking."""
     return sum(line.act in ("propose", "draft", "signed") for line in history)
 
 
-def _forms(case: Case) -> dict[str, Any]:
+def _build_forms(case: Case) -> dict[str, Any]:
     """Return the forms available in a mediation state, by name; the mediator gets additional ones."""
     state, mediates = case.mediation.state, case.mine.part == "mediator"
     if state == "requested" and not case.people("mediator"):
@@ -186,21 +186,23 @@ def _forms(case: Case) -> dict[str, Any]:
     if state != "talking":
         return {}
     mediator_forms = {
-        "sitting": forms.Sitting(prefix="at-"),
+        "sitting": forms.MeetingForm(prefix="at-"),
         "draft": forms.Agreement(prefix="as-"),
         "fail": forms.Failure(prefix="no-"),
     }
-    return {"say": forms.Say()} | (mediator_forms if mediates else {})
+    return {"say": forms.MessageForm()} | (mediator_forms if mediates else {})
 
 
-def _yes() -> bool:
+def _read_yes_no() -> bool:
     """Return whether the submitted ``answer`` is yes. Raises `Refused` if it is neither yes nor no."""
     answer = request.form.get("answer")
     require(answer in ("yes", "no"), rules.NOT_NOW)
     return answer == "yes"
 
 
-def _step(token: str, action: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
+def _handle_case_form(
+    token: str, action: Callable[[Case, datetime], None], form: Any = None, name: str = ""
+) -> Any:
     """Run `action` on the mediation with this token in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`.
@@ -208,29 +210,29 @@ def _step(token: str, action: Callable[[Case, datetime], None], form: Any = None
     return handle_form(
         form,
         lambda at: action(queries.case(get_actor(), token), at),
-        lambda refused: _page(token, refused, **({name: form} if name else {})),
+        lambda refused: _render_case_page(token, refused, **({name: form} if name else {})),
         url_for("neighbourhood.mediation_case", token=token),
     )
 
 
-def _answer(token: str, record_answer: Callable[[Actor, Case, bool, datetime], None]) -> Any:
+def _handle_yes_no_answer(token: str, record_answer: Callable[[Actor, Case, bool, datetime], None]) -> Any:
     """Handle a party's yes/no answer in a mediation by calling `record_answer`, unless the proposed mediator or agreement
     changed since the page was loaded.
     """
 
     def answer_if_unchanged(case: Case, at: datetime) -> None:
         """Check that the question is unchanged and record the answer."""
-        require_unchanged(_questions(queries.course(case)))
-        record_answer(get_actor(), case, _yes(), at)
+        require_unchanged(_get_case_version(queries.load_history(case)))
+        record_answer(get_actor(), case, _read_yes_no(), at)
 
-    return _step(token, answer_if_unchanged)
+    return _handle_case_form(token, answer_if_unchanged)
 
 
 @bp.post("/mediations/<token>/mediator")
 @allow("mediation.speak")
 def answer_mediator(token: str) -> Any:
     """Accept or reject the proposed mediator."""
-    return _answer(token, actions.answer_mediator)
+    return _handle_yes_no_answer(token, actions.answer_mediator)
 
 
 @bp.post("/mediations/<token>/consent")
@@ -238,7 +240,7 @@ def answer_mediator(token: str) -> Any:
 def consent_to_mediator(token: str) -> Any:
     """Pass the applicant's request to a mediator."""
     form = forms.Consent()
-    return _step(
+    return _handle_case_form(
         token, lambda case, at: actions.consent(get_actor(), case, form.contact.data, at), form, "consent"
     )
 
@@ -247,7 +249,7 @@ def consent_to_mediator(token: str) -> Any:
 @allow("mediation.speak")
 def record_in_person(token: str) -> Any:
     """Record what the parties told the mediator in person."""
-    return _answer(token, talking.record_in_person)
+    return _handle_yes_no_answer(token, talking.record_in_person)
 
 
 @bp.post("/mediations/<token>/recuse")
@@ -257,7 +259,7 @@ def recuse_mediator(token: str) -> Any:
     return handle_form(
         None,
         lambda at: actions.recuse(get_actor(), queries.case(get_actor(), token), at),
-        lambda refused: _page(token, refused),
+        lambda refused: _render_case_page(token, refused),
         url_for("neighbourhood.private"),  # they can no longer read the case
     )
 
@@ -266,16 +268,18 @@ def recuse_mediator(token: str) -> Any:
 @allow("mediation.speak")
 def say_in_mediation(token: str) -> Any:
     """Post a message to the other participants of a mediation."""
-    form = forms.Say()
-    return _step(token, lambda case, at: talking.say(get_actor(), case, form.text.data, at), form, "say")
+    form = forms.MessageForm()
+    return _handle_case_form(
+        token, lambda case, at: talking.say(get_actor(), case, form.text.data, at), form, "say"
+    )
 
 
 @bp.post("/mediations/<token>/sitting")
 @allow("mediation.speak")
 def sitting(token: str) -> Any:
     """Announce the time and place of a mediation meeting."""
-    form = forms.Sitting(prefix="at-")
-    return _step(
+    form = forms.MeetingForm(prefix="at-")
+    return _handle_case_form(
         token,
         lambda case, at: talking.say(get_actor(), case, form.text.data, at, sitting=True),
         form,
@@ -294,28 +298,30 @@ def draft_agreement(token: str) -> Any:
         until: date = form.until.data
         talking.draft(get_actor(), case, form.text.data, until, at)
 
-    return _step(token, save_draft, form, "draft")
+    return _handle_case_form(token, save_draft, form, "draft")
 
 
 @bp.post("/mediations/<token>/agreement/answer")
 @allow("mediation.speak")
 def answer_agreement(token: str) -> Any:
     """Sign the draft agreement, or reopen talks."""
-    return _answer(token, talking.answer_agreement)
+    return _handle_yes_no_answer(token, talking.answer_agreement)
 
 
 @bp.post("/mediations/<token>/kept")
 @allow("mediation.speak")
 def answer_kept(token: str) -> Any:
     """Record whether the current party considers the agreement performed."""
-    return _step(token, lambda case, at: talking.answer_kept(get_actor(), case, _yes(), at))
+    return _handle_case_form(
+        token, lambda case, at: talking.answer_kept(get_actor(), case, _read_yes_no(), at)
+    )
 
 
 @bp.post("/mediations/<token>/leave")
 @allow("mediation.speak")
 def leave_mediation(token: str) -> Any:
     """Withdraw from a mediation, which ends it."""
-    return _step(token, lambda case, at: talking.leave(get_actor(), case, at))
+    return _handle_case_form(token, lambda case, at: talking.leave(get_actor(), case, at))
 
 
 @bp.post("/mediations/<token>/fail")
@@ -323,4 +329,6 @@ def leave_mediation(token: str) -> Any:
 def fail_mediation(token: str) -> Any:
     """End a mediation without agreement, as its mediator."""
     form = forms.Failure(prefix="no-")
-    return _step(token, lambda case, at: talking.fail(get_actor(), case, form.text.data, at), form, "fail")
+    return _handle_case_form(
+        token, lambda case, at: talking.fail(get_actor(), case, form.text.data, at), form, "fail"
+    )

@@ -1,4 +1,4 @@
-"""Service requests (诉求, the `Matter` model): reported by anyone, answered within a deadline, closed by the
+"""Service requests (诉求, the `ServiceRequest` model): reported by anyone, answered within a deadline, closed by the
 reporter.
 
 Owns reporting, dispatch, answers, escalation and follow-up. Start with `rules.py`, then `actions.py`.

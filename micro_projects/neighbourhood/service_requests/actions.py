@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from micro_projects.community.files.actions import Prepared, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
@@ -13,7 +13,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.activation.queries import logins
 from micro_projects.community.people.models import RollEntry
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.execution.imported import queries as imported
 from micro_projects.execution.project import queries as projects
@@ -25,7 +25,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.text import clean_paragraphs
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, pack_of
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.access import permit
@@ -37,7 +37,7 @@ FOLLOW_CODE = "follow_code"
 """The encrypted person field that holds a reporter's tracking code."""
 
 
-class Stranger(NamedTuple):
+class GuestReporter(NamedTuple):
     """The optional name and contact details of a reporter without an account."""
 
     name: str = ""
@@ -51,19 +51,19 @@ def report(
     text: str,
     now: datetime,
     *,
-    photo: Prepared | None = None,
-    stranger: Stranger | None = None,
+    photo: StoredUpload | None = None,
+    stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
-) -> Matter:
+) -> ServiceRequest:
     """Create, dispatch and return a service request about a project.
 
     `stranger` is a reporter without an account; `resident` is a roll entry on whose behalf a worker reports.
     """
     require(topic in rules.TOPICS, rules.NO_TOPIC)
     text = clean_public_text(text)
-    reporting = speaking(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
-    contractor_id = _warrants(about, now)
-    service_request = _register(
+    reporting = resolve_reporter(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
+    contractor_id = _find_warranty_contractor_id(about, now)
+    service_request = _register_project_request(
         about,
         rules.kind_of(topic, contractor_id is not None),
         topic,
@@ -71,12 +71,12 @@ def report(
         contractor_id,
         now,
     )
-    take_down(service_request, reporting, text, photo, now)
-    _dispatch(service_request, now)
+    record_report(service_request, reporting, text, photo, now)
+    _dispatch_by_topic(service_request, now)
     return service_request
 
 
-class Speaking(NamedTuple):
+class ReporterContext(NamedTuple):
     """The reporter, the assisting worker if any, and whether the text is public immediately."""
 
     reporter: Actor
@@ -84,15 +84,15 @@ class Speaking(NamedTuple):
     shown: bool
 
 
-def speaking(
+def resolve_reporter(
     by: Actor,
     place_id: int,
     path: str,
-    pack: Pack,
+    pack: Ruleset,
     now: datetime,
-    stranger: Stranger | None = None,
+    stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
-) -> Speaking:
+) -> ReporterContext:
     """Check the permission and posting limit for reporting a problem; return (reporter, assisting worker, whether
     the text is public at once). A `stranger`, who has no account, gets a person record and tracking code.
     """
@@ -101,13 +101,19 @@ def speaking(
     helper = by if is_assisted and by.person_id is not None else None
     if helper is not None:
         permit(by, "matter.help", place_id, path)
-    reporter = _introduce(by, stranger, now) if stranger is not None else _of_roll(resident) or by
+    reporter = (
+        _create_guest_reporter(by, stranger, now)
+        if stranger is not None
+        else _build_resident_actor(resident) or by
+    )
     if stranger is None:
-        conduct_actions.keep_pace(reporter.id, pack, now)
-    return Speaking(reporter, helper, stranger is None or helper is not None)
+        conduct_actions.require_below_hourly_limit(reporter.id, pack, now)
+    return ReporterContext(reporter, helper, stranger is None or helper is not None)
 
 
-def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, now: datetime) -> None:
+def record_report(
+    made: ServiceRequest, who: ReporterContext, text: str, photo: StoredUpload | None, now: datetime
+) -> None:
     """Store the reporter's text and photo as the first history entry of the service request `made`, register it for
     moderation and write the audit entry.
     """
@@ -135,16 +141,18 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     """
     if queries.has_open(project.id, "unsolved"):
         return
-    service_request = _register(project, "unsolved", "other", _wanted_by(project), None, now)
+    service_request = _register_project_request(
+        project, "unsolved", "other", _find_initiator_id(project), None, now
+    )
     add_history_entry(service_request, "report", CLOCK_ACTOR, now)
     journal.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)
-    _dispatch(service_request, now)
+    _dispatch_by_topic(service_request, now)
     notifications.notify_about_request(
         [service_request.reporter_id], notifications.UNSOLVED, service_request, now
     )
 
 
-def _wanted_by(project: Project) -> int:
+def _find_initiator_id(project: Project) -> int:
     """Return the id of the person who wanted the project: its author or, if urgent, the first reporter with a
     login.
     """
@@ -157,7 +165,7 @@ def _wanted_by(project: Project) -> int:
     proposal = proposals.by_id(project.proposal_id)
     if proposal.state == "approved" or proposal.copied_from_id is None:
         return project.author_id
-    origin = db.session.get_one(Matter, proposal.copied_from_id)
+    origin = db.session.get_one(ServiceRequest, proposal.copied_from_id)
     reporters = (origin.reporter_id, *sorted(queries.reporters(origin)))
     with_login = logins(reporters)
     return next((reporter_id for reporter_id in reporters if reporter_id in with_login), project.author_id)
@@ -172,30 +180,30 @@ def clean_public_text(text: str) -> str:
     return text
 
 
-def _introduce(by: Actor, guest: Stranger, now: datetime) -> Actor:
+def _create_guest_reporter(by: Actor, guest: GuestReporter, now: datetime) -> Actor:
     """Create a person with a tracking code and encrypted name and contact details; return them as an actor."""
     code = base32.generate_code(rules.CODE_LENGTH)
     person = people_actions.add_person(by, guest.name, now, contact=guest.contact, follow_code=code)
     return Actor(person.id, person.public_name)
 
 
-def _of_roll(resident: RollEntry | None) -> Actor | None:
+def _build_resident_actor(resident: RollEntry | None) -> Actor | None:
     """Return the actor for a roll entry, or None if there is no entry."""
     if resident is None:
         return None
     return Actor(resident.person_id, people.names([resident.person_id])[resident.person_id])
 
 
-def _warrants(project: Project, now: datetime) -> int | None:
+def _find_warranty_contractor_id(project: Project, now: datetime) -> int | None:
     """Return the id of the contractor whose warranty covers the project today, or None."""
     covered = rules.in_warranty(project.in_use_on, project.retention_until, now.astimezone(ZONE).date())
     contract = projects.newest_contract(project.id) if covered else None
     return contract.contractor_id if contract else None
 
 
-def _register(
+def _register_project_request(
     project: Project, kind: str, topic: str, reporter_id: int, contractor_id: int | None, now: datetime
-) -> Matter:
+) -> ServiceRequest:
     """Allocate a code and insert a service request about a project."""
     code = f"{project.code}-M{queries.next_number(project.id)}"
     subject = journal.new_subject("matter", code, project.place_id, project.path, project.cycle_id)
@@ -213,9 +221,9 @@ def _register(
     )
 
 
-def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
+def register(subject: SubjectRow, now: datetime, **known: Any) -> ServiceRequest:
     """Insert and return a service request in its initial state (立案), with `known` as column values."""
-    service_request = Matter(
+    service_request = ServiceRequest(
         id=subject.id,
         subject=subject,
         office="worker",  # until it is dispatched
@@ -233,12 +241,12 @@ def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
     return service_request
 
 
-def _dispatch(service_request: Matter, now: datetime) -> None:
+def _dispatch_by_topic(service_request: ServiceRequest, now: datetime) -> None:
     """Dispatch a service request to the role responsible for its kind and topic."""
-    dispatch(service_request, rules.falls_to(service_request.kind, service_request.topic), now)
+    dispatch(service_request, rules.get_initial_office(service_request.kind, service_request.topic), now)
 
 
-def dispatch(matter: Matter, office: str, now: datetime) -> None:
+def dispatch(matter: ServiceRequest, office: str, now: datetime) -> None:
     """Assign a new service request to the role `office`, mark it dispatched (派遣) and publish its opening."""
     assign(matter, office, now)
     apply_transition(matter, MACHINE, "dispatch", by=CLOCK_ACTOR, at=now, office=matter.office)

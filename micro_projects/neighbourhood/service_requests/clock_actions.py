@@ -9,21 +9,25 @@ from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.letters.actions import batch_notifications
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.log.disclosing import many
+from micro_projects.disclosure.log.disclosing import batch_log_writes
 from micro_projects.execution.firms.suspension_actions import suspend
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries, rules
-from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign_all, turn
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.dispatching import (
+    add_history_entry,
+    assign_all,
+    build_history_entry,
+)
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
 
-def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> None:
+def note_all_overdue(by: Actor, matters: Sequence[ServiceRequest], now: datetime) -> None:
     """Mark service requests overdue, publish this, escalate them and notify their reporters; a contractor that
     ignored a defect is suspended. All must share a role, duty, area and deadline.
     """
@@ -40,11 +44,13 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     )
     office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
     assert until is not None
-    db.session.add_all(turn(service_request, "overdue", by, now) for service_request in matters)
+    db.session.add_all(
+        build_history_entry(service_request, "overdue", by, now) for service_request in matters
+    )
     for service_request in matters:
         service_request.overdue_at = service_request.overdue_at or now
     assign_all(matters, rules.ABOVE[office], now, reporters)
-    with many(), batch_notifications():
+    with batch_log_writes(), batch_notifications():
         for service_request in matters:
             journal.write_audit_entry(
                 by, "matter.overdue", service_request.ref, now, was=office, office=service_request.office
@@ -72,7 +78,7 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
             )
 
 
-def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
+def ask_again(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     """Ask the reporters, four weeks after the answer, whether the problem is still solved."""
     permit(by, "matter.ask_again", matter.place_id, matter.path)
     require(matter.asked == 1 and _is_due(matter, now), rules.NOT_DUE)
@@ -80,10 +86,12 @@ def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
     matter.asked, matter.due_at = 2, now + rules.REPLY
     db.session.flush()
     journal.write_audit_entry(by, "matter.ask_again", matter.ref, now)
-    notifications.notify_about_request(queries.asked(matter), notifications.ASK_AGAIN, matter, now)
+    notifications.notify_about_request(
+        queries.get_reporters_to_ask(matter), notifications.ASK_AGAIN, matter, now
+    )
 
 
-def rest(by: Actor, matter: Matter, now: datetime) -> None:
+def close_unanswered(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     """End a service request whose follow-up went unanswered: close it if confirmed earlier, otherwise let it lapse."""
     permit(by, "matter.rest", matter.place_id, matter.path)
     require(matter.asked == 2 and _is_due(matter, now), rules.NOT_DUE)
@@ -93,6 +101,6 @@ def rest(by: Actor, matter: Matter, now: datetime) -> None:
     disclosing.closed(matter, now)
 
 
-def _is_due(service_request: Matter, now: datetime) -> bool:
+def _is_due(service_request: ServiceRequest, now: datetime) -> bool:
     """Return whether the service request's deadline has passed."""
     return service_request.due_at is not None and service_request.due_at <= now

@@ -8,7 +8,7 @@ from typing import Any
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, OFFICES
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -48,55 +48,57 @@ assert set(OVERDUE) == set(OFFICES)
 assert set(CLOSED) == MACHINE.finals
 
 
-def opened(matter: Matter, now: datetime) -> None:
+def opened(matter: ServiceRequest, now: datetime) -> None:
     """Log publicly that a service request was reported and dispatched."""
     params = {"about": matter.about_code} if matter.about_id else {}
     message = build_message(OPENED[matter.kind], **params, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
-    _disclose("matter.opened", matter, message, now, **project, until=_until(matter))
+    _disclose_request("matter.opened", matter, message, now, **project, until=_format_deadline(matter))
 
 
-def answered(matter: Matter, now: datetime) -> None:
+def answered(matter: ServiceRequest, now: datetime) -> None:
     """Log publicly that a service request was answered, and by which role."""
-    _disclose("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now)
+    _disclose_request("matter.answered", matter, build_message(ANSWERED, matter=matter.code), now)
 
 
-def reopened(matter: Matter, now: datetime) -> None:
+def reopened(matter: ServiceRequest, now: datetime) -> None:
     """Log publicly that a service request was reopened because its reporter says it is unsolved."""
     message = build_message(REOPENED, matter=matter.code, due=matter.due_at)
-    _disclose("matter.reopened", matter, message, now, until=_until(matter), reopened=matter.reopened)
+    _disclose_request(
+        "matter.reopened", matter, message, now, until=_format_deadline(matter), reopened=matter.reopened
+    )
 
 
-def closed(matter: Matter, now: datetime, other: str = "") -> None:
+def closed(matter: ServiceRequest, now: datetime, other: str = "") -> None:
     """Log publicly how a service request ended; `other` is the code of the request it was merged into."""
     params = {"other": other} if other else {}
     message = build_message(CLOSED[matter.state], matter=matter.code, **params)
-    _disclose("matter.closed", matter, message, now, state=matter.state, joined_to=other or None)
+    _disclose_request("matter.closed", matter, message, now, state=matter.state, joined_to=other or None)
 
 
-def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
+def costly(matter: ServiceRequest, now: datetime, *, throughout: bool = True) -> None:
     """Log publicly that a service request needs funding and can become a proposal.
 
     `throughout` is false if the proposal period does not cover that whole time.
     """
     message = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
-    _disclose("matter.costly", matter, message, now, until=_until(matter))
+    _disclose_request("matter.costly", matter, message, now, until=_format_deadline(matter))
 
 
-def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
+def proposed(matter: ServiceRequest, now: datetime, *, by_council: bool = False) -> None:
     """Log publicly that a service request became a proposal, without identifying the still private draft."""
     message = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
-    _disclose("matter.proposed", matter, message, now)
+    _disclose_request("matter.proposed", matter, message, now)
 
 
-def resumed(matter: Matter, now: datetime) -> None:
+def resumed(matter: ServiceRequest, now: datetime) -> None:
     """Log publicly that handling of a service request resumed because no project resulted."""
     message = build_message(RESUMED, matter=matter.code, due=matter.due_at)
-    _disclose("matter.resumed", matter, message, now, until=_until(matter))
+    _disclose_request("matter.resumed", matter, message, now, until=_format_deadline(matter))
 
 
 def built(
-    matter: Matter,
+    matter: ServiceRequest,
     proposal: str,
     now: datetime,
     *,
@@ -107,24 +109,28 @@ def built(
     """Log publicly that a service request was closed because its proposal became a project."""
     template = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
     message = build_message(ORDERED if urgent else template, matter=matter.code, proposal=proposal)
-    _disclose("matter.closed", matter, message, now, state=matter.state, joined_to=None, became=proposal)
+    _disclose_request(
+        "matter.closed", matter, message, now, state=matter.state, joined_to=None, became=proposal
+    )
 
 
 @renamed(held="office")
-def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
+def overdue(matter: ServiceRequest, office: str, until: datetime, now: datetime) -> None:
     """Log publicly that the role `office` missed the deadline `until`, and who holds the request now."""
     facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
     message = build_message(OVERDUE[office], matter=matter.code, due=until)
-    _disclose("matter.overdue", matter, message, now, **facts, held_by=office)
+    _disclose_request("matter.overdue", matter, message, now, **facts, held_by=office)
 
 
-def _until(service_request: Matter) -> str:
+def _format_deadline(service_request: ServiceRequest) -> str:
     """Return the service request's deadline as an ISO string."""
     assert service_request.due_at is not None, "a matter that is dispatched has its limit"
     return service_request.due_at.isoformat()
 
 
-def _disclose(kind: str, matter: Matter, words: Sentence, now: datetime, **facts: Any) -> None:
+def _disclose_request(
+    kind: str, matter: ServiceRequest, words: Sentence, now: datetime, **facts: Any
+) -> None:
     """Write a public log entry about a service request, adding its code, kind and assigned role to `facts`."""
     common_facts = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
     disclose_about(matter, kind, words, at=now, facts={**common_facts, **facts})

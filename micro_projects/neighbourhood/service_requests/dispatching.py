@@ -8,19 +8,19 @@ from datetime import datetime
 from micro_projects.community.journal import hookspecs as journal_hooks
 from micro_projects.community.places.queries import due_after
 from micro_projects.cycles import queries as cycles
-from micro_projects.deliberation.conduct.rules import concerned
+from micro_projects.deliberation.conduct.rules import mentions_any_name
 from micro_projects.execution.project import award_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import notifications, queries, rules
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 
-pack_of = cycles.pack_for
+pack_of = cycles.ruleset_for
 
 
-def assign(matter: Matter, office: str, now: datetime, *, anew: bool = True) -> None:
+def assign(matter: ServiceRequest, office: str, now: datetime, *, anew: bool = True) -> None:
     """Assign a service request to the role `office`, set its deadline and notify the handlers.
 
     It goes up a level while nobody in the role is free of a conflict of interest. With `anew` false, the deadline
@@ -30,7 +30,7 @@ def assign(matter: Matter, office: str, now: datetime, *, anew: bool = True) -> 
 
 
 def assign_all(
-    matters: Sequence[Matter],
+    matters: Sequence[ServiceRequest],
     office: str,
     now: datetime,
     reporters: Mapping[int, set[int]],
@@ -47,16 +47,16 @@ def assign_all(
     holders = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
     counts_by_person: dict[int, int] = {}
     for service_request in matters:
-        recused = apart(service_request, holders.names, reporters[service_request.id])
+        recused = get_recused_ids(service_request, holders.names, reporters[service_request.id])
         previous_office, until = service_request.office, service_request.due_at
         service_request.office = rules.first_free(office, holders.by_office, recused)
         if service_request.office not in deadlines:
-            deadlines[service_request.office] = due_after(now, _days(service_request))
+            deadlines[service_request.office] = due_after(now, _get_answer_days(service_request))
         service_request.due_at = deadlines[service_request.office]
         if not anew and service_request.office == previous_office and until is not None:
             service_request.due_at = min(
                 service_request.due_at,
-                max(until, due_after(service_request.state_since, _days(service_request))),
+                max(until, due_after(service_request.state_since, _get_answer_days(service_request))),
             )
         handlers = holders.by_office.get(service_request.office, frozenset()) - recused
         if len(matters) > rules.ONE_BY_ONE:
@@ -70,17 +70,17 @@ def assign_all(
                 copied - recused - handlers, notifications.TO_KNOW, service_request, now
             )
     for person, number in counts_by_person.items():
-        notifications.many(person, number, now)
+        notifications.notify_overdue_summary(person, number, now)
     db.session.flush()
 
 
-def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
+def invite(matter: ServiceRequest, office: str, by: Actor, now: datetime) -> bool:
     """Ask the administrative level `office` to assist with a service request, notify its staff and return True.
 
     Return False, doing nothing, if that falls to the role already handling the request.
     """
     holders = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
-    recused = apart(matter, holders.names)
+    recused = get_recused_ids(matter, holders.names)
     office = rules.first_free(office, holders.by_office, recused)
     if office != matter.office:  # otherwise the current handler does everything
         add_history_entry(matter, "invite", by, now, office=office)
@@ -90,7 +90,7 @@ def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
     return office != matter.office
 
 
-def _days(service_request: Matter) -> int:
+def _get_answer_days(service_request: ServiceRequest) -> int:
     """Return the working days allowed for an answer: from the duty list unless dangerous, otherwise from the cycle
     rules.
     """
@@ -101,14 +101,16 @@ def _days(service_request: Matter) -> int:
     return rules.days(service_request.office, service_request.topic, ruleset.matter_days, ruleset.defect_days)
 
 
-def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None = None) -> set[int]:
+def get_recused_ids(
+    matter: ServiceRequest, names: Mapping[int, str], reporters: set[int] | None = None
+) -> set[int]:
     """Return the ids of people recused from a service request: its reporters and, for integrity complaints, anyone
     named or interested.
     """
     recused = set(queries.reporters(matter) if reporters is None else reporters)
     if matter.topic == "honesty":
-        complaint = queries.complained(matter)
-        recused |= {person for person, name in names.items() if concerned(complaint, {name})}
+        complaint = queries.get_complaint_text(matter)
+        recused |= {person for person, name in names.items() if mentions_any_name(complaint, {name})}
         recused |= (
             journal_hooks.find_interested_people(matter.about_kind, matter.about_id)
             if matter.about_id
@@ -117,27 +119,27 @@ def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None =
     return recused
 
 
-def require_somebody_left(matter: Matter, joining: set[int], now: datetime) -> None:
+def require_somebody_left(matter: ServiceRequest, joining: set[int], now: datetime) -> None:
     """Raise `Refused` if recusing the people in `joining` would leave nobody in the assigned role to answer."""
     if matter.state == "dispatched":
         holders = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
-        free = holders.by_office.get(matter.office, frozenset()) - apart(matter, holders.names)
+        free = holders.by_office.get(matter.office, frozenset()) - get_recused_ids(matter, holders.names)
         require(not free or free - joining, rules.NOBODY_LEFT)
 
 
-def handles(by: Actor | None, matter: Matter) -> bool:
+def handles(by: Actor | None, matter: ServiceRequest) -> bool:
     """Return whether the actor holds the role assigned to the service request and is not recused."""
     if by is None or by.person_id is None:
         return False
     if matter.office == "contractor":
         assert matter.firm_id is not None
-        is_assigned = award_queries.firm_person(matter.firm_id) == by.id
+        is_assigned = award_queries.get_representative_id(matter.firm_id) == by.id
     else:
         is_assigned = answers_as(by, matter.office, matter)
-    return is_assigned and by.id not in apart(matter, {by.id: by.name})
+    return is_assigned and by.id not in get_recused_ids(matter, {by.id: by.name})
 
 
-def answers_as(by: Actor, office: str, matter: Matter) -> bool:
+def answers_as(by: Actor, office: str, matter: ServiceRequest) -> bool:
     """Return whether the actor holds the role `office` for the request's area.
 
     ``grid`` means a worker of that exact grid.
@@ -148,7 +150,7 @@ def answers_as(by: Actor, office: str, matter: Matter) -> bool:
 
 
 def add_history_entry(
-    matter: Matter,
+    matter: ServiceRequest,
     act: str,
     by: Actor,
     now: datetime,
@@ -158,20 +160,22 @@ def add_history_entry(
     helper: Actor | None = None,
     shown: bool = True,
     office: str = "",
-) -> MatterTurn:
+) -> ServiceRequestEvent:
     """Insert and return a history entry of a service request.
 
     Call it before the state transition, because triggers check the history. `office` names an assisting role
     instead of the assigned one.
     """
-    entry = turn(matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office)
+    entry = build_history_entry(
+        matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office
+    )
     db.session.add(entry)
     db.session.flush()
     return entry
 
 
-def turn(
-    matter: Matter,
+def build_history_entry(
+    matter: ServiceRequest,
     act: str,
     by: Actor,
     now: datetime,
@@ -181,9 +185,9 @@ def turn(
     helper: Actor | None = None,
     shown: bool = True,
     office: str = "",
-) -> MatterTurn:
+) -> ServiceRequestEvent:
     """Build a history entry of a service request without adding it to the session."""
-    return MatterTurn(
+    return ServiceRequestEvent(
         matter_id=matter.id,
         act=act,
         office=office or matter.office,

@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.neighbourhood.service_requests.actions import FOLLOW_CODE
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.queries import OPEN
 
 
@@ -28,11 +28,11 @@ def select_forgotten(ended: Moment) -> Select[int]:
     """Build a query for people known only by a tracking code whose service requests and objections all ended by
     `ended`.
     """
-    own_request = get_alias(Matter, "own")
+    own_request = get_alias(ServiceRequest, "own")
     has_request = exists().where(
         own_request.reporter_id == PersonSecret.person_id,
-        Matter.id == func.coalesce(own_request.joined_id, own_request.id),
-        OPEN | (Matter.state_since > ended),
+        ServiceRequest.id == func.coalesce(own_request.joined_id, own_request.id),
+        OPEN | (ServiceRequest.state_since > ended),
     )
     has_objection = exists().where(
         Objection.person_id == PersonSecret.person_id,

@@ -19,7 +19,7 @@ from wtforms.fields import SelectChoice
 
 from micro_projects.community.files.forms import AltField, PhotoField
 from micro_projects.neighbourhood.service_requests import rules
-from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from micro_projects.web.forms import Form, ValidationError, at_most, require_choice, required
 
 
@@ -66,14 +66,14 @@ class Report(Form):
         if (self.name.data or self.contact.data) and not (field.data or self.resident.data):
             raise ValidationError(_l("填了居民的称呼或电话，请勾上这一项；是您自己反映的，请清空这两栏。"))
 
-    def stranger(self, signed_in: bool) -> Stranger | None:
+    def stranger(self, signed_in: bool) -> GuestReporter | None:
         """Return the reporter's name and contact details, or None if the signed-in user is the reporter."""
         if signed_in and not ("helping" in self and self.helping.data):
             return None
-        return Stranger(self.name.data or "", self.contact.data or "")
+        return GuestReporter(self.name.data or "", self.contact.data or "")
 
 
-class Follow(Form):
+class TrackingCodeForm(Form):
     """Form for entering a report's tracking code."""
 
     code = StringField(

@@ -12,8 +12,8 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import handling_actions as actions
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.forms import Answer, Join, Reason
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.pages import matter_page
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.pages import build_request_page
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -29,7 +29,7 @@ def answer(code: str) -> Any:
     """Submit the handler's answer to a service request, or a progress update."""
     form = Answer()
 
-    def save_answer(service_request: Matter, at: datetime) -> None:
+    def save_answer(service_request: ServiceRequest, at: datetime) -> None:
         """Save the answer from the form."""
         show_text(form.text.data)
         save = actions.post_progress if form.progress.data else actions.answer
@@ -42,7 +42,7 @@ def answer(code: str) -> Any:
             alt=form.alt.data or "",
         )
 
-    return step(code, "answer", form, save_answer)
+    return handle_request_form(code, "answer", form, save_answer)
 
 
 @bp.post("/matters/<code>/return")
@@ -50,7 +50,7 @@ def answer(code: str) -> Any:
 def send_back(code: str) -> Any:
     """Send a service request one level up, with a reason."""
     form = Reason(prefix="back-")
-    return step(
+    return handle_request_form(
         code,
         "send_back",
         form,
@@ -63,7 +63,7 @@ def send_back(code: str) -> Any:
 def pass_on(code: str) -> Any:
     """Pass a service request to the contractor for repair."""
     form = Reason(prefix="on-")
-    return step(
+    return handle_request_form(
         code,
         "pass_on",
         form,
@@ -75,19 +75,19 @@ def pass_on(code: str) -> Any:
 @allow("matter.join")
 def join(code: str) -> Any:
     """Merge a service request into a duplicate."""
-    form = Join(others=queries.others_open(queries.matter(code)))
-    return step(
+    form = Join(others=queries.others_open(queries.by_code(code)))
+    return handle_request_form(
         code,
         "join",
         form,
         lambda service_request, at: actions.join(
-            get_actor(), service_request, queries.matter(form.other.data), at
+            get_actor(), service_request, queries.by_code(form.other.data), at
         ),
     )
 
 
-def step(
-    code: str, name: str, form: Any, do: Callable[[Matter, datetime], None], *, public: bool = True
+def handle_request_form(
+    code: str, name: str, form: Any, do: Callable[[ServiceRequest, datetime], None], *, public: bool = True
 ) -> Any:
     """Handle one form submission on a service request by calling `do` in a write transaction.
 
@@ -96,29 +96,31 @@ def step(
 
     def run_if_unchanged(at: datetime) -> None:
         """Run `do` unless a reporter has written more since the page was loaded."""
-        service_request = queries.matter(code)
-        require_unchanged(queries.last_said(queries.load_history(service_request)))
+        service_request = queries.by_code(code)
+        require_unchanged(queries.get_history_version(queries.load_history(service_request)))
         do(service_request, at)
 
     return handle_form(
         form,
         run_if_unchanged,
-        lambda refused: _page(code, **{name: form}, extra=format_refusal_lines(refused)),
+        lambda refused: _render_request_page(code, **{name: form}, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code),
         within=publish if public else begin_form_write,
     )
 
 
-def _page(code: str, **context: Any) -> Any:
+def _render_request_page(code: str, **context: Any) -> Any:
     """Render the service request's page with the submitted form and errors in `sent`."""
-    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **context))
+    return render_template(
+        "neighbourhood/matter.html", **build_request_page(queries.by_code(code), now(), **context)
+    )
 
 
 @bp.post("/matters/<code>/show")
 @allow("matter.show")
 def show(code: str) -> Any:
     """Publish the unreviewed text of a reporter without an account."""
-    return step(
+    return handle_request_form(
         code,
         "show",
         None,
@@ -133,8 +135,8 @@ def reveal(code: str) -> Any:
     """Show the reporter's contact details to the handler; the access is audited."""
     return handle_form(
         None,
-        lambda at: actions.reveal(get_actor(), queries.matter(code), at),
-        lambda refused: _page(code, contact=None, extra=format_refusal_lines(refused)),
-        lambda contact: make_response(_page(code, contact=contact)),
+        lambda at: actions.reveal(get_actor(), queries.by_code(code), at),
+        lambda refused: _render_request_page(code, contact=None, extra=format_refusal_lines(refused)),
+        lambda contact: make_response(_render_request_page(code, contact=contact)),
         within=begin_write,
     )

@@ -20,7 +20,7 @@ from micro_projects.neighbourhood.service_requests.rules import (
 )
 
 
-def _one_of(column: str, codes: object) -> str:
+def _build_in_condition(column: str, codes: object) -> str:
     """Return SQL text requiring `column` to be one of `codes`."""
     return f"{column} IN ({', '.join(repr(str(code)) for code in codes)})"  # type: ignore[attr-defined]
 
@@ -28,14 +28,14 @@ def _one_of(column: str, codes: object) -> str:
 _FINALS = ", ".join(f"'{state}'" for state in sorted(MACHINE.finals))
 
 
-class Matter(IsSubject, HasState, Base):
-    """A service request (诉求) and the role assigned to it. Its text is stored in `MatterTurn`."""
+class ServiceRequest(IsSubject, HasState, Base):
+    """A service request (诉求) and the role assigned to it. Its text is stored in `ServiceRequestEvent`."""
 
     __tablename__ = "matter"
     __table_args__ = (
-        CheckConstraint(_one_of("kind", KINDS), name="kind"),
-        CheckConstraint(_one_of("topic", TOPICS), name="topic"),
-        CheckConstraint(_one_of("office", OFFICES), name="office"),
+        CheckConstraint(_build_in_condition("kind", KINDS), name="kind"),
+        CheckConstraint(_build_in_condition("topic", TOPICS), name="topic"),
+        CheckConstraint(_build_in_condition("office", OFFICES), name="office"),
         CheckConstraint("office <> 'contractor' OR firm_id IS NOT NULL", name="firm"),
         CheckConstraint(f"reopened BETWEEN 0 AND {MOST_REOPENED}", name="reopened"),
         CheckConstraint("state <> 'joined' OR joined_id IS NOT NULL", name="joined"),
@@ -102,12 +102,12 @@ class Matter(IsSubject, HasState, Base):
         return self.path if self.grid_id is None else f"{self.path.rstrip('/').rpartition('/')[0]}/"
 
 
-class MatterTurn(Base):
+class ServiceRequestEvent(Base):
     """An entry in the history (经过) of a service request. Immutable except for being published after review."""
 
     __tablename__ = "matter_turn"
     __table_args__ = (
-        CheckConstraint(_one_of("act", ACTS), name="act"),
+        CheckConstraint(_build_in_condition("act", ACTS), name="act"),
         Index(
             "ix_matter_turn_unseen",
             "matter_id",

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.letters import actions as inbox
 from micro_projects.kernel.refusal import N_
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.web.i18n.messages import build_message
 
 TO_ANSWER = N_("居民反映了“%(title)s”的问题，由您办理，请在%(due)s前答复。")
@@ -37,12 +37,14 @@ STILL = N_("您反映的“%(title)s”的问题没有按时答复，逾期已�
 MANY = N_("%(number)d件居民反映没有按时答复，现在由您办理，期限见“待办”。")
 
 
-def many(person: int, number: int, now: datetime) -> None:
+def notify_overdue_summary(person: int, number: int, now: datetime) -> None:
     """Send a person one summary notification that `number` overdue service requests were assigned to them."""
     inbox.send_notification([person], build_message(MANY, number=number), "/desk", now, at_once=True)
 
 
-def notify_about_request(people: Iterable[int | None], msgid: str, matter: Matter, now: datetime) -> None:
+def notify_about_request(
+    people: Iterable[int | None], msgid: str, matter: ServiceRequest, now: datetime
+) -> None:
     """Send `people` the notification `msgid` about a service request, with its deadline if the message uses it."""
     facts: dict[str, object] = {"due": matter.due_at} if "%(due)" in msgid else {}
     if matter.topic == "honesty" and msgid not in (TO_ANSWER, TO_KNOW, TO_HELP):

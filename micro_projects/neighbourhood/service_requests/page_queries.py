@@ -16,13 +16,13 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.execution.funds.models import LedgerAccount
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
-from micro_projects.neighbourhood.service_requests.queries import OPEN, stands, unseen
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
+from micro_projects.neighbourhood.service_requests.queries import OPEN, has_unreviewed_text, is_not_hidden
 from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 SHOWN = {
-    "open": Matter.state.in_((*HOLDING, "costly", "proposed")),
-    "solved": Matter.state.in_(("solved", "closed")),
+    "open": ServiceRequest.state.in_((*HOLDING, "costly", "proposed")),
+    "solved": ServiceRequest.state.in_(("solved", "closed")),
 }
 """List filters by name; any other name shows everything."""
 
@@ -47,11 +47,11 @@ class Figures(NamedTuple):
 
 def reportable(place_id: int, limit: int = PROJECTS) -> Sequence[Project]:
     """Return a community's newest projects, for choosing one to report a problem about."""
-    return db.session.scalars(*_reportable(place_id, limit)).all()
+    return db.session.scalars(*_select_reportable_projects(place_id, limit)).all()
 
 
 @built_once
-def _reportable(place_id: int, limit: int) -> Select[Project]:
+def _select_reportable_projects(place_id: int, limit: int) -> Select[Project]:
     """Build the query for a community's newest projects."""
     query = select(Project).join(SubjectRow, SubjectRow.id == Project.id)
     return query.where(SubjectRow.place_id == place_id).order_by(Project.id.desc()).limit(limit)
@@ -76,20 +76,22 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
 
     return (
         select(
-            Matter.kind,
+            ServiceRequest.kind,
             func.count(),
-            count_matching(and_(Matter.answered_at.is_not(None), Matter.overdue_at.is_(None))),
+            count_matching(
+                and_(ServiceRequest.answered_at.is_not(None), ServiceRequest.overdue_at.is_(None))
+            ),
             count_matching(SHOWN["solved"]),
-            count_matching(Matter.reopened > 0),
-            count_matching(Matter.state == "silent"),
-            count_matching(Matter.state == "failed"),
+            count_matching(ServiceRequest.reopened > 0),
+            count_matching(ServiceRequest.state == "silent"),
+            count_matching(ServiceRequest.state == "failed"),
             count_matching(SHOWN["open"]),
-            count_matching(unseen()),
+            count_matching(has_unreviewed_text()),
         )
-        .join(SubjectRow, SubjectRow.id == Matter.id)
-        .where(SubjectRow.place_id == place_id, Matter.joined_id.is_(None), stands())
-        .group_by(Matter.kind)
-        .order_by(Matter.kind)
+        .join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+        .where(SubjectRow.place_id == place_id, ServiceRequest.joined_id.is_(None), is_not_hidden())
+        .group_by(ServiceRequest.kind)
+        .order_by(ServiceRequest.kind)
     )
 
 
@@ -103,59 +105,72 @@ def total(of: Sequence[Figures]) -> Figures:
 NONE = Figures("", 0, 0, 0, 0, 0, 0, 0, 0)
 
 
-class Line(NamedTuple):
+class RequestRow(NamedTuple):
     """A service request in a list, with its report text if readable."""
 
-    matter: Matter
+    matter: ServiceRequest
     words: str
 
 
-def of_place(place_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
+def of_place(place_id: int, part: str, before: int, limit: int) -> Sequence[RequestRow]:
     """Return a page of a community's service requests, newest first, filtered by `part` (a key of `SHOWN`)."""
-    return _lines(SubjectRow.place_id == place_id, part, before, limit)
+    return _list_request_rows(SubjectRow.place_id == place_id, part, before, limit)
 
 
-def troubles(place_id: int, limit: int) -> Sequence[Line]:
+def list_open_problem_reports(place_id: int, limit: int) -> Sequence[RequestRow]:
     """Return a community's newest open neighbourhood problems."""
-    return _lines(and_(SubjectRow.place_id == place_id, Matter.about_id.is_(None)), "open", 0, limit)
+    return _list_request_rows(
+        and_(SubjectRow.place_id == place_id, ServiceRequest.about_id.is_(None)), "open", 0, limit
+    )
 
 
-def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[Line]:
+def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[RequestRow]:
     """Return a page of the service requests about one project, newest first."""
-    return _lines(Matter.about_id == about_id, part, before, limit)
+    return _list_request_rows(ServiceRequest.about_id == about_id, part, before, limit)
 
 
-def of_reporter(person_id: int, before: int, limit: int) -> Sequence[Line]:
+def of_reporter(person_id: int, before: int, limit: int) -> Sequence[RequestRow]:
     """Return a page of a person's own service requests, newest first, including non-public text."""
-    return _lines(Matter.reporter_id == person_id, "", before, limit, include_private=True)
+    return _list_request_rows(
+        ServiceRequest.reporter_id == person_id, "", before, limit, include_private=True
+    )
 
 
-def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter]:
+def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[ServiceRequest]:
     """Return a resident's open service requests that the worker may see at the counter, answered ones first.
 
     These are requests entered at the counter and those opened when the resident's project was judged unsolved.
     Self-submitted ones are excluded, and integrity complaints are visible only to the worker who entered them.
     """
-    return db.session.scalars(*_at_counter(person_id, place_id, worker_id)).all()
+    return db.session.scalars(*_select_counter_requests(person_id, place_id, worker_id)).all()
 
 
 def confided_to(turn_id: int) -> set[int | None] | None:
     """Return the ids of workers who may know who wrote this history entry of an integrity complaint; None if the
     service request has another topic.
     """
-    query = select(MatterTurn.helper_id).join(Matter, Matter.id == MatterTurn.matter_id)
-    return set(db.session.scalars(query.where(MatterTurn.id == turn_id, Matter.topic == "honesty"))) or None
+    query = select(ServiceRequestEvent.helper_id).join(
+        ServiceRequest, ServiceRequest.id == ServiceRequestEvent.matter_id
+    )
+    return (
+        set(
+            db.session.scalars(
+                query.where(ServiceRequestEvent.id == turn_id, ServiceRequest.topic == "honesty")
+            )
+        )
+        or None
+    )
 
 
-def knows_reporter(worker_id: int, matter: Matter) -> bool:
+def knows_reporter(worker_id: int, matter: ServiceRequest) -> bool:
     """Return whether the worker may know who reported this open service request."""
     return matter in at_counter(matter.reporter_id, matter.place_id, worker_id)
 
 
 @built_once
-def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
+def _select_counter_requests(person_id: int, place_id: int, worker_id: int) -> Select[ServiceRequest]:
     """Build the query for a resident's open service requests that a worker may see."""
-    own_request = get_alias(Matter, "own")
+    own_request = get_alias(ServiceRequest, "own")
     authored = (
         select(Project.id).where(Project.id == own_request.about_id, Project.author_id == person_id).exists()
     )
@@ -164,32 +179,32 @@ def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]
         or_(own_request.helper_id.is_not(None), and_(own_request.kind == "unsolved", authored)),
         or_(own_request.topic != "honesty", own_request.helper_id == worker_id),
     )
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.id.in_(request_ids), SubjectRow.place_id == place_id, OPEN)
-    return query.order_by(Matter.state != "answered", Matter.id.desc())
+    query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+    query = query.where(ServiceRequest.id.in_(request_ids), SubjectRow.place_id == place_id, OPEN)
+    return query.order_by(ServiceRequest.state != "answered", ServiceRequest.id.desc())
 
 
-def _lines(
+def _list_request_rows(
     condition: ColumnElement[bool], status_filter: str, before: int, limit: int, include_private: bool = False
-) -> Sequence[Line]:
+) -> Sequence[RequestRow]:
     """Return a page of service requests matching `condition`, blanking non-public report text unless `include_private`."""
-    is_report = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
+    is_report = and_(ServiceRequestEvent.matter_id == ServiceRequest.id, ServiceRequestEvent.act == "report")
     query = (
-        select(Matter, MatterTurn)
-        .join(SubjectRow, SubjectRow.id == Matter.id)
-        .join(MatterTurn, is_report)
+        select(ServiceRequest, ServiceRequestEvent)
+        .join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+        .join(ServiceRequestEvent, is_report)
         .where(
             condition,
             *((SHOWN[status_filter],) if status_filter in SHOWN else ()),
-            *((Matter.id < before,) if before else ()),
+            *((ServiceRequest.id < before,) if before else ()),
         )
-        .order_by(Matter.id.desc())
+        .order_by(ServiceRequest.id.desc())
         .limit(limit)
     )
     rows = [(row[0], row[1]) for row in db.session.execute(query)]
     hidden = conduct.hidden("matter", [entry.id for _, entry in rows]) if rows else {}
     return [
-        Line(
+        RequestRow(
             service_request,
             entry.text if include_private or (entry.shown_at and entry.id not in hidden) else "",
         )
@@ -197,7 +212,7 @@ def _lines(
     ]
 
 
-def around(trouble: Matter, year: int) -> tuple[int, bool]:
+def get_merge_count_and_reserve(trouble: ServiceRequest, year: int) -> tuple[int, bool]:
     """Return (number of service requests merged into `trouble`, whether the open cycle that pays in `year` has
     urgent reserve money left).
     """
@@ -210,6 +225,6 @@ def around(trouble: Matter, year: int) -> tuple[int, bool]:
         LedgerAccount.balance > inline_literal(0),
     ).exists()
     row = db.session.execute(
-        select(func.count(Matter.id), is_open).where(Matter.joined_id == trouble.id)
+        select(func.count(ServiceRequest.id), is_open).where(ServiceRequest.joined_id == trouble.id)
     ).one()
     return row[0], row[1]

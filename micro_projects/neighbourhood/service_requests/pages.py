@@ -19,12 +19,12 @@ from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct.queries import ModerationStatus
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import forms, page_queries, queries, rules, visiting
 from micro_projects.neighbourhood.service_requests.dispatching import handles
-from micro_projects.neighbourhood.service_requests.handling_actions import firm_reported, may_show
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.handling_actions import is_reported_by_contractor, may_show
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.troubles import handling, life, positions, signals
 from micro_projects.neighbourhood.troubles import rules as trouble_rules
 from micro_projects.neighbourhood.troubles.forms import CategoryForm
@@ -38,10 +38,10 @@ SAYS = ("report", "confirm", "deny")
 """Kinds of history entry written by the reporter."""
 
 
-class Turn(NamedTuple):
+class HistoryItem(NamedTuple):
     """A history entry prepared for the current viewer."""
 
-    row: MatterTurn
+    row: ServiceRequestEvent
     who: str
     words: str
     """Empty if the viewer may not read it."""
@@ -49,7 +49,7 @@ class Turn(NamedTuple):
     standing: ModerationStatus | None
 
 
-class Looks(NamedTuple):
+class ViewerRoles(NamedTuple):
     """The viewer's relationship to a service request."""
 
     reporter: Actor | None
@@ -65,15 +65,15 @@ class Looks(NamedTuple):
         return self.handles or self.shows
 
 
-def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
+def find_acting_reporter(matter: ServiceRequest) -> tuple[Actor | None, Actor | None]:
     """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
     otherwise (None, None).
     """
-    actor, tracked_reporter = get_actor_or_none(), visiting.followed()
+    actor, tracked_reporter = get_actor_or_none(), visiting.get_remembered_reporter()
     if actor is None and tracked_reporter is None:
         return None, None
     if actor is not None and (resident := request.values.get("resident")):
-        return _at_counter(matter, actor, resident)
+        return _find_counter_reporter(matter, actor, resident)
     reporters = queries.reporters(matter)
     if actor is not None and actor.person_id in reporters:
         return actor, None
@@ -84,7 +84,9 @@ def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
     )
 
 
-def _at_counter(service_request: Matter, actor: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
+def _find_counter_reporter(
+    service_request: ServiceRequest, actor: Actor, resident: str
+) -> tuple[Actor | None, Actor | None]:
     """Return (reporter, assisting worker) for a resident served at the counter; both None if not permitted."""
     assisted = (
         helped(resident)
@@ -102,32 +104,34 @@ def _at_counter(service_request: Matter, actor: Actor, resident: str) -> tuple[A
     )
 
 
-def looks(matter: Matter, unseen: bool) -> Looks:
+def get_viewer_roles(matter: ServiceRequest, unseen: bool) -> ViewerRoles:
     """Return the current viewer's relationship to a service request: reporter, assistant, handler or reviewer.
 
     `unseen` says that it has text awaiting review. Runs no query for an anonymous visitor.
     """
     actor = get_actor_or_none()
-    return Looks(
-        *speaker(matter),
+    return ViewerRoles(
+        *find_acting_reporter(matter),
         handles=matter.state == "dispatched" and handles(actor, matter),
         shows=unseen and may_show(actor, matter),
     )
 
 
-def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
+def build_request_page(matter: ServiceRequest, now: datetime, **sent: Any) -> dict[str, Any]:
     """Build the template context of a service request's page.
 
     `sent` holds a rejected form by name and `extra` error lines.
     """
     rows = queries.load_history(matter)
     has_unreviewed = any(entry.shown_at is None for entry in rows)
-    viewer = looks(matter, has_unreviewed)
-    history = _course(matter, rows, viewer)
+    viewer = get_viewer_roles(matter, has_unreviewed)
+    history = _build_history(matter, rows, viewer)
     others = queries.others_open(matter, queries.MOST_ALIKE) if viewer.handles else ()
     year = now.astimezone(ZONE).year
-    neighbours, in_cycle = page_queries.around(matter, year) if matter.about_id is None else (0, False)
-    available_forms = handling.offers(
+    neighbours, in_cycle = (
+        page_queries.get_merge_count_and_reserve(matter, year) if matter.about_id is None else (0, False)
+    )
+    available_forms = handling.build_available_forms(
         matter, get_actor_or_none(), rows, handles=viewer.handles, in_cycle=in_cycle
     )
     if viewer.handles:
@@ -137,7 +141,11 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         }
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:
             available_forms["send_back"] = forms.Reason(formdata=None, prefix="back-")
-        if matter.firm_id is not None and matter.office != "contractor" and not firm_reported(matter):
+        if (
+            matter.firm_id is not None
+            and matter.office != "contractor"
+            and not is_reported_by_contractor(matter)
+        ):
             available_forms["pass_on"] = forms.Reason(formdata=None, prefix="on-")
     can_reply = viewer.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
     actor = get_actor_or_none()
@@ -147,20 +155,22 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         available_forms["reply"] = reply_form(matter, formdata=None)
     if may_change_category(viewer.reporter, matter, rows):
         available_forms["category"] = CategoryForm(formdata=None, duties=lists.duties(matter.home))
-    record_version(queries.last_said(rows))
+    record_version(queries.get_history_version(rows))
     submitted_name = next((name for name in sent if name in available_forms), "")
     # the base template shows the error and the typed input
     is_form_gone = not submitted_name and bool(sent.keys() - {"extra", "contact"})
     return {
         "matter": matter,
-        "about": _about(matter),
+        "about": _describe_subject(matter),
         "neighbours": neighbours,
-        "positions": positions.of(matter) if viewer.handles or "part" in available_forms else None,
-        "life": life.line(matter),
+        "positions": positions.load_positions(matter)
+        if viewer.handles or "part" in available_forms
+        else None,
+        "life": life.build_timeline(matter),
         "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),
         "steps": list(trouble_rules.STEPS.values()),
         "step_at": trouble_rules.step_at(matter.state),
-        "sentence": sentence(matter, mine=viewer.reporter is not None),
+        "sentence": describe_status(matter, mine=viewer.reporter is not None),
         "course": history,
         "category": lists.line(matter.line_id) if "category" in available_forms else None,
         "dangerous": matter.topic == "danger"
@@ -173,7 +183,9 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
         "others": others,
         "others_cut": len(others) >= queries.MOST_ALIKE,
         "unseen": has_unreviewed,
-        "code": visiting.code_of(viewer.reporter.id) if _by_code(viewer) and viewer.reporter else "",
+        "code": visiting.code_of(viewer.reporter.id)
+        if _acts_for_other_reporter(viewer) and viewer.reporter
+        else "",
         "offers": available_forms | {name: form for name, form in sent.items() if name in available_forms},
         "told": submitted_name,
         "extra": () if is_form_gone else sent.get("extra", ()),
@@ -184,29 +196,29 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     }
 
 
-def _about(service_request: Matter) -> Described:
+def _describe_subject(service_request: ServiceRequest) -> SubjectLink:
     """Return the label and URL of the project or community that the service request concerns."""
     if service_request.about_id is None:
         place = places.by_id(service_request.place_id)
-        return Described(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
-    descriptions: dict[int, Described] = letter_hooks.describe_subjects(
+        return SubjectLink(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
+    descriptions: dict[int, SubjectLink] = letter_hooks.describe_subjects(
         service_request.about_kind, [service_request.about_id]
     )
     return descriptions[service_request.about_id]
 
 
-def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
+def reply_form(matter: ServiceRequest, **kwargs: Any) -> forms.Reply:
     """Build the reporter's reply form for the request's current state."""
     return forms.Reply(asked=matter.asked, open_=matter.state == "answered", **kwargs)
 
 
-def _by_code(viewer: Looks) -> bool:
+def _acts_for_other_reporter(viewer: ViewerRoles) -> bool:
     """Return whether the viewer acts for a reporter other than the signed-in user."""
     actor = get_actor_or_none()
     return viewer.reporter is not None and (actor is None or actor.person_id != viewer.reporter.person_id)
 
 
-def sentence(matter: Matter, *, mine: bool) -> str:
+def describe_status(matter: ServiceRequest, *, mine: bool) -> str:
     """Return a translated status sentence with handler and deadline; `mine` addresses it to the reporter."""
     office, due = _(rules.OFFICES[matter.office]), last_minute(matter.due_at)
     text = _(WORDS[matter.state]) if matter.state in WORDS else ""
@@ -233,7 +245,7 @@ WORDS = {
 }
 
 
-def _course(service_request: Matter, rows: Any, viewer: Looks) -> list[Turn]:
+def _build_history(service_request: ServiceRequest, rows: Any, viewer: ViewerRoles) -> list[HistoryItem]:
     """Prepare a service request's history entries for display, blanking text and photos the viewer may not see."""
     reporter_entry_ids = [entry.id for entry in rows if entry.act in SAYS and entry.text]
     statuses = conduct.load_moderation_status({"matter": reporter_entry_ids}) if reporter_entry_ids else {}
@@ -253,23 +265,25 @@ def _course(service_request: Matter, rows: Any, viewer: Looks) -> list[Turn]:
             status and status.hidden
         )
         items.append(
-            Turn(
+            HistoryItem(
                 entry,
-                _who(entry, officials),
+                _get_author_label(entry, officials),
                 entry.text if readable else "",
-                _photo(pictures.get(entry.file_id or 0), get_actor_or_none()) if readable else None,
+                _get_visible_photo(pictures.get(entry.file_id or 0), get_actor_or_none())
+                if readable
+                else None,
                 status,
             )
         )
     return items
 
 
-def _photo(photo: File | None, by: Actor | None) -> File | None:
+def _get_visible_photo(photo: File | None, by: Actor | None) -> File | None:
     """Return the photo if the viewer may open it, otherwise None. Unreviewed photos are for community staff only."""
     return photo if photo and (photo.public or (by and by.holds(READERS, photo.path))) else None
 
 
-def _who(entry: MatterTurn, officials: dict[int, str]) -> str:
+def _get_author_label(entry: ServiceRequestEvent, officials: dict[int, str]) -> str:
     """Return the public label for a history entry's author. Reporters stay anonymous."""
     if entry.by_id is None or entry.act == "invite":
         return str(_(rules.OFFICES[entry.office])) if entry.act in ("overdue", "invite") else ""

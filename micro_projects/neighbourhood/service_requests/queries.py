@@ -24,86 +24,92 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor, Holding
 from micro_projects.kernel.refusal import require_found
 from micro_projects.neighbourhood.service_requests.defect_queries import (
+    count_contractor_defects as count_contractor_defects,
+)
+from micro_projects.neighbourhood.service_requests.defect_queries import (
     defects_passed_on as defects_passed_on,
 )
-from micro_projects.neighbourhood.service_requests.defect_queries import firm_defects as firm_defects
 from micro_projects.neighbourhood.service_requests.defect_queries import open_defect_rows as open_defect_rows
 from micro_projects.neighbourhood.service_requests.defect_queries import open_defects as open_defects
 from micro_projects.neighbourhood.service_requests.joining_queries import joinable
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.rules import MACHINE, NO_MATTER, OFFICES
 
-OPEN = Matter.state.not_in(MACHINE.finals)
+OPEN = ServiceRequest.state.not_in(MACHINE.finals)
 MOST_ALIKE = 500
 """Maximum number of merge candidates offered on a page."""
 
 
-def matter(code: str) -> Matter:
+def by_code(code: str) -> ServiceRequest:
     """Return the service request with this code. Raises `Refused` (404) if there is none."""
-    return require_found(db.session.scalar(*_select_matter(code)), NO_MATTER)
+    return require_found(db.session.scalar(*_select_by_code(code)), NO_MATTER)
 
 
 @built_once
-def _select_matter(code: str) -> Select[Matter]:
+def _select_by_code(code: str) -> Select[ServiceRequest]:
     """Build the query for the service request with this code."""
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
     return query.where(SubjectRow.kind == "matter", SubjectRow.code == code)
 
 
-def by_id(matter_id: int) -> Matter:
+def by_id(matter_id: int) -> ServiceRequest:
     """Return the service request with this id, which must exist."""
-    return db.session.get_one(Matter, matter_id)
+    return db.session.get_one(ServiceRequest, matter_id)
 
 
-def of_turn(turn_id: int) -> Matter:
+def of_turn(turn_id: int) -> ServiceRequest:
     """Return the service request that a history entry belongs to."""
-    query = select(Matter).join(MatterTurn, MatterTurn.matter_id == Matter.id)
-    return db.session.scalars(query.where(MatterTurn.id == turn_id)).one()
+    query = select(ServiceRequest).join(
+        ServiceRequestEvent, ServiceRequestEvent.matter_id == ServiceRequest.id
+    )
+    return db.session.scalars(query.where(ServiceRequestEvent.id == turn_id)).one()
 
 
 def next_code(place: Place) -> str:
     """Return the code for a community's next neighbourhood service request, such as ``FT-LH-M7``."""
-    query = select(SubjectRow.code).join(Matter, Matter.id == SubjectRow.id)
-    query = query.where(SubjectRow.place_id == place.id, Matter.about_id.is_(None))
+    query = select(SubjectRow.code).join(ServiceRequest, ServiceRequest.id == SubjectRow.id)
+    query = query.where(SubjectRow.place_id == place.id, ServiceRequest.about_id.is_(None))
     last = db.session.scalar(query.order_by(SubjectRow.id.desc()).limit(1)) or "-M0"
     return f"{place.code}-M{int(last.rpartition('-M')[2]) + 1}"
 
 
 def next_number(about_id: int) -> int:
     """Return the sequence number for the next service request about a project."""
-    return 1 + (db.session.scalar(select(func.count()).where(Matter.about_id == about_id)) or 0)
+    return 1 + (db.session.scalar(select(func.count()).where(ServiceRequest.about_id == about_id)) or 0)
 
 
-def turns(matter_id: int) -> Sequence[MatterTurn]:
+def list_history_entries(matter_id: int) -> Sequence[ServiceRequestEvent]:
     """Return a service request's history entries, oldest first."""
-    return db.session.scalars(*_select_turns(matter_id)).all()
+    return db.session.scalars(*_select_history_entries(matter_id)).all()
 
 
 @built_once
-def _select_turns(matter_id: int) -> Select[MatterTurn]:
+def _select_history_entries(matter_id: int) -> Select[ServiceRequestEvent]:
     """Build the query for a service request's history, oldest first."""
-    query = select(MatterTurn).where(MatterTurn.matter_id == matter_id)
-    return query.order_by(MatterTurn.id)
+    query = select(ServiceRequestEvent).where(ServiceRequestEvent.matter_id == matter_id)
+    return query.order_by(ServiceRequestEvent.id)
 
 
-def load_history(matter: Matter) -> Sequence[MatterTurn]:
+def load_history(matter: ServiceRequest) -> Sequence[ServiceRequestEvent]:
     """Return a service request's history, oldest first; for a cluster (signal), include its member reports."""
     if matter.kind != "signal":
-        return turns(matter.id)
-    member_ids = select(Matter.id).where(Matter.signal_id == matter.id)
-    reports = MatterTurn.matter_id.in_(member_ids) & (MatterTurn.act == "report")
-    query = select(MatterTurn).where((MatterTurn.matter_id == matter.id) | reports)
-    return db.session.scalars(query.order_by(MatterTurn.id)).all()
+        return list_history_entries(matter.id)
+    member_ids = select(ServiceRequest.id).where(ServiceRequest.signal_id == matter.id)
+    reports = ServiceRequestEvent.matter_id.in_(member_ids) & (ServiceRequestEvent.act == "report")
+    query = select(ServiceRequestEvent).where((ServiceRequestEvent.matter_id == matter.id) | reports)
+    return db.session.scalars(query.order_by(ServiceRequestEvent.id)).all()
 
 
-def complained(matter: Matter) -> str:
+def get_complaint_text(matter: ServiceRequest) -> str:
     """Return all the reporters' text in a service request and those merged into it, joined by newlines."""
-    query = select(MatterTurn.text).join(Matter, Matter.id == MatterTurn.matter_id)
-    query = query.where(or_(Matter.id == matter.id, Matter.joined_id == matter.id))
-    return "\n".join(db.session.scalars(query.where(MatterTurn.act.in_(("report", "deny")))))
+    query = select(ServiceRequestEvent.text).join(
+        ServiceRequest, ServiceRequest.id == ServiceRequestEvent.matter_id
+    )
+    query = query.where(or_(ServiceRequest.id == matter.id, ServiceRequest.joined_id == matter.id))
+    return "\n".join(db.session.scalars(query.where(ServiceRequestEvent.act.in_(("report", "deny")))))
 
 
-def last_said(course: Sequence[MatterTurn]) -> int:
+def get_history_version(course: Sequence[ServiceRequestEvent]) -> int:
     """Return the id of the latest report or denial with content in a service request's history, or 0. Used as the
     version for optimistic locking.
     """
@@ -113,15 +119,15 @@ def last_said(course: Sequence[MatterTurn]) -> int:
     return max(entry_ids, default=0)
 
 
-def reporters(matter: Matter) -> set[int]:
+def reporters(matter: ServiceRequest) -> set[int]:
     """Return the person ids of a request's reporter and the reporters of requests merged or clustered into it."""
-    joined = select(Matter.reporter_id).where(
-        or_(Matter.joined_id == matter.id, Matter.signal_id == matter.id)
+    joined = select(ServiceRequest.reporter_id).where(
+        or_(ServiceRequest.joined_id == matter.id, ServiceRequest.signal_id == matter.id)
     )
     return {matter.reporter_id, *db.session.scalars(joined)}
 
 
-def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
+def reporters_of(matters: Sequence[ServiceRequest]) -> dict[int, set[int]]:
     """Return the reporters' person ids for several service requests, by request id, in one query."""
     reporter_ids = {service_request.id: {service_request.reporter_id} for service_request in matters}
     for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(reporter_ids))):
@@ -136,24 +142,24 @@ def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, i
     """Build the query for (merged-into id, cluster id, reporter id) of service requests merged or clustered into
     those with these ids.
     """
-    query = select(Matter.joined_id, Matter.signal_id, Matter.reporter_id)
-    return query.where(or_(Matter.joined_id.in_(ids), Matter.signal_id.in_(ids)))
+    query = select(ServiceRequest.joined_id, ServiceRequest.signal_id, ServiceRequest.reporter_id)
+    return query.where(or_(ServiceRequest.joined_id.in_(ids), ServiceRequest.signal_id.in_(ids)))
 
 
 def reported_by(person_id: int) -> Select[int]:
     """Build a subquery for the ids of a person's service requests, following merges."""
-    own_request = get_alias(Matter, "own")
+    own_request = get_alias(ServiceRequest, "own")
     return select(func.coalesce(own_request.joined_id, own_request.id)).where(
         own_request.reporter_id == person_id
     )
 
 
-def asked(matter: Matter) -> set[int]:
+def get_reporters_to_ask(matter: ServiceRequest) -> set[int]:
     """Return the ids of the reporters to ask whether the problem is solved, excluding anyone who answered it."""
-    return reporters(matter) - answerers(turns(matter.id))
+    return reporters(matter) - answerers(list_history_entries(matter.id))
 
 
-def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
+def answerers(turns_: Sequence[ServiceRequestEvent]) -> set[int | None]:
     """Return the ids of the people who wrote an answer among these history entries."""
     return {entry.by_id for entry in turns_ if entry.act == "answer"}
 
@@ -181,14 +187,14 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
         of_grid = in_grid and holder.path == path and holder.role == "worker"
         by_office.setdefault("grid" if of_grid else holder.role, set()).add(holder.person_id)
     if firm_id is not None:
-        by_office["contractor"] = {projects.firm_person(firm_id)}
+        by_office["contractor"] = {projects.get_representative_id(firm_id)}
     holders_by_office = {office: frozenset(people_) for office, people_ in by_office.items()}
     return Holders(holders_by_office, {holder.person_id: holder.name for holder in rows})
 
 
-def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
-    """Return (code, report text) of the requests that `matter` can be merged into, newest first."""
-    query = joinable(matter).order_by(Matter.id.desc()).limit(limit)
+def others_open(matter: ServiceRequest, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
+    """Return (code, report text) of the requests that `by_code` can be merged into, newest first."""
+    query = joinable(matter).order_by(ServiceRequest.id.desc()).limit(limit)
     return [(row[0].code, row[1]) for row in db.session.execute(query)]
 
 
@@ -197,18 +203,20 @@ def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, 
 
 def has_open(about_id: int, kind: str) -> bool:
     """Return whether a project has an open service request of `kind`."""
-    query = select(Matter.id).where(Matter.about_id == about_id, Matter.kind == kind, OPEN)
+    query = select(ServiceRequest.id).where(
+        ServiceRequest.about_id == about_id, ServiceRequest.kind == kind, OPEN
+    )
     return db.session.scalar(query.limit(1)) is not None
 
 
-def said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def load_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return what reporters wrote in these service request history entries, for moderation: author, text, URL and
     area by entry id.
     """
     query = (
-        select(MatterTurn, SubjectRow)
-        .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
-        .where(MatterTurn.id.in_(ids), MatterTurn.act.in_(("report", "confirm", "deny")))
+        select(ServiceRequestEvent, SubjectRow)
+        .join(SubjectRow, SubjectRow.id == ServiceRequestEvent.matter_id)
+        .where(ServiceRequestEvent.id.in_(ids), ServiceRequestEvent.act.in_(("report", "confirm", "deny")))
     )
     return {
         entry.id: ContributionText(
@@ -220,31 +228,31 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
 
 def photo_of(turn_id: int) -> File | None:
     """Return the photo attached to a service request's history entry, or None."""
-    query = select(File).join(MatterTurn, MatterTurn.file_id == File.id)
-    return db.session.scalar(query.where(MatterTurn.id == turn_id))
+    query = select(File).join(ServiceRequestEvent, ServiceRequestEvent.file_id == File.id)
+    return db.session.scalar(query.where(ServiceRequestEvent.id == turn_id))
 
 
 def photo_only_for() -> ColumnElement[int]:
     """Build a SQL expression for the id of the only person who may open a service request's photo: its author if
     moderation hid the report, otherwise NULL.
     """
-    beside = (MatterTurn.matter_id == File.subject_id, MatterTurn.file_id == File.id)
-    return conduct.author_if_hidden("matter", MatterTurn.id, *beside)
+    beside = (ServiceRequestEvent.matter_id == File.subject_id, ServiceRequestEvent.file_id == File.id)
+    return conduct.author_if_hidden("matter", ServiceRequestEvent.id, *beside)
 
 
 # Queries for the scheduler
 
 
-def late(now: datetime) -> Sequence[Matter]:
+def late(now: datetime) -> Sequence[ServiceRequest]:
     """Return the service requests whose answer is overdue."""
-    return _due("dispatched", now)
+    return _list_past_deadline("dispatched", now)
 
 
 TOGETHER = ("line_id", "grid_id", "office", "topic", "due_at")
 """Columns that overdue requests must share to be escalated together."""
 
 
-def alike(matter: Matter) -> tuple[Any, ...]:
+def get_escalation_key(matter: ServiceRequest) -> tuple[Any, ...]:
     """Return the grouping key for escalating overdue service requests together.
 
     Only neighbourhood problems are grouped; other kinds need their handlers determined individually.
@@ -254,57 +262,59 @@ def alike(matter: Matter) -> tuple[Any, ...]:
     return (0, matter.place_id, *(getattr(matter, name) for name in TOGETHER))
 
 
-def late_like(matter: Matter, now: datetime, most: int) -> Sequence[Matter]:
-    """Return up to `most` service requests, starting with `matter`, that can be escalated together with it."""
+def late_like(matter: ServiceRequest, now: datetime, most: int) -> Sequence[ServiceRequest]:
+    """Return up to `most` service requests, starting with `by_code`, that can be escalated together with it."""
     if matter.kind != "trouble":
         return [matter]
-    same = [getattr(Matter, name) == getattr(matter, name) for name in TOGETHER]
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.state == "dispatched", Matter.kind == "trouble", *same)
-    query = query.where(SubjectRow.place_id == matter.place_id, Matter.id >= matter.id)
-    return db.session.scalars(query.order_by(Matter.id).limit(most)).all()
+    same = [getattr(ServiceRequest, name) == getattr(matter, name) for name in TOGETHER]
+    query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+    query = query.where(ServiceRequest.state == "dispatched", ServiceRequest.kind == "trouble", *same)
+    query = query.where(SubjectRow.place_id == matter.place_id, ServiceRequest.id >= matter.id)
+    return db.session.scalars(query.order_by(ServiceRequest.id).limit(most)).all()
 
 
-def to_ask(now: datetime) -> Sequence[Matter]:
+def to_ask(now: datetime) -> Sequence[ServiceRequest]:
     """Return the answered service requests that are due their four-week follow-up question."""
-    return [candidate for candidate in _due("answered", now, "solved") if candidate.asked < 2]
+    return [candidate for candidate in _list_past_deadline("answered", now, "solved") if candidate.asked < 2]
 
 
-def to_rest(now: datetime) -> Sequence[Matter]:
+def list_unanswered_follow_ups(now: datetime) -> Sequence[ServiceRequest]:
     """Return the service requests whose follow-up question has expired unanswered."""
-    return [candidate for candidate in _due("answered", now, "solved") if candidate.asked >= 2]
+    return [candidate for candidate in _list_past_deadline("answered", now, "solved") if candidate.asked >= 2]
 
 
-def to_expire(now: datetime) -> Sequence[Matter]:
+def to_expire(now: datetime) -> Sequence[ServiceRequest]:
     """Return the service requests needing funding that nobody made into a proposal in time."""
-    return _due("costly", now)
+    return _list_past_deadline("costly", now)
 
 
-def proposed(proposal_id: int) -> Sequence[Matter]:
+def proposed(proposal_id: int) -> Sequence[ServiceRequest]:
     """Return the service requests that await the outcome of a proposal."""
-    return db.session.scalars(*_proposed(proposal_id)).all()
+    return db.session.scalars(*_select_awaiting_proposal(proposal_id)).all()
 
 
 @built_once
-def _proposed(proposal_id: int) -> Select[Matter]:
+def _select_awaiting_proposal(proposal_id: int) -> Select[ServiceRequest]:
     """Build the query for service requests awaiting a proposal's outcome."""
     return (
-        select(Matter)
-        .where(Matter.proposal_id == proposal_id, Matter.state == "proposed")
-        .order_by(Matter.id)
+        select(ServiceRequest)
+        .where(ServiceRequest.proposal_id == proposal_id, ServiceRequest.state == "proposed")
+        .order_by(ServiceRequest.id)
     )
 
 
-def _due(state: str, now: datetime, *other_states: str) -> Sequence[Matter]:
+def _list_past_deadline(state: str, now: datetime, *other_states: str) -> Sequence[ServiceRequest]:
     """Return the service requests in the given states whose deadline has passed, earliest first."""
-    query = select(Matter).where(Matter.state.in_((state, *other_states)), Matter.due_at <= now)
-    return db.session.scalars(query.order_by(Matter.due_at, Matter.id)).all()
+    query = select(ServiceRequest).where(
+        ServiceRequest.state.in_((state, *other_states)), ServiceRequest.due_at <= now
+    )
+    return db.session.scalars(query.order_by(ServiceRequest.due_at, ServiceRequest.id)).all()
 
 
 # Queries for the task list
 
 
-def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
+def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> Sequence[ServiceRequest]:
     """Return the service requests awaiting a person's answer or assistance.
 
     `offices` are their (role, area path) pairs.
@@ -312,90 +322,110 @@ def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> 
     holdings = tuple(
         Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor"
     )
-    return db.session.scalars(*_to_answer(Actor(actor_id, "", holdings), limit)).all() if holdings else []
+    return (
+        db.session.scalars(*_select_awaiting_answer(Actor(actor_id, "", holdings), limit)).all()
+        if holdings
+        else []
+    )
 
 
 @built_once
-def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
+def _select_awaiting_answer(actor: Actor, limit: int) -> Select[ServiceRequest]:
     """Build the query for service requests awaiting the actor's answer, excluding their own reports."""
     conditions = [
         condition
         for holding in actor.holdings
         if holding.role != "contractor"
-        for condition in _of_office(holding.role, holding.path)
+        for condition in _iter_role_conditions(holding.role, holding.path)
     ]
     if "contractor" in actor.roles:
-        conditions.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+        conditions.append(
+            and_(
+                ServiceRequest.office == "contractor",
+                ServiceRequest.firm_id.in_(_select_represented_contractors(actor.id)),
+            )
+        )
+    query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
     query = query.where(
-        Matter.state == "dispatched", Matter.id.not_in(reported_by(actor.id)), or_(*conditions)
+        ServiceRequest.state == "dispatched",
+        ServiceRequest.id.not_in(reported_by(actor.id)),
+        or_(*conditions),
     )
-    return query.order_by(Matter.due_at, Matter.id).limit(limit)
+    return query.order_by(ServiceRequest.due_at, ServiceRequest.id).limit(limit)
 
 
-def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
+def _iter_role_conditions(role: str, path: str) -> Iterator[ColumnElement[bool]]:
     """Yield SQL conditions for service requests that the staff `role` in the area `path` handles or was asked to
     assist with.
     """
     in_area = starts_with(SubjectRow.path, path)
     if role == "worker":
-        in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
-        yield and_(in_grid, or_(Matter.office == "grid", asked_to_help("grid")))
+        in_grid = and_(ServiceRequest.grid_id.is_not(None), SubjectRow.path == path)
+        yield and_(in_grid, or_(ServiceRequest.office == "grid", asked_to_help("grid")))
         in_area = and_(in_area, ~in_grid)
-    yield and_(in_area, or_(Matter.office == role, asked_to_help(role)))
+    yield and_(in_area, or_(ServiceRequest.office == role, asked_to_help(role)))
 
 
 def asked_to_help(office: str) -> ColumnElement[bool]:
     """Build the SQL condition that the role `office` was asked to assist with a request and has not yet replied."""
-    invitation, reply = aliased(MatterTurn), aliased(MatterTurn)
+    invitation, reply = aliased(ServiceRequestEvent), aliased(ServiceRequestEvent)
     has_replied = exists().where(
-        reply.matter_id == Matter.id, reply.act == "part", reply.office == office, reply.id > invitation.id
+        reply.matter_id == ServiceRequest.id,
+        reply.act == "part",
+        reply.office == office,
+        reply.id > invitation.id,
     )
     return exists().where(
-        invitation.matter_id == Matter.id,
+        invitation.matter_id == ServiceRequest.id,
         invitation.act == "invite",
         invitation.office == office,
         ~has_replied,
     )
 
 
-def _firms(person_id: int) -> Select[int]:
+def _select_represented_contractors(person_id: int) -> Select[int]:
     """Build a subquery for the ids of the contractors a person represents."""
     return select(Contractor.id).where(Contractor.person_id == person_id)
 
 
-def unseen() -> ColumnElement[bool]:
+def has_unreviewed_text() -> ColumnElement[bool]:
     """Build the SQL condition that a service request has text that is neither reviewed nor hidden."""
-    request_ids = select(MatterTurn.matter_id).where(
-        MatterTurn.shown_at.is_(None), MatterTurn.id.not_in(conduct.hidden_ids("matter"))
+    request_ids = select(ServiceRequestEvent.matter_id).where(
+        ServiceRequestEvent.shown_at.is_(None), ServiceRequestEvent.id.not_in(conduct.hidden_ids("matter"))
     )
-    return Matter.id.in_(request_ids)  # uncorrelated, so it is evaluated once
+    return ServiceRequest.id.in_(request_ids)  # uncorrelated, so it is evaluated once
 
 
-def stands() -> ColumnElement[bool]:
+def is_not_hidden() -> ColumnElement[bool]:
     """Build the SQL condition that moderation has not hidden a service request's report, or that of some request
     merged into it.
     """
-    hidden = select(MatterTurn.matter_id).where(
-        MatterTurn.id.in_(conduct.hidden_ids("matter")), MatterTurn.act == "report"
+    hidden = select(ServiceRequestEvent.matter_id).where(
+        ServiceRequestEvent.id.in_(conduct.hidden_ids("matter")), ServiceRequestEvent.act == "report"
     )
-    neighbour = get_alias(Matter, "neighbour")
-    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.id.not_in(hidden))
-    return Matter.id.not_in(hidden) | joined.correlate(Matter).exists()
+    neighbour = get_alias(ServiceRequest, "neighbour")
+    joined = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id, neighbour.id.not_in(hidden))
+    return ServiceRequest.id.not_in(hidden) | joined.correlate(ServiceRequest).exists()
 
 
-def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
+def list_awaiting_review(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[ServiceRequest]:
     """Return the service requests with unreviewed text that these (role, area path) pairs may review."""
     holdings = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
-    return db.session.scalars(*_to_look(Actor(0, "", holdings), limit)).all() if holdings else []
+    return (
+        db.session.scalars(*_select_awaiting_review(Actor(0, "", holdings), limit)).all() if holdings else []
+    )
 
 
 @built_once
-def _to_look(actor: Actor, limit: int) -> Select[Matter]:
+def _select_awaiting_review(actor: Actor, limit: int) -> Select[ServiceRequest]:
     """Build the query for service requests with unreviewed text that the actor may review."""
-    seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
+    seen_by = {"worker": ServiceRequest.topic != "honesty", "moderator": true()}
     conditions = [
         and_(seen_by[holding.role], starts_with(SubjectRow.path, holding.path)) for holding in actor.holdings
     ]
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*conditions))
-    return query.order_by(Matter.id).limit(limit)
+    query = (
+        select(ServiceRequest)
+        .join(SubjectRow, SubjectRow.id == ServiceRequest.id)
+        .where(has_unreviewed_text(), or_(*conditions))
+    )
+    return query.order_by(ServiceRequest.id).limit(limit)

@@ -13,23 +13,23 @@ from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.neighbourhood.service_requests import disclosing, queries, rules
 from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.web.access import permit
 
 
-def confirm(by: Actor, matter: Matter, now: datetime, *, helper: Actor | None = None) -> None:
+def confirm(by: Actor, matter: ServiceRequest, now: datetime, *, helper: Actor | None = None) -> None:
     """Record that the reporter considers the problem solved. Confirming the follow-up question closes the request."""
     _require_reporter(by, matter, helper)
     require(matter.state == "answered" or (matter.state == "solved" and matter.asked > 1), WRONG_STATE)
     add_history_entry(matter, "confirm", by, now, helper=helper)
     if matter.state == "answered":
-        _move(by, helper, matter, "confirm", now)
+        _transition_request(by, helper, matter, "confirm", now)
     if matter.asked > 1:
-        _end(by, helper, matter, "close", now)
+        _close_request(by, helper, matter, "close", now)
 
 
-def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor | None = None) -> None:
+def deny(by: Actor, matter: ServiceRequest, text: str, now: datetime, *, helper: Actor | None = None) -> None:
     """Record that the reporter considers the problem unsolved and reopen the request.
 
     The second denial escalates it; the third ends it as failed.
@@ -41,23 +41,25 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
     entry = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=is_public)
     conduct_actions.register_contribution("matter", entry.id, by.id, matter.place_id, now)
     if matter.reopened == rules.MOST_REOPENED:
-        _end(by, helper, matter, "fail", now)
+        _close_request(by, helper, matter, "fail", now)
         return
-    _move(by, helper, matter, "reopen", now)
+    _transition_request(by, helper, matter, "reopen", now)
     matter.reopened, matter.asked = matter.reopened + 1, 0
-    assign(matter, rules.after_no(matter.office, matter.reopened), now)
+    assign(matter, rules.get_office_after_reopening(matter.office, matter.reopened), now)
     disclosing.reopened(matter, now)
 
 
-def _require_reporter(by: Actor, service_request: Matter, helper: Actor | None) -> None:
+def _require_reporter(by: Actor, service_request: ServiceRequest, helper: Actor | None) -> None:
     """Raise `Refused` unless the actor is a reporter and neither they nor their helper answered the request."""
     permit(by, "matter.reply", service_request.place_id, service_request.path)
     require(by.person_id in queries.reporters(service_request), rules.NOT_REPORTER)
-    answered = queries.answerers(queries.turns(service_request.id))
+    answered = queries.answerers(queries.list_history_entries(service_request.id))
     require(by.id not in answered and (helper is None or helper.id not in answered), rules.OWN_ANSWER)
 
 
-def _move(by: Actor, helper: Actor | None, service_request: Matter, act: str, now: datetime) -> None:
+def _transition_request(
+    by: Actor, helper: Actor | None, service_request: ServiceRequest, act: str, now: datetime
+) -> None:
     """Apply state transition `act` to a service request, attributing it to `helper` on the reporter's behalf if
     there is one.
     """
@@ -66,9 +68,11 @@ def _move(by: Actor, helper: Actor | None, service_request: Matter, act: str, no
     )
 
 
-def _end(by: Actor, helper: Actor | None, service_request: Matter, act: str, now: datetime) -> None:
+def _close_request(
+    by: Actor, helper: Actor | None, service_request: ServiceRequest, act: str, now: datetime
+) -> None:
     """End a service request with the final transition `act`, clear its deadline and log the closure publicly."""
-    _move(by, helper, service_request, act, now)
+    _transition_request(by, helper, service_request, act, now)
     service_request.due_at = None
     db.session.flush()
     disclosing.closed(service_request, now)

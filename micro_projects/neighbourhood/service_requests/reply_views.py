@@ -16,13 +16,17 @@ from micro_projects.neighbourhood.service_requests import (
     rules,
     visiting,
 )
-from micro_projects.neighbourhood.service_requests.forms import Follow
-from micro_projects.neighbourhood.service_requests.pages import matter_page, reply_form, speaker
+from micro_projects.neighbourhood.service_requests.forms import TrackingCodeForm
+from micro_projects.neighbourhood.service_requests.pages import (
+    build_request_page,
+    find_acting_reporter,
+    reply_form,
+)
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.logout_marker import leave_for
+from micro_projects.web.logout_marker import sign_out_and_redirect
 from micro_projects.web.optimistic_lock import require_unchanged
 from micro_projects.web.transactions import begin_write
 
@@ -31,22 +35,22 @@ from micro_projects.web.transactions import begin_write
 @allow("matter.follow")
 def follow() -> Any:
     """Show the form for entering a tracking code."""
-    return render_template("neighbourhood/follow.html", form=Follow(formdata=None))
+    return render_template("neighbourhood/follow.html", form=TrackingCodeForm(formdata=None))
 
 
 @bp.post("/matters/follow")
 @allow("matter.follow")
 def follow_post() -> Any:
     """Check a tracking code, remember it in the session and redirect to its service request."""
-    form = Follow()
+    form = TrackingCodeForm()
     if not form.validate():
         return render_template("neighbourhood/follow.html", form=form), 422
     try:
-        person = visiting.typed(form.code.data, request.remote_addr or "")
+        person = visiting.find_by_tracking_code(form.code.data, request.remote_addr or "")
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
         return render_template("neighbourhood/follow.html", form=form), refused.refusal.status
-    visiting.follow(person)
+    visiting.remember_reporter(person)
     line = page_queries.of_reporter(person, 0, 1)[0]
     return redirect(url_for("neighbourhood.matter", code=line.matter.code), 303)
 
@@ -56,8 +60,8 @@ def follow_post() -> Any:
 def leave() -> Any:
     """Forget the tracking code on a shared device; for an anonymous visitor, clear the whole session."""
     if get_actor_or_none() is None:
-        return leave_for(url_for("neighbourhood.follow"))
-    visiting.leave()
+        return sign_out_and_redirect(url_for("neighbourhood.follow"))
+    visiting.forget_reporter()
     return redirect(url_for("neighbourhood.follow"), 303)
 
 
@@ -65,14 +69,14 @@ def leave() -> Any:
 @allow("matter.reply")
 def reply(code: str) -> Any:
     """Submit the reporter's reply on whether the problem is solved."""
-    form = reply_form(queries.matter(code))
+    form = reply_form(queries.by_code(code))
 
     def save_reply(at: datetime) -> None:
         """Confirm or deny the solution as the current reporter."""
-        service_request = queries.matter(code)
-        by, helper = speaker(service_request)
+        service_request = queries.by_code(code)
+        by, helper = find_acting_reporter(service_request)
         by = require_found(by, rules.NOT_REPORTER)
-        require_unchanged(queries.last_said(queries.load_history(service_request)))
+        require_unchanged(queries.get_history_version(queries.load_history(service_request)))
         if form.yes:
             reply_actions.confirm(by, service_request, at, helper=helper)
         else:
@@ -81,12 +85,14 @@ def reply(code: str) -> Any:
     return handle_form(
         form,
         save_reply,
-        lambda refused: _page(code, reply=form, extra=format_refusal_lines(refused)),
+        lambda refused: _render_request_page(code, reply=form, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code, resident=request.form.get("resident") or None),
         within=begin_write,
     )
 
 
-def _page(code: str, **context: Any) -> Any:
+def _render_request_page(code: str, **context: Any) -> Any:
     """Render the service request's page with the submitted form and errors in `sent`."""
-    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **context))
+    return render_template(
+        "neighbourhood/matter.html", **build_request_page(queries.by_code(code), now(), **context)
+    )

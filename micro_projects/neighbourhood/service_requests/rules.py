@@ -258,7 +258,7 @@ def kind_of(topic: str, warranty: bool) -> str:
     return "defect" if warranty and topic in ("work", "danger") else "concern"
 
 
-def falls_to(kind: str, topic: str) -> str:
+def get_initial_office(kind: str, topic: str) -> str:
     """Return the role that first handles a service request.
 
     Integrity complaints go to the supervisory committee, dangers to the community worker, and other warranty
@@ -269,11 +269,11 @@ def falls_to(kind: str, topic: str) -> str:
     return "contractor" if kind == "defect" and topic != "danger" else "worker"
 
 
-def to_mend_since(topic: str, since: datetime, passed_on: datetime | None) -> datetime | None:
+def get_repair_start(topic: str, since: datetime, passed_on: datetime | None) -> datetime | None:
     """Return when the contractor's repair period starts, or None for a danger not yet passed to it."""
     if passed_on is not None:
         return max(since, passed_on)
-    return since if falls_to("defect", topic) == "contractor" else None
+    return since if get_initial_office("defect", topic) == "contractor" else None
 
 
 def copied(office: str, kind: str) -> str:
@@ -301,6 +301,6 @@ def days(office: str, topic: str, matter_days: int, defect_days: int) -> int:
     return defect_days if office == "contractor" else matter_days
 
 
-def after_no(office: str, reopened: int) -> str:
+def get_office_after_reopening(office: str, reopened: int) -> str:
     """Return the role that handles a reopened request: the same one the first time, then one level up."""
     return office if reopened <= 1 else ABOVE[office]

@@ -7,7 +7,7 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import still_helped
+from micro_projects.community.people.roll.helped import require_assisted_resident
 from micro_projects.community.places import queries as places
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.models import Project
@@ -21,8 +21,8 @@ from micro_projects.neighbourhood.service_requests import (
     rules,
     visiting,
 )
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.pages import list_page, matter_page
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.pages import build_request_page, list_page
 from micro_projects.proposals.proposal.showing import attempt
 from micro_projects.web import paging
 from micro_projects.web.access import allow, may
@@ -36,7 +36,7 @@ from micro_projects.web.transactions import begin_create
 @allow("matter.read")
 def matter(code: str) -> Any:
     """Show a service request with its status and history."""
-    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now()))
+    return render_template("neighbourhood/matter.html", **build_request_page(queries.by_code(code), now()))
 
 
 @bp.get("/c/<place>/matters")
@@ -87,30 +87,32 @@ def mine() -> Any:
 @allow("matter.report")
 def report() -> Any:
     """Show the form for reporting a problem with a project."""
-    project = _about()
-    return _report_page(project, _form(project, formdata=None, resident=request.args.get("resident")))
+    project = _get_requested_project()
+    return _render_report_page(
+        project, _build_report_form(project, formdata=None, resident=request.args.get("resident"))
+    )
 
 
 @bp.post("/matters/new")
 @allow("matter.report")
 def report_post() -> Any:
     """Submit a report about a project. Anonymous reports are rate limited by IP address."""
-    project, signed_in = _about(), get_actor_or_none() is not None
+    project, signed_in = _get_requested_project(), get_actor_or_none() is not None
     extra, status = (
         ([], 200) if signed_in else attempt(lambda: visiting.count_report(request.remote_addr or ""))
     )
     if extra:
-        return _report_page(project, _form(project), extra), status
-    return _send(project.code, _form(project))
+        return _render_report_page(project, _build_report_form(project), extra), status
+    return _submit_report(project.code, _build_report_form(project))
 
 
-def _send(project_code: str, form: forms.Report) -> Any:
+def _submit_report(project_code: str, form: forms.Report) -> Any:
     """Validate the report form, create the service request and redirect to it."""
     by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
 
-    def create_request(at: datetime) -> tuple[Matter, bool]:
+    def create_request(at: datetime) -> tuple[ServiceRequest, bool]:
         """Create the service request; return it and whether its reporter has no account."""
-        resident = still_helped(form.resident.data) if "resident" in form else None
+        resident = require_assisted_resident(form.resident.data) if "resident" in form else None
         service_request = actions.report(
             by or actions.VISITOR,
             projects.project(project_code),
@@ -123,37 +125,39 @@ def _send(project_code: str, form: forms.Report) -> Any:
         )
         return service_request, guest is not None and resident is None
 
-    def build_result_url(reported: tuple[Matter, bool]) -> str:
+    def build_result_url(reported: tuple[ServiceRequest, bool]) -> str:
         """Remember a reporter without an account in the session and return the request's URL."""
         service_request, without_account = reported
         if without_account:
-            visiting.follow(service_request.reporter_id)
+            visiting.remember_reporter(service_request.reporter_id)
         return url_for("neighbourhood.matter", code=service_request.code, sent=1)
 
     return handle_form(
         form,
         create_request,
-        lambda refused: _report_page(projects.project(project_code), form, format_refusal_lines(refused)),
+        lambda refused: _render_report_page(
+            projects.project(project_code), form, format_refusal_lines(refused)
+        ),
         build_result_url,
         within=begin_create,
     )
 
 
-def _about() -> Project:
+def _get_requested_project() -> Project:
     """Return the project named by the ``about`` query argument. Raises `Refused` (404) if there is none."""
     code = request.args.get("about", "")
     require(code, rules.NO_ABOUT)
     return projects.project(code)
 
 
-def _form(project: Project, **kwargs: Any) -> forms.Report:
+def _build_report_form(project: Project, **kwargs: Any) -> forms.Report:
     """Build the report form with the fields that suit the current user."""
     actor = get_actor_or_none()
     worker = may(actor, "matter.help", project.place_id, project.path)
     return forms.Report(signed_in=actor is not None, worker=worker, **kwargs)
 
 
-def _report_page(project: Project, form: forms.Report, extra: Any = ()) -> str:
+def _render_report_page(project: Project, form: forms.Report, extra: Any = ()) -> str:
     """Render the report form with the project's recent open service requests."""
     lines = page_queries.of_subject(project.id, "open", 0, 5)
     return render_template(

@@ -25,15 +25,15 @@ def count_report(address: str) -> None:
 
     Raises `Refused` (429) over the rate limit.
     """
-    _count({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
+    _record_attempt({f"report|{address}": rules.PER_ADDRESS, "report": rules.FROM_ALL}, rules.TOO_MANY)
 
 
 def count_photo(address: str) -> None:
     """Count an anonymous photo upload sent with a map click. Raises `Refused` (429) over the rate limit."""
-    _count({f"photo|{address}": rules.PER_ADDRESS, "photo": rules.FROM_ALL}, rules.TOO_MANY)
+    _record_attempt({f"photo|{address}": rules.PER_ADDRESS, "photo": rules.FROM_ALL}, rules.TOO_MANY)
 
 
-def typed(code: str, address: str) -> int:
+def find_by_tracking_code(code: str, address: str) -> int:
     """Return the id of the reporter without an account who has this tracking code, or raise `Refused`.
 
     Wrong codes are rate limited by IP `address`.
@@ -42,12 +42,14 @@ def typed(code: str, address: str) -> int:
     require(base32.is_valid_code(normalized, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
     person = queries.person_with(FOLLOW_CODE, normalized)
     if person is None:
-        _count({f"follow|{address}": rules.CODE_TRIES, "follow": rules.ALL_CODE_TRIES}, rules.CODE_WAIT)
+        _record_attempt(
+            {f"follow|{address}": rules.CODE_TRIES, "follow": rules.ALL_CODE_TRIES}, rules.CODE_WAIT
+        )
         raise Refused(rules.UNKNOWN_CODE)
     return person
 
 
-def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
+def _record_attempt(limits: Mapping[str, int], refusal: Refusal) -> None:
     """Record an attempt under each rate limit key, or raise `refusal` if any limit is reached."""
     keys = {queries.vault().index("matter", key): limit for key, limit in limits.items()}
     with begin_attempt() as at:
@@ -59,12 +61,12 @@ def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
         actions.record_attempts(keys, at)
 
 
-def follow(person_id: int) -> None:
+def remember_reporter(person_id: int) -> None:
     """Remember in the session, for a limited time, that this browser acts for a reporter without an account."""
     session[_FOLLOWED] = [person_id, now().isoformat()]
 
 
-def followed() -> Actor | None:
+def get_remembered_reporter() -> Actor | None:
     """Return the reporter whose tracking code this browser entered, or None if absent or expired."""
     person_id, since = session.get(_FOLLOWED) or (None, "")
     if person_id is None or now() - datetime.fromisoformat(since) > rules.FOLLOWED:
@@ -72,7 +74,7 @@ def followed() -> Actor | None:
     return Actor(person_id, "")
 
 
-def leave() -> None:
+def forget_reporter() -> None:
     """Remove the remembered reporter from the session."""
     session.pop(_FOLLOWED, None)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared
+from micro_projects.community.files.actions import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.people.models import RollEntry
@@ -17,18 +17,18 @@ from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.models import ListLine
-from micro_projects.neighbourhood.lists.rules import NO_LINE, meant
+from micro_projects.neighbourhood.lists.rules import NO_LINE, find_best_match
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.actions import (
-    Stranger,
+    GuestReporter,
     clean_public_text,
     dispatch,
+    record_report,
     register,
-    speaking,
-    take_down,
+    resolve_reporter,
 )
 from micro_projects.neighbourhood.service_requests.dispatching import handles, invite, require_somebody_left
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import HOLDING, MACHINE, OWN_ANSWER
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
@@ -46,19 +46,21 @@ def report(
     *,
     duty: str = "",
     spot: Spot = COMMUNITY,
-    photo: Prepared | None = None,
-    stranger: Stranger | None = None,
+    photo: StoredUpload | None = None,
+    stranger: GuestReporter | None = None,
     resident: RollEntry | None = None,
-) -> Matter:
+) -> ServiceRequest:
     """Create, dispatch and return a neighbourhood service request.
 
     `duty` is a duty list code, `rules.DANGER`, or empty to match by text.
     """
     permit(by, "matter.report", place.id, place.path)
     text = clean_public_text(text)
-    position, grid = _located(place, spot)
-    reporting = speaking(by, place.id, place.path, cycles.pack_of(place.id), now, stranger, resident)
-    line = _line(place, text, duty)
+    position, grid = _resolve_location(place, spot)
+    reporting = resolve_reporter(
+        by, place.id, place.path, cycles.ruleset_of(place.id), now, stranger, resident
+    )
+    line = _find_duty_line(place, text, duty)
     area = grid or place
     service_request = register(
         journal.new_subject("matter", queries.next_code(place), place.id, area.path),
@@ -74,25 +76,25 @@ def report(
         lon=position[0] if position else None,
         lat=position[1] if position else None,
     )
-    take_down(service_request, reporting, text, photo, now)
+    record_report(service_request, reporting, text, photo, now)
     dispatch(service_request, line.level if line else "worker", now)
     if line and line.helper:
         invite(service_request, line.helper, CLOCK_ACTOR, now)
-    signals.watch(service_request, now)
+    signals.cluster_similar_requests(service_request, now)
     return service_request
 
 
-def _line(place: Place, text: str, duty: str) -> ListLine | None:
+def _find_duty_line(place: Place, text: str, duty: str) -> ListLine | None:
     """Return the duty list line with code `duty`, or the one matching `text`; None for a danger or no match."""
     if duty == rules.DANGER:
         return None
     duties = lists.duties(place.path)
     if not duty:
-        return meant(text, duties)
+        return find_best_match(text, duties)
     return require_found(next((line for line in duties if line.code == duty), None), NO_LINE)
 
 
-def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
+def _resolve_location(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
     """Return (coordinates, grid) for the location of a reported problem; either may be None.
 
     Raises `Refused` if either is outside the community.
@@ -107,16 +109,18 @@ def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | 
     return spot.at, grids.get(spot.grid)
 
 
-def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | None = None) -> Matter:
+def join_in(
+    by: Actor, other: ServiceRequest, now: datetime, *, stranger: GuestReporter | None = None
+) -> ServiceRequest:
     """Add the actor as a reporter of `other` ("me too"), by creating and returning a request merged into it."""
     permit(by, "matter.report", other.place_id, other.path)
     require(other.about_id is None and other.state in (*HOLDING, "costly"), rules.NOT_OPEN)
     require(by.person_id not in queries.reporters(other), rules.YOURS_ALREADY)
-    require(by.person_id not in queries.answerers(queries.turns(other.id)), OWN_ANSWER)
+    require(by.person_id not in queries.answerers(queries.list_history_entries(other.id)), OWN_ANSWER)
     if stranger is None and handles(by, other):
         require_somebody_left(other, {by.id}, now)
     place = places.by_id(other.place_id)
-    reporting = speaking(by, place.id, other.path, cycles.pack_of(place.id), now, stranger)
+    reporting = resolve_reporter(by, place.id, other.path, cycles.ruleset_of(place.id), now, stranger)
     service_request = register(
         journal.new_subject("matter", queries.next_code(place), place.id, other.path),
         now,
@@ -129,10 +133,10 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
         line_id=other.line_id,
         grid_id=other.grid_id,
     )
-    take_down(service_request, reporting._replace(shown=True), rules.ME_TOO, None, now)
+    record_report(service_request, reporting._replace(shown=True), rules.ME_TOO, None, now)
     service_request.joined_id = other.id
     apply_transition(service_request, MACHINE, "join", by=reporting.reporter, at=now, other=other.code)
     service_request.due_at = None
     db.session.flush()
-    signals.watch(other, now)
+    signals.cluster_similar_requests(other, now)
     return service_request

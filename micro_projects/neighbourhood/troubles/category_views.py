@@ -13,11 +13,11 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.text import clean_line
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.lists import queries as lists
-from micro_projects.neighbourhood.lists.rules import meant
+from micro_projects.neighbourhood.lists.rules import find_best_match
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.handling_views import step
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.pages import speaker
+from micro_projects.neighbourhood.service_requests.handling_views import handle_request_form
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.pages import find_acting_reporter
 from micro_projects.neighbourhood.service_requests.rules import LONGEST
 from micro_projects.neighbourhood.troubles import joint_actions, rules
 from micro_projects.neighbourhood.troubles.forms import CategoryForm
@@ -29,7 +29,7 @@ from micro_projects.web.access import NOT_ALLOWED, allow
 def suggest_category(place: str) -> Response:
     """Respond in plain text with how a report that reads ``q`` would be routed."""
     text = clean_line(request.args.get("q", "")[:LONGEST])
-    line = meant(text, lists.duties(places.community(place).path))
+    line = find_best_match(text, lists.duties(places.community(place).path))
     hints = (
         [_("情况紧急的，请先打电话：火警 119，急救 120，报警 110。")] if rules.suggests_danger(text) else []
     )
@@ -50,13 +50,13 @@ def suggest_category(place: str) -> Response:
 @allow("matter.reply")
 def change_category(code: str) -> Any:
     """Correct the category of the visitor's own report."""
-    form = CategoryForm(duties=lists.duties(queries.matter(code).home))
+    form = CategoryForm(duties=lists.duties(queries.by_code(code).home))
 
-    def save_category(service_request: Matter, at: datetime) -> None:
+    def save_category(service_request: ServiceRequest, at: datetime) -> None:
         """Act as the reporter, who may be known only by a tracking code."""
-        reporter, _helper = speaker(service_request)
+        reporter, _helper = find_acting_reporter(service_request)
         joint_actions.change_category(
             require_found(reporter, NOT_ALLOWED), service_request, form.duty.data, at
         )
 
-    return step(code, "category", form, save_category, public=False)
+    return handle_request_form(code, "category", form, save_category, public=False)

@@ -17,17 +17,17 @@ from micro_projects.community.places.map_queries import Edition
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.pack import KINDS
 from micro_projects.neighbourhood.lists.models import ListLine
-from micro_projects.neighbourhood.lists.rules import LEVELS, meant
+from micro_projects.neighbourhood.lists.rules import LEVELS, find_best_match
 from micro_projects.neighbourhood.service_requests.forms import Report, choices
 from micro_projects.neighbourhood.service_requests.rules import DANGER_DAYS, LONGEST
 from micro_projects.neighbourhood.troubles.rules import DANGER, Spot, suggests_danger
 from micro_projects.proposals.points.forms import SIZES
-from micro_projects.web.converters import within_reach
+from micro_projects.web.converters import discard_if_too_large
 from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form, MoneyField, at_most, require_choice, required
 
 
-class Trouble(Report):
+class ProblemReportForm(Report):
     """Form for reporting a neighbourhood problem. A map click arrives as `x`, `y` in an image `width` pixels wide."""
 
     topic = None
@@ -52,10 +52,10 @@ class Trouble(Report):
             SelectChoice("no", _l("没有危险，按平常办")),
         ],
     )
-    lon = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
-    lat = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
-    x = IntegerField(validators=[Optional()], filters=[within_reach])
-    y = IntegerField(validators=[Optional()], filters=[within_reach])
+    lon = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())
+    lat = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())
+    x = IntegerField(validators=[Optional()], filters=[discard_if_too_large])
+    y = IntegerField(validators=[Optional()], filters=[discard_if_too_large])
     width = IntegerField(validators=[Optional()])
 
     def __init__(self, *args: Any, grids: Sequence[Place], duties: Iterable[ListLine], **kwargs: Any) -> None:
@@ -83,7 +83,9 @@ class Trouble(Report):
         text, code = self.text.data or "", self.duty.data
         if code == DANGER or len(text) > LONGEST or not suggests_danger(text):
             return False
-        line = next((duty for duty in self.duties if duty.code == code), None) or meant(text, self.duties)
+        line = next((duty for duty in self.duties if duty.code == code), None) or find_best_match(
+            text, self.duties
+        )
         return line is None or line.days != DANGER_DAYS
 
     def validate(self, extra_validators: Any = None) -> bool:
@@ -113,7 +115,7 @@ class Trouble(Report):
         return Spot((self.lon.data, self.lat.data) if has_position else None, self.grid.data or "")
 
 
-class Sort(Form):
+class ClassifyForm(Form):
     """Form for choosing the duty list line of a service request."""
 
     duty = SelectField(_l("对应的清单事项"), [require_choice()], choices=[])
@@ -136,7 +138,7 @@ class CategoryForm(Form):
         self.duty.choices = choices([(DANGER, _("有危险，可能伤到人")), *lines])
 
 
-class Help(Form):
+class RequestAssistanceForm(Form):
     """Form for choosing the level asked to assist."""
 
     office = SelectField(_l("协办层级"), [require_choice()], choices=[])
@@ -149,7 +151,7 @@ class Help(Form):
         self.office.choices = choices((key, _(LEVELS[key])) for key in levels)
 
 
-class Urgent(Form):
+class UrgentProjectForm(Form):
     """Form for ordering an urgent project."""
 
     why = TextAreaField(
@@ -164,7 +166,7 @@ class Urgent(Form):
     estimate = MoneyField(_l("费用上限"), [required()], description=_l("从应急预备金里出。"))
 
 
-class Part(Form):
+class AssistanceReportForm(Form):
     """Form in which an assisting level reports its work."""
 
     text = TextAreaField(

@@ -21,16 +21,16 @@ from micro_projects.neighbourhood.service_requests.dispatching import (
     handles,
     invite,
 )
-from micro_projects.neighbourhood.service_requests.models import Matter, MatterTurn
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest, ServiceRequestEvent
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules, signals
 from micro_projects.web.access import permit
 
 
-def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
+def classify(by: Actor, matter: ServiceRequest, duty: str, now: datetime) -> None:
     """Classify an unmatched service request under the duty list line `duty` and reassign it accordingly."""
     permit(by, "matter.sort", matter.place_id, matter.path)
-    _require_held(by, matter)
+    _require_handler(by, matter)
     require(matter.about_id is None and matter.line_id is None, rules.SORTED)
     line = require_found(
         next((candidate for candidate in lists.duties(matter.home) if candidate.code == duty), None), NO_LINE
@@ -45,10 +45,12 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     )
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
-    signals.watch(matter, now)
+    signals.cluster_similar_requests(matter, now)
 
 
-def may_change_category(by: Actor | None, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
+def may_change_category(
+    by: Actor | None, matter: ServiceRequest, turns: Sequence[ServiceRequestEvent]
+) -> bool:
     """Return whether the actor reported this problem and nothing has happened to it since."""
     is_reporter = by is not None and by.person_id == matter.reporter_id
     untouched = all(entry.act == "report" or (entry.act == "invite" and not entry.by_id) for entry in turns)
@@ -59,10 +61,10 @@ def may_change_category(by: Actor | None, matter: Matter, turns: Sequence[Matter
     )
 
 
-def change_category(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
+def change_category(by: Actor, matter: ServiceRequest, duty: str, now: datetime) -> None:
     """Reassign the actor's own report under another duty list line, or as a danger."""
     permit(by, "matter.reply", matter.place_id, matter.path)
-    require(may_change_category(by, matter, queries.turns(matter.id)), rules.CATEGORY_FIXED)
+    require(may_change_category(by, matter, queries.list_history_entries(matter.id)), rules.CATEGORY_FIXED)
     line = next((candidate for candidate in lists.duties(matter.home) if candidate.code == duty), None)
     require(line or duty == rules.DANGER, NO_LINE)
     # Without an author: the history is public, and reporters are anonymous.
@@ -76,28 +78,28 @@ def change_category(by: Actor, matter: Matter, duty: str, now: datetime) -> None
     )
     if line and line.helper:
         invite(matter, line.helper, CLOCK_ACTOR, now)
-    signals.watch(matter, now)
+    signals.cluster_similar_requests(matter, now)
 
 
-def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
+def ask_help(by: Actor, matter: ServiceRequest, office: str, now: datetime) -> None:
     """Ask the level `office` to assist with a service request (联合办理); the handler still gives the answer."""
     permit(by, "matter.ask_help", matter.place_id, matter.path)
-    _require_held(by, matter)
-    invited = {entry.office for entry in queries.turns(matter.id) if entry.act == "invite"}
+    _require_handler(by, matter)
+    invited = {entry.office for entry in queries.list_history_entries(matter.id) if entry.act == "invite"}
     require(office in LEVELS and office != matter.office and office not in invited, rules.INVITED)
     require(office != "grid" or matter.grid_id is not None, rules.INVITED)
     require(invite(matter, office, by, now), rules.NOBODY_THERE)
     journal.write_audit_entry(by, "matter.ask_help", matter.ref, now, office=office)
 
 
-def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
+def report_assistance(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None:
     """Record what an assisting level did for a service request."""
     permit(by, "matter.do_part", matter.place_id, matter.path)
     MACHINE.target(matter.state, "answer")
     office = next(
         (
             candidate
-            for candidate in rules.open_parts(queries.turns(matter.id))
+            for candidate in rules.list_pending_assistance(queries.list_history_entries(matter.id))
             if answers_as(by, candidate, matter)
         ),
         "",
@@ -107,7 +109,7 @@ def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     journal.write_audit_entry(by, "matter.do_part", matter.ref, now, office=office)
 
 
-def _require_held(by: Actor, service_request: Matter) -> None:
+def _require_handler(by: Actor, service_request: ServiceRequest) -> None:
     """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
     require(handles(by, service_request), matter_rules.NOT_YOURS)
     MACHINE.target(service_request.state, "answer")

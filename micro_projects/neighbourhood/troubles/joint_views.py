@@ -8,9 +8,13 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.lists.rules import LEVELS
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.handling_views import step
+from micro_projects.neighbourhood.service_requests.handling_views import handle_request_form
 from micro_projects.neighbourhood.troubles import joint_actions as actions
-from micro_projects.neighbourhood.troubles.forms import Help, Part, Sort
+from micro_projects.neighbourhood.troubles.forms import (
+    AssistanceReportForm,
+    ClassifyForm,
+    RequestAssistanceForm,
+)
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 
@@ -19,12 +23,12 @@ from micro_projects.web.context import get_actor
 @allow("matter.sort")
 def sort(code: str) -> Any:
     """Classify a service request under a duty list line."""
-    form = Sort(prefix="sort-", duties=lists.duties(queries.matter(code).home))
-    return step(
+    form = ClassifyForm(prefix="sort-", duties=lists.duties(queries.by_code(code).home))
+    return handle_request_form(
         code,
         "sort",
         form,
-        lambda service_request, at: actions.sort(get_actor(), service_request, form.duty.data, at),
+        lambda service_request, at: actions.classify(get_actor(), service_request, form.duty.data, at),
         public=False,
     )
 
@@ -33,8 +37,8 @@ def sort(code: str) -> Any:
 @allow("matter.ask_help")
 def ask_help(code: str) -> Any:
     """Ask another level to assist with a service request."""
-    form = Help(prefix="help-", levels=LEVELS)
-    return step(
+    form = RequestAssistanceForm(prefix="help-", levels=LEVELS)
+    return handle_request_form(
         code,
         "help",
         form,
@@ -47,11 +51,13 @@ def ask_help(code: str) -> Any:
 @allow("matter.do_part")
 def do_part(code: str) -> Any:
     """Submit an assisting level's report of its work."""
-    form = Part(prefix="part-")
-    return step(
+    form = AssistanceReportForm(prefix="part-")
+    return handle_request_form(
         code,
         "part",
         form,
-        lambda service_request, at: actions.do_part(get_actor(), service_request, form.text.data, at),
+        lambda service_request, at: actions.report_assistance(
+            get_actor(), service_request, form.text.data, at
+        ),
         public=False,
     )

@@ -12,8 +12,8 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.neighbourhood.service_requests import disclosing, queries, rules
 from micro_projects.neighbourhood.service_requests.dispatching import handles
 from micro_projects.neighbourhood.service_requests.forms import Answer
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.troubles.handling import helps
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.troubles.handling import is_asked_to_assist
 from micro_projects.supervision.oversight.hookspecs import Task
 from micro_projects.supervision.oversight.phone.answering import for_phone
 from micro_projects.supervision.oversight.phone.views import phone
@@ -42,7 +42,7 @@ def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
     ]
 
 
-def page(matter: Matter, who: Actor) -> str:
+def page(matter: ServiceRequest, who: Actor) -> str:
     """Render the mobile page for answering a service request offline.
 
     Only the handler sees the report text, and never hidden text.
@@ -51,7 +51,7 @@ def page(matter: Matter, who: Actor) -> str:
     history = queries.load_history(matter)
     reports = [entry for entry in history if is_handler and entry.act in ("report", "deny") and entry.text]
     hidden = conduct.hidden("matter", [entry.id for entry in reports]) if reports else {}
-    record_version(queries.last_said(history))
+    record_version(queries.get_history_version(history))
     return render_template(
         "neighbourhood/troubles/phone.html",
         matter=matter,
@@ -59,7 +59,7 @@ def page(matter: Matter, who: Actor) -> str:
         form=Answer(formdata=None),
         rules=rules,
         handles=is_handler,
-        helps=not is_handler and helps(who, matter, history),
+        helps=not is_handler and is_asked_to_assist(who, matter, history),
         sentence=for_phone(disclosing.ANSWERED, matter=matter.code),
         **phone(),
     )

@@ -9,7 +9,7 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import handling_actions, queries
 from micro_projects.neighbourhood.service_requests.forms import Answer
 from micro_projects.neighbourhood.troubles import phone
-from micro_projects.supervision.oversight.phone.answering import Ids, received
+from micro_projects.supervision.oversight.phone.answering import Ids, handle_submission
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
 from micro_projects.web.optimistic_lock import require_unchanged
@@ -19,20 +19,20 @@ from micro_projects.web.optimistic_lock import require_unchanged
 @allow("matter.answer")
 def phone_answer(code: str) -> Any:
     """Show the mobile answer form for a service request."""
-    return phone.page(queries.matter(code), get_actor())
+    return phone.page(queries.by_code(code), get_actor())
 
 
 @bp.post("/supervise/matters/<code>")
 @allow("matter.answer")
 def send_answer(code: str) -> Any:
     """Receive an answer from a mobile phone, possibly written offline."""
-    service_request, form = queries.matter(code), Answer()
+    service_request, form = queries.by_code(code), Answer()
 
     def save_answer(at: datetime) -> Ids:
         """Save the answer to the service request and return (None, None, id of its new history entry)."""
-        require_unchanged(queries.last_said(queries.load_history(service_request)))
+        require_unchanged(queries.get_history_version(queries.load_history(service_request)))
         photo, alt = form.photo.prepared, form.alt.data or ""
         handling_actions.answer(get_actor(), service_request, form.text.data, at, photo=photo, alt=alt)
-        return None, None, queries.turns(service_request.id)[-1].id
+        return None, None, queries.list_history_entries(service_request.id)[-1].id
 
-    return received(service_request, form, save_answer)
+    return handle_submission(service_request, form, save_answer)

@@ -8,10 +8,10 @@ from flask import url_for
 from sqlalchemy import select
 
 from micro_projects.community.places import map_queries
-from micro_projects.community.places.map_drawing import Dot, apart
+from micro_projects.community.places.map_drawing import Dot, spread_markers
 from micro_projects.community.places.map_rules import UNIT
 from micro_projects.extensions import db
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 
 MOST = 20
 
@@ -24,12 +24,14 @@ class Positions(NamedTuple):
     dots: list[Dot]
 
 
-def of(matter: Matter) -> Positions | None:
+def load_positions(matter: ServiceRequest) -> Positions | None:
     """Return the reported position of a service request, or those of a cluster's reports; None if there are none."""
     reports = [matter]
     if matter.kind == "signal":
-        query = select(Matter).where(Matter.signal_id == matter.id, Matter.lon.is_not(None))
-        reports = list(db.session.scalars(query.order_by(Matter.id).limit(MOST)))
+        query = select(ServiceRequest).where(
+            ServiceRequest.signal_id == matter.id, ServiceRequest.lon.is_not(None)
+        )
+        reports = list(db.session.scalars(query.order_by(ServiceRequest.id).limit(MOST)))
     marked = [
         (report.code, (report.lon, report.lat))
         for report in reports
@@ -47,4 +49,4 @@ def of(matter: Matter) -> Positions | None:
         for number, (code, position) in enumerate(marked, 1)
         if projection.extent.holds(*position)
     ]
-    return Positions(degrees, map_, apart(dots, projection))
+    return Positions(degrees, map_, spread_markers(dots, projection))

@@ -21,7 +21,7 @@ from micro_projects.neighbourhood.service_requests import disclosing, notificati
 from micro_projects.neighbourhood.service_requests import rules as matter_rules
 from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, assign, handles
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import ABOVE, ASK_AGAIN, MACHINE
 from micro_projects.neighbourhood.troubles import rules
 from micro_projects.proposals.proposal import actions as proposal_actions
@@ -35,7 +35,7 @@ from micro_projects.voting.rounds import queries as rounds
 from micro_projects.web.access import permit
 
 
-def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
+def mark_needs_funding(by: Actor, matter: ServiceRequest, text: str, now: datetime) -> None:
     """Mark a service request as needing funding, so any resident on the roll can make it a proposal within four
     weeks.
     """
@@ -57,14 +57,14 @@ def price(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     disclosing.costly(matter, now, throughout=throughout)
 
 
-def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
+def propose(by: Actor, matter: ServiceRequest, now: datetime) -> Proposal:
     """Create and return a draft proposal from a service request that needs funding.
 
     A worker may do so only for a reporter on the roll whom they may know, since the draft names its author.
     """
     permit(by, "matter.propose", matter.place_id, matter.path)
     MACHINE.target(matter.state, "propose")
-    cycle = require_found(cycles.asking(matter.place_id, now), rules.NO_CYCLE)
+    cycle = require_found(cycles.find_for_new_proposal(matter.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_opened(cycle)
     entry = None
     if by.roll_entry(matter.place_id) is None and is_worker(by, matter.home):
@@ -72,20 +72,20 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
         entry = require_found(
             proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED
         )
-    proposal = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
+    proposal = proposal_actions.draft(by, cycle, build_proposal_text(matter), now, entry=entry)
     proposal.copied_from_id = matter.id
-    _wait_for(proposal, matter, by, now)
+    _link_to_proposal(proposal, matter, by, now)
     return proposal
 
 
-def _wait_for(proposal: Proposal, service_request: Matter, by: Actor, now: datetime) -> None:
+def _link_to_proposal(proposal: Proposal, service_request: ServiceRequest, by: Actor, now: datetime) -> None:
     """Link a service request to the proposal `proposal`, suspend its deadline and notify the other reporters."""
     add_history_entry(service_request, "propose", by, now)
     service_request.proposal_id = proposal.id
     apply_transition(service_request, MACHINE, "propose", by=by, at=now, proposal=proposal.id)
     service_request.due_at = None
     db.session.flush()
-    by_council = _by_council(proposal)
+    by_council = _is_decided_by_council(proposal)
     template = notifications.PROPOSED_TO_COUNCIL if by_council else notifications.PROPOSED
     notifications.notify_about_request(
         queries.reporters(service_request) - {proposal.author_id}, template, service_request, now
@@ -93,7 +93,7 @@ def _wait_for(proposal: Proposal, service_request: Matter, by: Actor, now: datet
     disclosing.proposed(service_request, now, by_council=by_council)
 
 
-def _by_council(proposal: Proposal) -> bool:
+def _is_decided_by_council(proposal: Proposal) -> bool:
     """Return whether the council rather than residents decides the proposal, by cycle rules or because of low
     turnout.
     """
@@ -101,7 +101,7 @@ def _by_council(proposal: Proposal) -> bool:
     return (row[1] if row else proposal_queries.cycle_of(proposal).pack).resolve_by == "council"
 
 
-def words(matter: Matter) -> Text:
+def build_proposal_text(matter: ServiceRequest) -> Text:
     """Build a proposal's initial text from a service request's public reports and the reason it needs funding."""
     entries = [
         entry
@@ -125,17 +125,17 @@ def words(matter: Matter) -> Text:
     )
 
 
-def expire(by: Actor, matter: Matter, now: datetime) -> None:
+def expire(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     """Escalate a service request that nobody made into a proposal within four weeks. Called by the scheduler."""
     permit(by, "matter.settle_proposal", matter.place_id, matter.path)
     require(matter.state == "costly" and matter.due_at and matter.due_at <= now, matter_rules.NOT_DUE)
-    _go_on(matter, "expire", ABOVE[matter.office], now)
+    _resume_handling(matter, "expire", ABOVE[matter.office], now)
 
 
 def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
     """Update the service requests linked to a proposal that was approved, merged, ended or carried over."""
     if act == "submit" and proposal.carried_from_id is not None:
-        _take_along(proposal, now)
+        _link_to_carried_proposal(proposal, now)
     if proposal.state not in PROPOSAL.finals or (
         proposal.state in ("ratified", "not_ratified") and act != "stop"
     ):
@@ -144,14 +144,18 @@ def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
         if proposal.state == "merged":  # follow the merge
             service_request.proposal_id = proposal.merged_into_id
         elif proposal.state == "approved":
-            built(service_request, proposal, now)
+            close_as_funded(service_request, proposal, now)
         else:
-            _go_on(service_request, "resume", service_request.office, now)
+            _resume_handling(service_request, "resume", service_request.office, now)
 
 
-def _take_along(carried: Proposal, now: datetime) -> None:
+def _link_to_carried_proposal(carried: Proposal, now: datetime) -> None:
     """Link unanswered service requests to their proposal's copy in the next cycle."""
-    query = select(Matter).where(Matter.proposal_id == carried.carried_from_id).order_by(Matter.id)
+    query = (
+        select(ServiceRequest)
+        .where(ServiceRequest.proposal_id == carried.carried_from_id)
+        .order_by(ServiceRequest.id)
+    )
     for service_request in db.session.scalars(query).all():
         service_request.proposal_id = carried.id
         if service_request.state == "dispatched":
@@ -159,14 +163,14 @@ def _take_along(carried: Proposal, now: datetime) -> None:
                 service_request, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=service_request.office
             )
         if service_request.state == "costly":
-            _wait_for(carried, service_request, CLOCK_ACTOR, now)
+            _link_to_proposal(carried, service_request, CLOCK_ACTOR, now)
 
 
-def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
+def close_as_funded(matter: ServiceRequest, proposal: Proposal, now: datetime) -> None:
     """Close a service request because its proposal became a project, and notify the reporters."""
     add_history_entry(matter, "build", CLOCK_ACTOR, now, proposal.code)
     apply_transition(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
-    urgent, by_council = proposal.state != "approved", _by_council(proposal)
+    urgent, by_council = proposal.state != "approved", _is_decided_by_council(proposal)
     by_office = by_council and bool(decided_by_office([proposal.id]))
     template = (
         notifications.BUILT_BY_OFFICE
@@ -181,7 +185,7 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council, by_office=by_office)
 
 
-def _go_on(service_request: Matter, act: str, office: str, now: datetime) -> None:
+def _resume_handling(service_request: ServiceRequest, act: str, office: str, now: datetime) -> None:
     """Resume handling of a service request under the role `office` after no project resulted."""
     add_history_entry(service_request, act, CLOCK_ACTOR, now)
     assign(service_request, office, now)  # also sets the deadline that every open request needs

@@ -10,12 +10,12 @@ from flask import render_template, url_for
 from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.forms import Reason
-from micro_projects.neighbourhood.service_requests.handling_views import step
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.pages import matter_page
+from micro_projects.neighbourhood.service_requests.handling_views import handle_request_form
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.pages import build_request_page
 from micro_projects.neighbourhood.troubles import proposing_actions as actions
 from micro_projects.neighbourhood.troubles import urgent_actions
-from micro_projects.neighbourhood.troubles.forms import Urgent
+from micro_projects.neighbourhood.troubles.forms import UrgentProjectForm
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
@@ -28,11 +28,13 @@ from micro_projects.web.preview import publish
 def price(code: str) -> Any:
     """Mark a service request as needing funding."""
     form = Reason(prefix="price-")
-    return step(
+    return handle_request_form(
         code,
         "price",
         form,
-        lambda service_request, at: actions.price(get_actor(), service_request, form.text.data, at),
+        lambda service_request, at: actions.mark_needs_funding(
+            get_actor(), service_request, form.text.data, at
+        ),
     )
 
 
@@ -40,15 +42,15 @@ def price(code: str) -> Any:
 @allow("proposal.urge")
 def urgent(code: str) -> Any:
     """Order an urgent project for a service request that cannot wait for the vote."""
-    form = Urgent(prefix="urgent-")
+    form = UrgentProjectForm(prefix="urgent-")
 
-    def order_urgent_project(service_request: Matter, at: datetime) -> None:
+    def order_urgent_project(service_request: ServiceRequest, at: datetime) -> None:
         """Order the urgent project from the form's values."""
         assert form.estimate.data is not None, "it is required"
         details = (form.why.data, form.wish.data, form.kind.data)
         urgent_actions.order(get_actor(), service_request, *details, form.estimate.data, at)
 
-    return step(code, "urgent", form, order_urgent_project)
+    return handle_request_form(code, "urgent", form, order_urgent_project)
 
 
 @bp.post("/matters/<code>/propose")
@@ -57,10 +59,10 @@ def propose(code: str) -> Any:
     """Create a draft proposal from a service request and redirect to its edit page."""
     return handle_form(
         None,
-        lambda at: actions.propose(get_actor(), queries.matter(code), at),
+        lambda at: actions.propose(get_actor(), queries.by_code(code), at),
         lambda refused: render_template(
             "neighbourhood/matter.html",
-            **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
+            **build_request_page(queries.by_code(code), now(), extra=format_refusal_lines(refused)),
         ),
         lambda proposal: url_for("proposals.edit", code=proposal.code),
         within=publish,

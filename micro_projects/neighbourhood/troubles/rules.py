@@ -21,7 +21,7 @@ STEPS = {
     "verify": N_("核查"),
 }
 """The six official handling steps."""
-_AT = {
+_STEPS_DONE = {
     "reported": 1,
     "dispatched": 3,
     "costly": 3,
@@ -124,8 +124,8 @@ class Spot(NamedTuple):
     grid: str = ""
 
 
-class Turn(Protocol):
-    """The attributes of a history entry that `open_parts` needs."""
+class HistoryEntry(Protocol):
+    """The attributes of a history entry that `list_pending_assistance` needs."""
 
     @property
     def act(self) -> str: ...
@@ -133,7 +133,7 @@ class Turn(Protocol):
     def office(self) -> str: ...
 
 
-def open_parts(turns: Iterable[Turn]) -> list[str]:
+def list_pending_assistance(turns: Iterable[HistoryEntry]) -> list[str]:
     """Return the administrative levels that, by a service request's history `turns`, were asked to assist and have
     not replied, in the order asked.
     """
@@ -148,4 +148,4 @@ def open_parts(turns: Iterable[Turn]) -> list[str]:
 
 def step_at(state: str) -> int:
     """Return how many of the six steps on a service request's progress bar are complete in `state`."""
-    return _AT.get(state, len(STEPS))
+    return _STEPS_DONE.get(state, len(STEPS))

@@ -20,21 +20,21 @@ from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import disclosing, notifications, queries
 from micro_projects.neighbourhood.service_requests.actions import dispatch, register
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry, invite
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import ABOVE, MACHINE, first_free
 from micro_projects.neighbourhood.troubles import rules
 from micro_projects.web.access import permit
 
 
-def watch(matter: Matter, now: datetime) -> Matter | None:
+def cluster_similar_requests(matter: ServiceRequest, now: datetime) -> ServiceRequest | None:
     """Merge recent service requests about the same duty as `matter` into a new, dispatched cluster request if
     enough people reported it. Return the cluster, or None.
     """
     line = lists.line(matter.line_id)
     if line is None:
         return None
-    similar = _alike(matter, now)
-    if _people(similar, now) < rules.SIGNAL_FROM:
+    similar = _list_similar_requests(matter, now)
+    if _count_recent_reporters(similar, now) < rules.SIGNAL_FROM:
         return None
     place = places.by_id(matter.place_id)
     cluster = register(
@@ -55,40 +55,43 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
         cluster, first_free(line.level, queries.holders(place.path, None, now).by_office, reporters), now
     )
     for member in similar:
-        _bring(member, cluster, now)
+        _merge_into_cluster(member, cluster, now)
     invite(
         cluster, ABOVE[cluster.office], CLOCK_ACTOR, now
     )  # after merging, so that all reporters are recused
     return cluster
 
 
-def _alike(service_request: Matter, now: datetime) -> Sequence[Matter]:
+def _list_similar_requests(service_request: ServiceRequest, now: datetime) -> Sequence[ServiceRequest]:
     """Return the unanswered service requests in `service_request`'s community about the same duty list line that were
     recently reported or joined.
     """
-    since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(Matter, "neighbour")
-    joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
+    since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(ServiceRequest, "neighbour")
+    joined = select(neighbour.id).where(
+        neighbour.joined_id == ServiceRequest.id, neighbour.reported_at > since
+    )
+    query = select(ServiceRequest).join(SubjectRow, SubjectRow.id == ServiceRequest.id)
     query = query.where(
         SubjectRow.place_id == service_request.place_id,
-        Matter.line_id.in_(lists.same_lines(service_request.line_id)),
-        Matter.kind == "trouble",
-        Matter.state == "dispatched",
-        (Matter.reported_at > since) | joined.exists(),
+        ServiceRequest.line_id.in_(lists.same_lines(service_request.line_id)),
+        ServiceRequest.kind == "trouble",
+        ServiceRequest.state == "dispatched",
+        (ServiceRequest.reported_at > since) | joined.exists(),
     )
-    return db.session.scalars(query.order_by(Matter.id).limit(rules.SIGNAL_MOST)).all()
+    return db.session.scalars(query.order_by(ServiceRequest.id).limit(rules.SIGNAL_MOST)).all()
 
 
-def _people(similar: Sequence[Matter], now: datetime) -> int:
+def _count_recent_reporters(similar: Sequence[ServiceRequest], now: datetime) -> int:
     """Count the distinct people who recently reported or joined these service requests."""
     ids = [member.id for member in similar]
-    query = select(func.count(Matter.reporter_id.distinct())).where(
-        Matter.id.in_(ids) | Matter.joined_id.in_(ids), Matter.reported_at > now - rules.SIGNAL_WITHIN
+    query = select(func.count(ServiceRequest.reporter_id.distinct())).where(
+        ServiceRequest.id.in_(ids) | ServiceRequest.joined_id.in_(ids),
+        ServiceRequest.reported_at > now - rules.SIGNAL_WITHIN,
     )
     return db.session.scalars(query).one()
 
 
-def _bring(service_request: Matter, cluster: Matter, now: datetime) -> None:
+def _merge_into_cluster(service_request: ServiceRequest, cluster: ServiceRequest, now: datetime) -> None:
     """Merge a service request into the cluster `cluster` and notify its reporters."""
     reporter_ids = queries.reporters(service_request)
     add_history_entry(service_request, "join", CLOCK_ACTOR, now, cluster.code)
@@ -96,16 +99,16 @@ def _bring(service_request: Matter, cluster: Matter, now: datetime) -> None:
     apply_transition(service_request, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=cluster.code)
     service_request.due_at = None
     db.session.flush()
-    _move_along(service_request)
+    _repoint_merged_requests(service_request)
     notifications.notify_about_request(reporter_ids, notifications.JOINED, service_request, now)
     disclosing.closed(service_request, now, cluster.code)
 
 
-def _move_along(service_request: Matter) -> None:
+def _repoint_merged_requests(service_request: ServiceRequest) -> None:
     """Repoint the service requests merged into `service_request` at its own merge target, so that no chain forms."""
     db.session.execute(
-        update(Matter)
-        .where(Matter.joined_id == service_request.id)
+        update(ServiceRequest)
+        .where(ServiceRequest.joined_id == service_request.id)
         .values(joined_id=service_request.joined_id)
     )
 
@@ -114,22 +117,22 @@ def select_left_behind() -> Select[int, datetime]:
     """Build a query for (id, time clustered) of service requests that were merged into a cluster of similar reports
     but still have others merged into them.
     """
-    neighbour = get_alias(Matter, "neighbour")
-    behind = select(neighbour.id).where(neighbour.joined_id == Matter.id).exists()
-    return select(Matter.id, Matter.state_since).where(Matter.signal_id > 0, behind)
+    neighbour = get_alias(ServiceRequest, "neighbour")
+    behind = select(neighbour.id).where(neighbour.joined_id == ServiceRequest.id).exists()
+    return select(ServiceRequest.id, ServiceRequest.state_since).where(ServiceRequest.signal_id > 0, behind)
 
 
-def gather(by: Actor, matter: Matter, now: datetime) -> None:
+def gather(by: Actor, matter: ServiceRequest, now: datetime) -> None:
     """Move the service requests merged into `matter` to the cluster of similar reports that it joined.
 
     Called by the scheduler.
     """
     permit(by, "matter.gather", matter.place_id, matter.path)
-    _move_along(matter)
+    _repoint_merged_requests(matter)
     journal.write_audit_entry(by, "matter.gather", matter.ref, now)
 
 
-def in_charge(signal: Matter, now: datetime) -> list[str]:
+def in_charge(signal: ServiceRequest, now: datetime) -> list[str]:
     """Return the names of the staff responsible for a cluster of similar service requests: holders of its assigned
     role and of the level above.
     """

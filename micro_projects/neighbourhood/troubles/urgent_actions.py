@@ -15,10 +15,14 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.neighbourhood.service_requests.actions import clean_public_text
 from micro_projects.neighbourhood.service_requests.dispatching import add_history_entry
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.service_requests.rules import MACHINE
 from micro_projects.neighbourhood.troubles import rules
-from micro_projects.neighbourhood.troubles.proposing_actions import _go_on, built, words
+from micro_projects.neighbourhood.troubles.proposing_actions import (
+    _resume_handling,
+    build_proposal_text,
+    close_as_funded,
+)
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
@@ -28,7 +32,7 @@ from micro_projects.web.formatting import ZONE
 
 
 def order(
-    by: Actor, matter: Matter, why: str, wish: str, kind: str, estimate: Money, now: datetime
+    by: Actor, matter: ServiceRequest, why: str, wish: str, kind: str, estimate: Money, now: datetime
 ) -> Proposal:
     """Order an urgent project for a service request and return its proposal.
 
@@ -37,12 +41,14 @@ def order(
     permit(by, "proposal.urge", matter.place_id, matter.path)
     require(matter.about_id is None, rules.NOT_URGENT)
     add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")
-    cycle = require_found(cycles.paying(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE)
+    cycle = require_found(
+        cycles.find_paying_cycle(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE
+    )
     workers = people.holders(matter.home, now, ("worker",))
     author_id = require_found(
         next((worker.person_id for worker in workers if worker.person_id != by.id), None), rules.NO_WORKER
     )
-    base_text = words(matter)
+    base_text = build_proposal_text(matter)
     text = Text(
         title=base_text.title,
         problem=base_text.problem,
@@ -53,7 +59,7 @@ def order(
         estimate=estimate,
     )
     proposal = urgent_actions.order(by, author_id, cycle, text, now, matter=matter.id)
-    _hand_over(by, matter, proposal, now)
+    _link_to_urgent_proposal(by, matter, proposal, now)
     return proposal
 
 
@@ -66,15 +72,17 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
     proposal = proposals.by_id(subject_id)
     if proposal.state == "not_ratified":
         for service_request in queries.proposed(proposal.id):
-            _go_on(service_request, "resume", service_request.office, now)
+            _resume_handling(service_request, "resume", service_request.office, now)
         return
     text = proposals.text_of(proposals.version(proposal.id, proposal.version))
-    projects.bear(proposal, proposal.estimate, text.location, by, now, urgent=True)
+    projects.create_project(proposal, proposal.estimate, text.location, by, now, urgent=True)
     for service_request in queries.proposed(proposal.id):
-        built(service_request, proposal, now)
+        close_as_funded(service_request, proposal, now)
 
 
-def _hand_over(by: Actor, service_request: Matter, proposal: Proposal, now: datetime) -> None:
+def _link_to_urgent_proposal(
+    by: Actor, service_request: ServiceRequest, proposal: Proposal, now: datetime
+) -> None:
     """Link the service request to the urgent proposal and suspend its deadline."""
     if service_request.state == "dispatched":
         apply_transition(service_request, MACHINE, "price", by=by, at=now, office=service_request.office)

@@ -8,7 +8,7 @@ from typing import Any
 
 from flask import make_response, render_template, request, url_for
 
-from micro_projects.community.people.roll.helped import still_helped
+from micro_projects.community.people.roll.helped import require_assisted_resident
 from micro_projects.community.people.roll.search import Hit
 from micro_projects.community.places import map_queries
 from micro_projects.community.places import queries as places
@@ -18,11 +18,11 @@ from micro_projects.neighbourhood.blueprint import bp
 from micro_projects.neighbourhood.lists import queries as lists
 from micro_projects.neighbourhood.service_requests import page_queries, queries, visiting
 from micro_projects.neighbourhood.service_requests import rules as matter_rules
-from micro_projects.neighbourhood.service_requests.actions import VISITOR, Stranger
-from micro_projects.neighbourhood.service_requests.models import Matter
-from micro_projects.neighbourhood.service_requests.pages import matter_page
+from micro_projects.neighbourhood.service_requests.actions import VISITOR, GuestReporter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
+from micro_projects.neighbourhood.service_requests.pages import build_request_page
 from micro_projects.neighbourhood.troubles import actions
-from micro_projects.neighbourhood.troubles.forms import Trouble
+from micro_projects.neighbourhood.troubles.forms import ProblemReportForm
 from micro_projects.neighbourhood.troubles.rules import NO_SPOT
 from micro_projects.proposals.points.forms import SIZES
 from micro_projects.proposals.proposal.showing import attempt
@@ -38,7 +38,10 @@ from micro_projects.web.transactions import begin_create
 def trouble(place: str) -> Any:
     """Show the form for reporting a neighbourhood problem."""
     community, line = places.community(place), request.args.get("line", "")
-    return _page(community, _form(community, formdata=None, duty=line, resident=request.args.get("resident")))
+    return _render_report_page(
+        community,
+        _build_report_form(community, formdata=None, duty=line, resident=request.args.get("resident")),
+    )
 
 
 @bp.post("/c/<place>/matters/new")
@@ -47,39 +50,39 @@ def trouble_post(place: str) -> Any:
     """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
     community, signed_in = places.community(place), get_actor_or_none() is not None
     if "map" in request.args:  # a pending photo is tied to one URL
-        return _marked(community)
-    form = _form(community)
-    extra, status = ([], 200) if signed_in else _counted(visiting.count_report)
+        return _render_after_map_click(community)
+    form = _build_report_form(community)
+    extra, status = ([], 200) if signed_in else _apply_rate_limit(visiting.count_report)
     if extra:
-        return _page(community, form, extra), status
-    return _send(community, form)
+        return _render_report_page(community, form, extra), status
+    return _submit_report(community, form)
 
 
 @bp.post("/c/<place>/matters/where")
 @allow("matter.report")
 def where(place: str) -> Any:
     """Re-render the report form with the clicked map position marked."""
-    return _marked(places.community(place))
+    return _render_after_map_click(places.community(place))
 
 
-def _marked(community: Place) -> Any:
+def _render_after_map_click(community: Place) -> Any:
     """Re-render the report form after a map click, preserving any uploaded photo."""
-    form = _form(community)
+    form = _build_report_form(community)
     form.press(map_queries.in_force(community.id))
     is_anonymous_upload = get_actor_or_none() is None and request.files.get(form.photo.name)
-    extra, status = _counted(visiting.count_photo) if is_anonymous_upload else ([], 200)
+    extra, status = _apply_rate_limit(visiting.count_photo) if is_anonymous_upload else ([], 200)
     if extra:
-        return _page(community, form, extra), status
+        return _render_report_page(community, form, extra), status
     form.photo.validate(form)  # stores the photo so it need not be chosen again
-    return _page(community, form)
+    return _render_report_page(community, form)
 
 
-def _send(community: Place, form: Trouble) -> Any:
+def _submit_report(community: Place, form: ProblemReportForm) -> Any:
     """Validate the report form, create the service request and redirect to it."""
     by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
     resident_ref = form.resident.data if "resident" in form else None
 
-    def create_request(at: datetime, known: Hit | None) -> Matter:
+    def create_request(at: datetime, known: Hit | None) -> ServiceRequest:
         """Create the service request, for the assisted resident `known` if given."""
         return actions.report(
             by or VISITOR,
@@ -93,32 +96,32 @@ def _send(community: Place, form: Trouble) -> Any:
             resident=known.entry if known else None,
         )
 
-    def build_result_url(service_request: Matter) -> str:
+    def build_result_url(service_request: ServiceRequest) -> str:
         """Remember a reporter without an account in the session and return the request's URL."""
         if guest is not None and not resident_ref:
-            visiting.follow(service_request.reporter_id)
+            visiting.remember_reporter(service_request.reporter_id)
         return url_for("neighbourhood.matter", code=service_request.code, sent=1)
 
     return handle_form(
         form,
         create_request,
-        lambda refused: _page(community, form, format_refusal_lines(refused)),
+        lambda refused: _render_report_page(community, form, format_refusal_lines(refused)),
         build_result_url,
-        ahead=lambda: still_helped(resident_ref),
+        ahead=lambda: require_assisted_resident(resident_ref),
         within=begin_create,
     )
 
 
-def _counted(limiter: Callable[[str], None]) -> tuple[Sequence[str], int]:
+def _apply_rate_limit(limiter: Callable[[str], None]) -> tuple[Sequence[str], int]:
     """Apply the rate limiter `limiter` to the client's IP address; return error lines and an HTTP status."""
     return attempt(lambda: limiter(request.remote_addr or ""))
 
 
-def _form(community: Place, **kwargs: Any) -> Trouble:
+def _build_report_form(community: Place, **kwargs: Any) -> ProblemReportForm:
     """Build the problem report form for the current user, with the community's grids and duties."""
     actor = get_actor_or_none()
     worker = may(actor, "matter.help", community.id, community.path)
-    return Trouble(
+    return ProblemReportForm(
         signed_in=actor is not None,
         worker=worker,
         grids=places.grids(community.id),
@@ -127,7 +130,7 @@ def _form(community: Place, **kwargs: Any) -> Trouble:
     )
 
 
-def _page(community: Place, form: Trouble, extra: Any = ()) -> Any:
+def _render_report_page(community: Place, form: ProblemReportForm, extra: Any = ()) -> Any:
     """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
     map_, spot = map_queries.in_force(community.id), form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
@@ -142,7 +145,7 @@ def _page(community: Place, form: Trouble, extra: Any = ()) -> Any:
             map=map_,
             dot=map_.drawing.to.place(*spot) if map_ and spot else None,
             size=SIZES[0],
-            lines=page_queries.troubles(community.id, 5),
+            lines=page_queries.list_open_problem_reports(community.id, 5),
             rules=matter_rules,
         )
     )
@@ -156,10 +159,10 @@ def also(code: str) -> Any:
     """Add the current visitor as a reporter of an existing problem ("me too")."""
     by = get_actor_or_none()
 
-    def build_result_url(service_request: Matter) -> str:
+    def build_result_url(service_request: ServiceRequest) -> str:
         """Remember an anonymous reporter in the session and return the URL of the merged request."""
         if by is None:
-            visiting.follow(service_request.reporter_id)
+            visiting.remember_reporter(service_request.reporter_id)
         target = queries.by_id(
             service_request.joined_id or service_request.id
         )  # a cluster, if this report triggered one
@@ -168,11 +171,11 @@ def also(code: str) -> Any:
     return handle_form(
         None,
         lambda at, _: actions.join_in(
-            by or VISITOR, queries.matter(code), at, stranger=None if by else Stranger()
+            by or VISITOR, queries.by_code(code), at, stranger=None if by else GuestReporter()
         ),
         lambda refused: render_template(
             "neighbourhood/matter.html",
-            **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
+            **build_request_page(queries.by_code(code), now(), extra=format_refusal_lines(refused)),
         ),
         build_result_url,
         ahead=lambda: None if by else visiting.count_report(request.remote_addr or ""),

@@ -58,7 +58,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     """
     permit(by, "proposal.condition", proposal.place_id, proposal.path)
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
-    _require_whole(given, now)
+    _require_complete_promise(given, now)
     if given.party == "none":
         assert proposal.cycle_id is not None
         by_kind = cycles.by_id(proposal.cycle_id).pack.by_kind
@@ -91,7 +91,7 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
         msgid = NO_MAINTAINER
     cost = {} if row.yearly_cost is None else {"cost": row.yearly_cost}
     params = {"code": proposal.code, "title": proposal.title, "version": row.version, **cost}
-    _disclose(proposal, row, Sentence(msgid, params), now, row.conditions)
+    _disclose_promise(proposal, row, Sentence(msgid, params), now, row.conditions)
     return row
 
 
@@ -118,7 +118,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
         by, "proposal.withdraw_condition", proposal.ref, now, kind=row.kind, version=row.version
     )
     notifications.send([proposal.author_id], notifications.TAKEN_BACK, proposal, now)
-    _disclose(
+    _disclose_promise(
         proposal,
         row,
         build_message(TAKEN_BACK[row.kind], code=proposal.code, title=proposal.title),
@@ -127,7 +127,7 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     )
 
 
-def _require_whole(promise: Promise, now: datetime) -> None:
+def _require_complete_promise(promise: Promise, now: datetime) -> None:
     """Raise `Refused` unless the consent or commitment has every detail that its kind requires."""
     require(promise.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
     is_not_applicable = promise.party == "none"
@@ -148,7 +148,9 @@ def _require_whole(promise: Promise, now: datetime) -> None:
     require(promise.file_id is not None, condition_rules.DOCUMENT_NEEDED)
 
 
-def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, text: str) -> None:
+def _disclose_promise(
+    proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, text: str
+) -> None:
     """Log a consent or commitment publicly, with the document's hash but not the document or signer."""
     file = files.by_ids([row.file_id]).get(row.file_id) if row.file_id is not None else None
     disclose_about(

@@ -36,12 +36,12 @@ class RiskAssessment(Base):
     """The code of the hearing that preceded it; empty if none."""
 
 
-def _of_risk(text: Any, assessment_id: Any) -> ColumnElement[str]:
+def _redact_risk_column(text: Any, assessment_id: Any) -> ColumnElement[str]:
     """Build the redacted form of a risk text column.
 
     Redactions apply across the proposal's assessments, since confirmations copy text.
     """
-    proposal_id = telling.through(RiskAssessment.proposal_id, assessment_id)
+    proposal_id = telling.select_by_id(RiskAssessment.proposal_id, assessment_id)
     return telling.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
 
 
@@ -66,9 +66,9 @@ class RiskAspect(Base):
     affected: Mapped[str] = mapped_column()
     harm: Mapped[str] = mapped_column()
     measure: Mapped[str] = mapped_column()
-    affected_told: Mapped[str] = column_property(_of_risk(affected, assessment_id))
-    harm_told: Mapped[str] = column_property(_of_risk(harm, assessment_id))
-    measure_told: Mapped[str] = column_property(_of_risk(measure, assessment_id))
+    affected_told: Mapped[str] = column_property(_redact_risk_column(affected, assessment_id))
+    harm_told: Mapped[str] = column_property(_redact_risk_column(harm, assessment_id))
+    measure_told: Mapped[str] = column_property(_redact_risk_column(measure, assessment_id))
 
 
 class WrittenPromise(Base):
@@ -174,7 +174,7 @@ _LAWFUL = (
 )
 
 
-def _promised(kind: str) -> str:
+def _build_promise_condition(kind: str) -> str:
     """Return trigger SQL that is true if a proposal's newest site consent or maintenance commitment (`kind`) is
     unrevoked and covers its current version.
     """
@@ -192,7 +192,7 @@ add_check_trigger(
     columns="state",
     sqlite_if=(
         "OLD.state = 'advanced' AND NEW.state = 'on_ballot' AND NOT "
-        f"({_ASSESSED} AND {_LAWFUL} AND {_promised('consent')} AND {_promised('maintainer')})"
+        f"({_ASSESSED} AND {_LAWFUL} AND {_build_promise_condition('consent')} AND {_build_promise_condition('maintainer')})"
     ),
 )
 add_check_trigger(

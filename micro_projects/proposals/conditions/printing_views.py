@@ -23,10 +23,10 @@ def promise_sheet(code: str, kind: str) -> Any:
     """Download a blank consent or maintenance commitment form for a proposal as PDF."""
     if kind not in WRITTEN:
         abort(404)
-    return documents.send_pdf(lambda: _sheet(code, kind), f"{code}-{kind}")
+    return documents.send_pdf(lambda: _build_promise_document(code, kind), f"{code}-{kind}")
 
 
-def _sheet(code: str, kind: str) -> Document:
+def _build_promise_document(code: str, kind: str) -> Document:
     """Build the printable consent or maintenance commitment document for a submitted proposal."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal

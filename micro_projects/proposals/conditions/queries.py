@@ -22,24 +22,27 @@ from micro_projects.proposals.conditions import rows as condition_rows
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
 from micro_projects.proposals.conditions.rows import Row
-from micro_projects.proposals.conditions.rules import Aspect, Line, Standing
+from micro_projects.proposals.conditions.rules import Aspect, ConditionRecord, ConditionStatus
 from micro_projects.proposals.proposal import page_queries
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
+def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[ConditionStatus]]:
     """Return the status of the four ballot conditions of each proposal, by id, in one query."""
     rows = list(proposals)
     ids = [proposal.id for proposal in rows]
-    records: dict[int, dict[str, Standing]] = defaultdict(dict)
+    records: dict[int, dict[str, ConditionRecord]] = defaultdict(dict)
     if ids:
-        for row in (Row(*values) for values in db.session.execute(*_rows_of(ids))):
-            records[row.proposal_id][row.kind] = condition_rows.standing(row)
-    return {proposal.id: condition_rules.lines(records[proposal.id], proposal.version) for proposal in rows}
+        for row in (Row(*values) for values in db.session.execute(*_select_condition_rows(ids))):
+            records[row.proposal_id][row.kind] = condition_rows.to_condition_record(row)
+    return {
+        proposal.id: condition_rules.list_statuses(records[proposal.id], proposal.version)
+        for proposal in rows
+    }
 
 
 @built_once
-def _rows_of(ids: Sequence[int]) -> Executable:
+def _select_condition_rows(ids: Sequence[int]) -> Executable:
     """Build the union query for the records behind these proposals' ballot conditions: the newest risk assessment,
     site consent, maintenance commitment and legality opinion.
     """
@@ -89,7 +92,7 @@ def freezes(cycle: Cycle, first_d2: datetime | None, calendar: int = 0) -> datet
     return add_working_days(first_d2, cycle.pack.freeze_days, places.edition(str(calendar)))
 
 
-class Assessed(NamedTuple):
+class AssessmentDetails(NamedTuple):
     """An assessment with who recorded it and its aspects."""
 
     assessment: RiskAssessment
@@ -102,7 +105,7 @@ class Assessed(NamedTuple):
         return condition_rules.level(self.aspects)
 
 
-def assessments(proposal_id: int) -> list[Assessed]:
+def assessments(proposal_id: int) -> list[AssessmentDetails]:
     """Return a proposal's risk assessments with redactions applied, newest first."""
     query = select(RiskAssessment, Person.public_name).join(Person, Person.id == RiskAssessment.by_id)
     query = query.where(RiskAssessment.proposal_id == proposal_id).order_by(RiskAssessment.id.desc())
@@ -121,7 +124,7 @@ def assessments(proposal_id: int) -> list[Assessed]:
                 aspect.measure_told,
             )
         )
-    return [Assessed(row[0], row[1], aspects_by_id[row[0].id]) for row in rows]
+    return [AssessmentDetails(row[0], row[1], aspects_by_id[row[0].id]) for row in rows]
 
 
 def as_written(assessment_id: int) -> Sequence[RiskAspect]:
@@ -154,10 +157,10 @@ def interested(proposal: Proposal, person_id: int) -> bool:
     """Return whether the person has a conflict of interest: they wrote or entered the proposal, or share an
     author's household.
     """
-    return db.session.scalar(*_apart(proposal.id, person_id)) is None
+    return db.session.scalar(*_select_if_impartial(proposal.id, person_id)) is None
 
 
 @built_once
-def _apart(proposal_id: int, person_id: int) -> Executable:
+def _select_if_impartial(proposal_id: int, person_id: int) -> Executable:
     """Build a query that returns the proposal's id only if the person has no conflict of interest in it."""
-    return select(Proposal.id).where(Proposal.id == proposal_id, page_queries.apart_from(person_id))
+    return select(Proposal.id).where(Proposal.id == proposal_id, page_queries.is_impartial(person_id))

@@ -42,7 +42,7 @@ def ask_for_consent(proposal: Proposal, now: datetime) -> None:
         )
 
 
-class _Waits(NamedTuple):
+class _AwaitingBallot(NamedTuple):
     proposal_id: int
     since: datetime
     cycle: Cycle
@@ -50,7 +50,7 @@ class _Waits(NamedTuple):
     simplified: bool
 
 
-def _waiting() -> list[_Waits]:
+def _list_awaiting_ballot() -> list[_AwaitingBallot]:
     """Return the advanced proposals of open cycles, once their procedure has a deliberation notice."""
     first = select(func.min(Notice.posted_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D2")
     posted = (
@@ -63,14 +63,14 @@ def _waiting() -> list[_Waits]:
         .where(Proposal.state == "advanced", Cycle.state == "open", posted.is_not(None))
         .order_by(Proposal.id)
     )
-    return [_Waits(*row) for row in db.session.execute(query)]
+    return [_AwaitingBallot(*row) for row in db.session.execute(query)]
 
 
-def soon(now: datetime) -> Iterator[Due]:
+def find_due_reminders(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each proposal awaiting the ballot whose author is due a reminder about missing
     signed documents. If both reminder days were missed, only the later counts.
     """
-    waiting = _waiting()
+    waiting = _list_awaiting_ballot()
     done_keys = queries.done_keys(JOB_NAME) if waiting else set()
     working_days = calendar()
     for candidate in waiting:
@@ -103,4 +103,4 @@ def remind(due: Due, now: datetime) -> None:
         send_notification([proposal.author_id], message, f"/proposals/{proposal.code}/conditions", now)
 
 
-JOB = Job(JOB_NAME, soon, remind, among=Proposal.state == "advanced")
+JOB = Job(JOB_NAME, find_due_reminders, remind, among=Proposal.state == "advanced")

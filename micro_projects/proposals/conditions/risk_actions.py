@@ -16,7 +16,7 @@ from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.conditions import queries as condition_queries
 from micro_projects.proposals.conditions import rules as condition_rules
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment
-from micro_projects.proposals.conditions.queries import Assessed
+from micro_projects.proposals.conditions.queries import AssessmentDetails
 from micro_projects.proposals.conditions.rules import Aspect
 from micro_projects.proposals.proposal import queries, rules
 from micro_projects.proposals.proposal.models import Proposal
@@ -43,13 +43,13 @@ def assess_risk(
     Raises `Refused` if an aspect is incomplete.
     """
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
-    _require_may(by, proposal)
-    cleaned = [_clean(aspect) for aspect in aspects]
+    _require_can_assess(by, proposal)
+    cleaned = [_clean_aspect(aspect) for aspect in aspects]
     missing = condition_rules.incomplete(cleaned)
     if missing:
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
     require(clean_line(who), rules.REASON_NEEDED)
-    row = _write(by, proposal, clean_line(who)[:80], cleaned, None, now)
+    row = _store_assessment(by, proposal, clean_line(who)[:80], cleaned, None, now)
     journal.write_audit_entry(
         by,
         "proposal.assess_risk",
@@ -65,7 +65,7 @@ def assess_risk(
 def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment:
     """Confirm the newest risk assessment for an amended text or after a hearing, and return the new record."""
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
-    _require_may(by, proposal)
+    _require_can_assess(by, proposal)
     assessments = condition_queries.assessments(proposal.id)
     require(assessments, condition_rules.NOT_ASSESSED)
     newest = assessments[0]
@@ -78,7 +78,7 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
     if state == "hearing":
         require(hearing_of(proposal), condition_rules.HEARING_NEEDED)
     old = newest.assessment
-    row = _write(by, proposal, old.who, newest.aspects, old.id, now)
+    row = _store_assessment(by, proposal, old.who, newest.aspects, old.id, now)
     journal.write_audit_entry(
         by,
         "proposal.assess_risk",
@@ -115,13 +115,13 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
     )
 
 
-def _require_may(by: Actor, proposal: Proposal) -> None:
+def _require_can_assess(by: Actor, proposal: Proposal) -> None:
     """Raise `Refused` if the proposal's conditions are frozen or the actor has a conflict of interest."""
     require(proposal.state in condition_rules.OPEN, condition_rules.CONDITIONS_FIXED)
     require_no_interest(by, proposal)
 
 
-def _clean(aspect: Aspect) -> Aspect:
+def _clean_aspect(aspect: Aspect) -> Aspect:
     """Return the aspect with its text normalised and truncated, or dropped if it does not apply."""
     if not aspect.applies:
         return Aspect(aspect.aspect, aspect.likelihood, aspect.severity)
@@ -129,7 +129,7 @@ def _clean(aspect: Aspect) -> Aspect:
     return Aspect(aspect.aspect, aspect.likelihood, aspect.severity, *texts)
 
 
-def _write(
+def _store_assessment(
     by: Actor, proposal: Proposal, assessor: str, aspects: list[Aspect], confirms: int | None, now: datetime
 ) -> RiskAssessment:
     """Insert, publish and return a risk assessment. If it `confirms` another, that one's aspects are copied."""
@@ -158,11 +158,11 @@ def _write(
         for aspect in stored_aspects
     )
     db.session.flush()
-    _disclose(proposal, Assessed(row, "", aspects), now)
+    _disclose_assessment(proposal, AssessmentDetails(row, "", aspects), now)
     return row
 
 
-def _disclose(proposal: Proposal, details: Assessed, now: datetime) -> None:
+def _disclose_assessment(proposal: Proposal, details: AssessmentDetails, now: datetime) -> None:
     """Write the public log entry for a risk assessment."""
     row = details.assessment
     needs_hearing = details.level == "high" and not row.hearing
@@ -181,14 +181,14 @@ def _disclose(proposal: Proposal, details: Assessed, now: datetime) -> None:
             "version": row.version,
             "assessed_by": row.who,
             "level": details.level,
-            "aspects": [_aspect_facts(aspect) for aspect in details.aspects],
+            "aspects": [_build_aspect_facts(aspect) for aspect in details.aspects],
             "confirms_earlier": row.confirms_id is not None,
             "hearing": row.hearing or None,
         },
     )
 
 
-def _aspect_facts(aspect: Aspect) -> dict[str, object]:
+def _build_aspect_facts(aspect: Aspect) -> dict[str, object]:
     """Return a risk aspect as public log facts."""
     return {
         "aspect": aspect.aspect,

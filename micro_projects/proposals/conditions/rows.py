@@ -12,7 +12,7 @@ from micro_projects.db.query_cache import get_alias
 from micro_projects.db.types import UtcDateTime
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions.models import RiskAspect, RiskAssessment, WrittenPromise
-from micro_projects.proposals.conditions.rules import HIGH, Standing, level_of
+from micro_projects.proposals.conditions.rules import HIGH, ConditionRecord, level_of
 
 NONE = -1
 """Sentinel for "no amount", since zero is a valid amount."""
@@ -104,13 +104,13 @@ def promises(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     ).where(WrittenPromise.id.in_(newest.group_by(WrittenPromise.proposal_id, WrittenPromise.kind)))
 
 
-def standing(row: Row) -> Standing:
-    """Convert a row of the ballot conditions query to a `Standing`, the newest record of one condition of a
+def to_condition_record(row: Row) -> ConditionRecord:
+    """Convert a row of the ballot conditions query to a `ConditionRecord`, the newest record of one condition of a
     proposal.
     """
     assert row.at is not None
     risk = row.kind == "risk"
-    return Standing(
+    return ConditionRecord(
         row.kind,
         row.version,
         bool(row.good),

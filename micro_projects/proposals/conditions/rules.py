@@ -185,7 +185,7 @@ def incomplete(aspects: Iterable[Aspect]) -> str | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class ConditionRecord:
     """The newest record for one ballot condition, with its text version and whether it is favourable."""
 
     kind: str
@@ -203,12 +203,12 @@ class Standing:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class ConditionStatus:
     """The status of one ballot condition."""
 
     kind: str
     state: str
-    standing: Standing | None = field(default=None)
+    standing: ConditionRecord | None = field(default=None)
 
     @property
     def met(self) -> bool:
@@ -233,7 +233,7 @@ class Line:
         }
 
 
-def state(known: Standing | None, version: int) -> str:
+def state(known: ConditionRecord | None, version: int) -> str:
     """Return a ballot condition's status for a proposal's text `version`, given its newest record: ``met``,
     ``missing``, ``withdrawn``, ``outdated``, ``against`` or ``hearing`` (one is still needed).
     """
@@ -248,13 +248,13 @@ def state(known: Standing | None, version: int) -> str:
     return "hearing" if known.needs_hearing and not known.hearing else "met"
 
 
-def lines(known: Mapping[str, Standing], version: int) -> list[Line]:
+def list_statuses(known: Mapping[str, ConditionRecord], version: int) -> list[ConditionStatus]:
     """Return the status of a proposal's four ballot conditions (risk, legality, site consent, maintainer) for a
     text version, given the newest record of each.
     """
-    return [Line(kind, state(known.get(kind), version), known.get(kind)) for kind in CONDITIONS]
+    return [ConditionStatus(kind, state(known.get(kind), version), known.get(kind)) for kind in CONDITIONS]
 
 
-def unmet(listed: Iterable[Line]) -> list[str]:
+def unmet(listed: Iterable[ConditionStatus]) -> list[str]:
     """Return the kinds of the conditions that are not met."""
     return [line.kind for line in listed if not line.met]

@@ -69,7 +69,7 @@ def conditions(code: str) -> Any:
     actor, details = get_actor_or_none(), page_queries.load_proposal_page(code)
     proposal = details.proposal
     require(proposal.number is not None, rules.NO_PROPOSAL)
-    deferred = deferring.why(details)
+    deferred = deferring.explain_deferral(details)
     may_record = proposal.state in condition_rules.OPEN and may(
         actor, "proposal.condition", proposal.place_id, proposal.path
     )
@@ -81,7 +81,7 @@ def conditions(code: str) -> Any:
         promises=condition_queries.promises(proposal.id),
         until=condition_queries.freeze_by(details.cycle),
         at=now(),
-        deferred=showing.said(deferred) if deferred else "",
+        deferred=showing.translate_sentence(deferred) if deferred else "",
         may_record=may_record,
         may_not_apply=condition_rules.may_not_apply,
         **{**WORDS, **SHOWN},
@@ -92,10 +92,10 @@ def conditions(code: str) -> Any:
 @allow("proposal.read")
 def risk(code: str) -> Any:
     """Show a proposal's risk assessments, newest first."""
-    return _risk_page(code)
+    return _render_risk_page(code)
 
 
-def _risk_page(code: str, extra: Any = ()) -> str:
+def _render_risk_page(code: str, extra: Any = ()) -> str:
     """Render a proposal's risk page with any error lines."""
     actor = get_actor_or_none()
     details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
@@ -133,7 +133,7 @@ def assessing(code: str) -> Any:
     form, assessments = RiskForm(), condition_queries.assessments(proposal.id)
     if assessments:
         form.fill(assessments[0].assessment.who, assessments[0].aspects)
-    return _assess_page(code, form)
+    return _render_assessment_form(code, form)
 
 
 @bp.post("/proposals/<code>/risk/assess")
@@ -152,7 +152,7 @@ def assess(code: str) -> Any:
     return handle_form(
         form,
         save_assessment,
-        lambda refused: _assess_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_assessment_form(code, form, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
     )
@@ -172,15 +172,17 @@ def confirm_risk(code: str) -> Any:
     return handle_form(
         None,
         confirm_assessment,
-        lambda refused: _risk_page(code, format_refusal_lines(refused)),
+        lambda refused: _render_risk_page(code, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
     )
 
 
-def _assess_page(code: str, form: Any, extra: Any = ()) -> str:
+def _render_assessment_form(code: str, form: Any, extra: Any = ()) -> str:
     """Render the risk assessment form."""
-    return _form_page("proposal.assess_risk", "proposals/conditions/assess_risk.html", code, form, extra)
+    return _render_condition_form(
+        "proposal.assess_risk", "proposals/conditions/assess_risk.html", code, form, extra
+    )
 
 
 @bp.get("/proposals/<code>/conditions/<promise_kind>")
@@ -188,7 +190,7 @@ def _assess_page(code: str, form: Any, extra: Any = ()) -> str:
 def promise(code: str, promise_kind: str) -> Any:
     """Show the form for recording a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
-    return _promise_page(code, promise_kind, PROMISES[promise_kind]())
+    return _render_promise_form(code, promise_kind, PROMISES[promise_kind]())
 
 
 @bp.post("/proposals/<code>/conditions/<promise_kind>")
@@ -204,19 +206,19 @@ def promise_post(code: str, promise_kind: str) -> Any:
         """
         require_unchanged(proposal.version)
         condition_actions.record_promise(
-            get_actor(), proposal, _promise(promise_kind, form, proposal, at), at
+            get_actor(), proposal, _read_promise_form(promise_kind, form, proposal, at), at
         )
 
     return handle_form(
         form,
         save_promise,
-        lambda refused: _promise_page(code, promise_kind, form, format_refusal_lines(refused)),
+        lambda refused: _render_promise_form(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
     )
 
 
-def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
+def _read_promise_form(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
     """Store the uploaded signed document privately and return the form's values as the details of a site consent or
     maintenance commitment.
     """
@@ -251,9 +253,11 @@ def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
     )
 
 
-def _promise_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+def _render_promise_form(code: str, kind: str, form: Any, extra: Any = ()) -> str:
     """Render the consent or maintenance commitment form."""
-    return _form_page("proposal.condition", "proposals/conditions/promise.html", code, form, extra, kind)
+    return _render_condition_form(
+        "proposal.condition", "proposals/conditions/promise.html", code, form, extra, kind
+    )
 
 
 @bp.route("/proposals/<code>/conditions/<promise_kind>/not-applicable", methods=["GET", "POST"])
@@ -276,7 +280,7 @@ def record_not_applicable(code: str, promise_kind: str) -> Any:
     return handle_form(
         form,
         save,
-        lambda refused: _form_page(
+        lambda refused: _render_condition_form(
             "proposal.condition", template, code, form, format_refusal_lines(refused), promise_kind
         ),
         url_for("proposals.conditions", code=code),
@@ -289,7 +293,7 @@ def record_not_applicable(code: str, promise_kind: str) -> Any:
 def taking_back(code: str, promise_kind: str) -> Any:
     """Show the form for revoking a consent or maintenance commitment."""
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
-    return _take_back_page(code, promise_kind, TakeBackForm())
+    return _render_revocation_form(code, promise_kind, TakeBackForm())
 
 
 @bp.post("/proposals/<code>/conditions/<promise_kind>/withdraw")
@@ -309,19 +313,21 @@ def take_back(code: str, promise_kind: str) -> Any:
     return handle_form(
         form,
         revoke_promise,
-        lambda refused: _take_back_page(code, promise_kind, form, format_refusal_lines(refused)),
+        lambda refused: _render_revocation_form(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
     )
 
 
-def _take_back_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+def _render_revocation_form(code: str, kind: str, form: Any, extra: Any = ()) -> str:
     """Render the form for revoking a consent or commitment."""
     name = "proposal.withdraw_condition"
-    return _form_page(name, "proposals/conditions/take_back.html", code, form, extra, kind)
+    return _render_condition_form(name, "proposals/conditions/take_back.html", code, form, extra, kind)
 
 
-def _form_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = "") -> str:
+def _render_condition_form(
+    act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = ""
+) -> str:
     """Render a ballot condition form. Raises `Refused` unless the user has permission `act_name` for the proposal."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal

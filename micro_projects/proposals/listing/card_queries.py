@@ -14,7 +14,7 @@ from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.proposal.models import Proposal
 
-_SHOWN = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
+_CARD_COLUMNS = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
 _SORT_KEYS: dict[str, Any] = {
     "newest": -ProposalNumber.number,
     "support": -Proposal.seconds,
@@ -36,7 +36,9 @@ class ProposalFilter:
 def select_cards(cycle_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for what the cards of a cycle's submitted proposals show."""
     return (
-        select(ProposalNumber.number, SubjectRow.code, *_SHOWN, photos.first(Proposal.id).label("photo"))
+        select(
+            ProposalNumber.number, SubjectRow.code, *_CARD_COLUMNS, photos.first(Proposal.id).label("photo")
+        )
         .select_from(ProposalNumber)
         .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -68,6 +70,6 @@ def list_cards(
 
 def load_pool_cards(ids: Sequence[int]) -> Sequence[Row[*tuple[Any, ...]]]:
     """Return the cards of proposals that wait in the pool and so have no number in a cycle."""
-    query = select(SubjectRow.code, *_SHOWN, photos.first(Proposal.id).label("photo"))
+    query = select(SubjectRow.code, *_CARD_COLUMNS, photos.first(Proposal.id).label("photo"))
     query = query.join_from(Proposal, SubjectRow, SubjectRow.id == Proposal.id).where(Proposal.id.in_(ids))
     return db.session.execute(query.order_by(Proposal.pool_number)).all()

@@ -16,7 +16,7 @@ from micro_projects.kernel.text import clean_line
 from micro_projects.proposals.listing import card_queries
 from micro_projects.proposals.listing.queries import counts_and_stopped
 from micro_projects.proposals.points import queries as points
-from micro_projects.proposals.points.showing import Row, located
+from micro_projects.proposals.points.showing import Row, build_map_display
 from micro_projects.proposals.proposal.life import GROUPS, STEPS, TONES, get_list_labels
 from micro_projects.web import paging
 from micro_projects.web.list_controls import build_list_url, list_options, read_choice
@@ -61,7 +61,7 @@ def render_proposals(community: Place, cycle: Cycle) -> str:
         rows=page.rows,
         wanted=filters,
         group=group,
-        map=located(markers, points.of([row.code for row in page.rows])),
+        map=build_map_display(markers, points.by_codes([row.code for row in page.rows])),
         parts=_list_tabs(group, counts),
         kind_options=list_options({"": N_("各类"), **KINDS}),
         sort_options=list_options(SORTS),

@@ -7,14 +7,14 @@ from typing import Any
 
 from sqlalchemy import Executable, Select, exists, func, literal, null, select, union_all
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.db.query_cache import built_once
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.extensions import Base, db
 from micro_projects.proposals.listing.models import SOME, ProposalCount, ProposalNumber
 from micro_projects.proposals.proposal.models import Proposal
 
-STOPPED = exists().where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.stop")
+STOPPED = exists().where(AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.stop")
 """SQL condition that a `Proposal` is an urgent order stopped by an objection."""
 
 
@@ -26,13 +26,13 @@ def select_counts(cycle_id: int) -> Select[str, int]:
 
 def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
     """Return a cycle's proposal counts by state, and the states of its stopped urgent orders by code."""
-    rows = db.session.execute(*_counts_and_stopped(cycle_id)).all()
+    rows = db.session.execute(*_select_counts_and_stopped(cycle_id)).all()
     counts = {state: count for state, count, code in rows if code is None}
     return counts, {code: state for state, _, code in rows if code is not None}
 
 
 @built_once
-def _counts_and_stopped(cycle_id: int) -> Executable:
+def _select_counts_and_stopped(cycle_id: int) -> Executable:
     """Build the union query for a cycle's counts by state and its stopped urgent orders."""
     stopped = (
         select(Proposal.state, literal(1), SubjectRow.code)
@@ -47,11 +47,11 @@ def _counts_and_stopped(cycle_id: int) -> Executable:
 
 def names(ids: Sequence[int]) -> Sequence[tuple[int, str, str]]:
     """Return (id, code, title) of these proposals, ordered by number."""
-    return db.session.execute(*_names(ids)).all()
+    return db.session.execute(*_select_names(ids)).all()
 
 
 @built_once
-def _names(ids: Sequence[int]) -> Select[int, str, str]:
+def _select_names(ids: Sequence[int]) -> Select[int, str, str]:
     """Build the query for the id, code and title of these proposals."""
     query = select(Proposal.id, SubjectRow.code, Proposal.title).join(
         SubjectRow, SubjectRow.id == Proposal.id

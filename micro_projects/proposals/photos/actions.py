@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.community.files.actions import attach_file
 from micro_projects.community.files.models import File
-from micro_projects.community.files.preparing import Prepared, prepare_copy
+from micro_projects.community.files.preparing import StoredUpload, prepare_copy
 from micro_projects.community.journal import actions as journal
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -19,12 +19,12 @@ from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.web.access import permit
 
 
-def add_photo(by: Actor, proposal: Proposal, photo: Prepared, alt: str, now: datetime) -> ProposalPhoto:
+def add_photo(by: Actor, proposal: Proposal, photo: StoredUpload, alt: str, now: datetime) -> ProposalPhoto:
     """Attach a photo to the actor's proposal and return its row. A draft's photos stay private until submission."""
     permit(by, "proposal.add_photo", proposal.place_id, proposal.path)
     require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
-    require(len(queries.of(proposal.id)) < rules.MOST, rules.TOO_MANY, most=rules.MOST)
+    require(len(queries.list_photos(proposal.id)) < rules.MOST, rules.TOO_MANY, most=rules.MOST)
     public = proposal.state != "draft"
     file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, alt, now, public=public)
     row = ProposalPhoto(proposal_id=proposal.id, file_id=file.id)
@@ -48,11 +48,11 @@ def remove_photo(by: Actor, proposal: Proposal, photo_id: int, now: datetime) ->
 
 def publish_photos(proposal: Proposal) -> None:
     """Make a proposal's photos public, as part of the caller's submission transaction."""
-    for _number, file in queries.of(proposal.id):
+    for _number, file in queries.list_photos(proposal.id):
         db.session.get_one(File, file.id).public = True
 
 
-def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
+def copies(by: Actor, proposal: Proposal) -> list[tuple[StoredUpload, str]]:
     """Return (prepared copy, alt text) of a proposal's photos for carrying it over.
 
     Slow: call before taking the write lock.
@@ -60,7 +60,7 @@ def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
     permit(by, "proposal.carry", proposal.place_id, proposal.path)
     require_author(by, proposal)
     prepared_copies = []
-    for _number, file in queries.of(proposal.id):
+    for _number, file in queries.list_photos(proposal.id):
         with suppress(FileNotFoundError):  # a missing file must not block the proposal
             if not file.is_withheld:
                 prepared_copies.append((prepare_copy(file), file.alt))

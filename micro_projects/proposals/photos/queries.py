@@ -14,7 +14,7 @@ from micro_projects.proposals.photos.models import ProposalPhoto
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def of(proposal_id: int) -> Sequence[tuple[int, File]]:
+def list_photos(proposal_id: int) -> Sequence[tuple[int, File]]:
     """Return (photo id, file) for a proposal's current photos, in upload order."""
     query = (
         select(ProposalPhoto.id, File)
@@ -33,7 +33,7 @@ def is_authors(by: Actor, file: File) -> bool | None:
     return db.session.scalar(select(Proposal.author_id == by.person_id).where(*conditions))
 
 
-def only_for() -> ScalarSelect[int]:
+def select_sole_viewer() -> ScalarSelect[int]:
     """Build a subquery for the only person who may open a `File`: the author, if it is a removed proposal photo."""
     query = select(Proposal.author_id).join(ProposalPhoto, ProposalPhoto.proposal_id == Proposal.id)
     return query.where(

@@ -28,7 +28,7 @@ from micro_projects.web.transactions import begin_create
 @allow("proposal.add_photo")
 def photos(code: str) -> Any:
     """Show the author a proposal's photos and the upload form."""
-    return _page(ProposalPhotoForm(formdata=None), code)
+    return _render_photos_page(ProposalPhotoForm(formdata=None), code)
 
 
 @bp.post("/proposals/<code>/photos")
@@ -45,7 +45,7 @@ def add_photo(code: str) -> Any:
     return handle_form(
         form,
         save_photo,
-        lambda refused: _page(form, code, refused),
+        lambda refused: _render_photos_page(form, code, refused),
         url_for("proposals.photos", code=code),
         within=begin_create,
     )
@@ -59,12 +59,12 @@ def remove_photo(code: str, number: int) -> Any:
     return handle_form(
         None,
         lambda at: photo_actions.remove_photo(get_actor(), queries.by_code(code), number, at),
-        lambda refused: _page(ProposalPhotoForm(formdata=None), code, refused),
+        lambda refused: _render_photos_page(ProposalPhotoForm(formdata=None), code, refused),
         url_for("proposals.photos", code=code),
     )
 
 
-def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
+def _render_photos_page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
     """Render the photo page. Raises `Refused` unless the user may still change the proposal's photos."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)
@@ -74,7 +74,7 @@ def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) ->
         form=form,
         sheet=details,
         p=details.proposal,
-        photos=photo_queries.of(details.proposal.id),
+        photos=photo_queries.list_photos(details.proposal.id),
         most=photo_rules.MOST,
         extra=format_refusal_lines(refused),
     )

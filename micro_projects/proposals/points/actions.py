@@ -12,17 +12,17 @@ from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.points import queries
 from micro_projects.proposals.points import rules as point_rules
 from micro_projects.proposals.points.models import ProposalPoint
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import is_worker, require_author
 from micro_projects.web.access import permit
 
 
-def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> ProposalPoint:
+def set_point(by: Actor, proposal: Proposal, where: Location, now: datetime) -> ProposalPoint:
     """Store and return a proposal's new map position: a point, only a grid, or none."""
     permit(by, "proposal.set_point", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
-    refusal = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
+    refusal = point_rules.find_timing_refusal(proposal.state, author=not is_worker(by, proposal.path))
     if refusal:
         raise Refused(refusal)
     map_ = require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
@@ -62,6 +62,6 @@ def carry_point(by: Actor, old: Proposal, proposal: Proposal, now: datetime) -> 
         return
     map_ = map_queries.edition(point.map_id)
     if point.lon is not None and point.lat is not None and map_.map.extent.holds(point.lon, point.lat):
-        set_point(by, proposal, Where((point.lon, point.lat)), now)
+        set_point(by, proposal, Location((point.lon, point.lat)), now)
     elif point.grid in map_.grids:
-        set_point(by, proposal, Where(grid=point.grid), now)
+        set_point(by, proposal, Location(grid=point.grid), now)

@@ -9,8 +9,8 @@ from wtforms import IntegerField, RadioField, SubmitField
 from wtforms.validators import Optional
 
 from micro_projects.community.places.map_drawing import Projection
-from micro_projects.proposals.points.rules import Where
-from micro_projects.web.converters import within_reach
+from micro_projects.proposals.points.rules import Location
+from micro_projects.web.converters import discard_if_too_large
 from micro_projects.web.forms import Form
 
 SIZES = (288, 640)
@@ -20,8 +20,8 @@ SIZES = (288, 640)
 class PointForm(Form):
     """Form that receives a map click (`x`, `y`, `width`), a grid choice or a removal."""
 
-    x = IntegerField(validators=[Optional()], filters=[within_reach])
-    y = IntegerField(validators=[Optional()], filters=[within_reach])
+    x = IntegerField(validators=[Optional()], filters=[discard_if_too_large])
+    y = IntegerField(validators=[Optional()], filters=[discard_if_too_large])
     width = IntegerField(validators=[Optional()])
     grid = RadioField(_l("在哪个网格"), [Optional()])
     off = SubmitField(_l("从地图上移除"))
@@ -39,11 +39,11 @@ class PointForm(Form):
         self.grid.errors = [_("请选择一个网格，或者在图上点一下。")]
         return False
 
-    def where(self, to: Projection) -> Where:
+    def where(self, to: Projection) -> Location:
         """Return the submitted location, converting a click from pixels to coordinates."""
         if self.off.data:
-            return Where()
+            return Location()
         if self.x.data is not None and self.y.data is not None:
             per_pixel = to.width / self.shown_size()
-            return Where(to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
-        return Where(grid=self.grid.data or "")
+            return Location(to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
+        return Location(grid=self.grid.data or "")

@@ -30,29 +30,29 @@ class Point(NamedTuple):
 
 def newest(proposal_id: int) -> Point | None:
     """Return a proposal's current map position, or None."""
-    return next(iter(_points(*_of_one(proposal_id)).values()), None)
+    return next(iter(_load_points(*_select_by_id(proposal_id)).values()), None)
 
 
-def of(codes: Sequence[str]) -> dict[str, Point]:
+def by_codes(codes: Sequence[str]) -> dict[str, Point]:
     """Return the current map positions of several proposals by code, omitting those without one."""
-    return _points(*_of_several(codes)) if codes else {}
+    return _load_points(*_select_by_codes(codes)) if codes else {}
 
 
-def _points(query: Located, params: dict[str, Any]) -> dict[str, Point]:
+def _load_points(query: Located, params: dict[str, Any]) -> dict[str, Point]:
     """Run a query for proposals' map positions with the parameters `params`; return the points by proposal code,
     omitting removed ones.
     """
     rows = db.session.execute(query, params)
     points = [
-        _as_drawn_now(Point(code, id_, lon, lat, grid or ""), original_map_id)
+        _recompute_grid(Point(code, id_, lon, lat, grid or ""), original_map_id)
         for code, id_, lon, lat, grid, original_map_id in rows
     ]
     for map_id, grid in {(row.map_id, row.grid) for row in points if row.grid}:
-        map_queries.learn(map_id, grid)
+        map_queries.refresh_if_grid_unknown(map_id, grid)
     return {row.code: row for row in points if row.lon is not None or row.grid}
 
 
-def _as_drawn_now(point: Point, original_map_id: int) -> Point:
+def _recompute_grid(point: Point, original_map_id: int) -> Point:
     """Return the point with its grid recomputed if the map has changed since edition `original_map_id`."""
     if original_map_id == point.map_id or point.lon is None or point.lat is None:
         return point
@@ -64,18 +64,18 @@ Located = Select[*tuple[Any, ...]]
 
 
 @built_once
-def _of_one(proposal_id: int) -> Located:
+def _select_by_id(proposal_id: int) -> Located:
     """Build the position query for one proposal."""
-    return _located().where(SubjectRow.id == proposal_id)
+    return _select_latest_points().where(SubjectRow.id == proposal_id)
 
 
 @built_once
-def _of_several(codes: Sequence[str]) -> Located:
+def _select_by_codes(codes: Sequence[str]) -> Located:
     """Build the position query for the proposals with these codes."""
-    return _located().where(SubjectRow.code.in_(codes))
+    return _select_latest_points().where(SubjectRow.code.in_(codes))
 
 
-def _located() -> Located:
+def _select_latest_points() -> Located:
     """Build the base query for each proposal's newest map position.
 
     Selects proposal code, current map id, longitude, latitude, grid code and the id of the map it was set on.

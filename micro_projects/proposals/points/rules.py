@@ -32,14 +32,14 @@ OFF_MAP = Refusal(
 NO_GRID = Refusal("point_no_grid", N_("本社区没有这个网格。"), N_("请从列出的网格里选一个。"), 422)
 
 
-class Where(NamedTuple):
+class Location(NamedTuple):
     """A requested location: a position in millionths of a degree, a grid code, or neither (off the map)."""
 
     at: tuple[int, int] | None = None
     grid: str = ""
 
 
-def in_time(state: str, author: bool) -> Refusal | None:
+def find_timing_refusal(state: str, author: bool) -> Refusal | None:
     """Return the reason a proposal's map position cannot be set in `state`, or None if it can.
 
     `author` is false for a community worker.

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from micro_projects.community.places import map_queries
-from micro_projects.community.places.map_drawing import Dot, apart
+from micro_projects.community.places.map_drawing import Dot, spread_markers
 from micro_projects.community.places.map_queries import Edition
 from micro_projects.proposals.points.queries import Point
 
@@ -22,8 +22,8 @@ class Row(NamedTuple):
     url: str
 
 
-class Located(NamedTuple):
-    """Data for the `located` macro in _parts/place_map.html.
+class MapDisplay(NamedTuple):
+    """Data for the `build_map_display` macro in _parts/place_map.html.
 
     `parts` are (grid name, rows), with unplaced rows last.
     """
@@ -33,7 +33,7 @@ class Located(NamedTuple):
     parts: list[tuple[str, list[Row]]]
 
 
-def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
+def build_map_display(rows: Sequence[Row], points: Mapping[str, Point]) -> MapDisplay | None:
     """Return the map with numbered markers and per-grid lists for the proposals in `rows`, or None if none has a
     position in `points`.
     """
@@ -52,8 +52,8 @@ def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
         (map_.name(code) or _("网格之外"), grid_rows) for code, grid_rows in by_grid.items() if grid_rows
     ]
     missing = [row for row in rows if row.code not in points]
-    return Located(
-        map_, apart(dots, projection), parts + ([(_("没有标在地图上"), missing)] if missing else [])
+    return MapDisplay(
+        map_, spread_markers(dots, projection), parts + ([(_("没有标在地图上"), missing)] if missing else [])
     )
 
 

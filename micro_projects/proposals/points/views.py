@@ -30,7 +30,7 @@ from micro_projects.web.form_handling import handle_form
 @allow("proposal.set_point")
 def point(code: str) -> Any:
     """Show the clickable map and grid list for a proposal."""
-    return _page(PointForm(), code)
+    return _render_location_page(PointForm(), code)
 
 
 @bp.post("/proposals/<code>/point")
@@ -38,28 +38,28 @@ def point(code: str) -> Any:
 def set_point(code: str) -> Any:
     """Save a proposal's map position."""
     form, details = PointForm(), page_queries.load_proposal_page(code)
-    map_ = _map(details.proposal)
-    form.grid.choices = _choices(map_)
+    map_ = _require_map(details.proposal)
+    form.grid.choices = _build_grid_choices(map_)
     if not form.validate() or not form.says_something():
-        return _page(form, code), 422
+        return _render_location_page(form, code), 422
     return handle_form(
         None,
         lambda at: point_actions.set_point(get_actor(), details.proposal, form.where(map_.drawing.to), at),
-        lambda refused: _page(form, code, format_refusal_lines(refused)),
+        lambda refused: _render_location_page(form, code, format_refusal_lines(refused)),
         address(code),
     )
 
 
-def _page(form: PointForm, code: str, extra: Any = ()) -> str:
+def _render_location_page(form: PointForm, code: str, extra: Any = ()) -> str:
     """Render the map position form. Raises `Refused` unless the user may set the position now."""
     details = page_queries.load_proposal_page(code)
     proposal, by = details.proposal, get_actor()
     require_author(by, proposal)
-    refusal = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
+    refusal = point_rules.find_timing_refusal(proposal.state, author=not is_worker(by, proposal.path))
     if refusal:
         raise Refused(refusal)
-    map_, current_point = _map(proposal), point_queries.newest(proposal.id)
-    form.grid.choices = _choices(map_)
+    map_, current_point = _require_map(proposal), point_queries.newest(proposal.id)
+    form.grid.choices = _build_grid_choices(map_)
     if current_point and not form.is_submitted():
         form.grid.data = current_point.grid
     text = details.version or details.draft
@@ -86,11 +86,11 @@ def spot(map_: Edition, point_: Point | None) -> tuple[int, int] | None:
     return map_.drawing.to.place(point_.lon, point_.lat)
 
 
-def _map(proposal: Proposal) -> Edition:
+def _require_map(proposal: Proposal) -> Edition:
     """Return the current map of the proposal's community. Raises `Refused` (404) if there is none."""
     return require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
 
 
-def _choices(map_: Edition) -> list[SelectChoice]:
+def _build_grid_choices(map_: Edition) -> list[SelectChoice]:
     """Return the map's grids as form choices."""
     return [SelectChoice(code, grid.said()) for code, grid in map_.grids.items()]

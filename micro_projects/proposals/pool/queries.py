@@ -16,7 +16,7 @@ from micro_projects.disclosure.log.models import Notice
 from micro_projects.disclosure.log.queries import holding
 from micro_projects.extensions import db
 from micro_projects.proposals.pool import rules
-from micro_projects.proposals.postponing import pack_passed
+from micro_projects.proposals.postponing import is_ruleset_in_effect
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.formatting import ZONE
 
@@ -35,9 +35,9 @@ def _select_batches() -> Select[Cycle, Phase]:
     return query.order_by(Phase.ends_at, Cycle.id)
 
 
-def _rules_in_force() -> ColumnElement[bool]:
+def _has_rules_in_force() -> ColumnElement[bool]:
     """Return the SQL condition that a `Cycle` is open and the notice of its rules no longer holds it."""
-    return (Cycle.state == "open") & pack_passed() & ~holding("C1", Cycle.id)
+    return (Cycle.state == "open") & is_ruleset_in_effect() & ~holding("C1", Cycle.id)
 
 
 def _is_upcoming(now: datetime) -> ColumnElement[bool]:
@@ -45,7 +45,7 @@ def _is_upcoming(now: datetime) -> ColumnElement[bool]:
     return Cycle.state.in_(("planned", "moved", "open")) & (Phase.ends_at > now)
 
 
-def _passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
+def _was_passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """Return the SQL condition that a `Cycle` has already considered the proposal."""
     key = cast(proposal_id, Text) + ":" + cast(Cycle.id, Text)
     return exists().where(DueWork.job == ADMIT_JOB, DueWork.key == key)
@@ -53,7 +53,9 @@ def _passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 
 def find_accepting_batch(own: Cycle, now: datetime) -> Cycle | None:
     """Return a batch of the community that accepts proposals now, preferably `own`; None between batches."""
-    query = _select_batches().where(_BATCH.place_id == own.place_id, cycles.asks(now), _rules_in_force())
+    query = _select_batches().where(
+        _BATCH.place_id == own.place_id, cycles.is_phase_running(now), _has_rules_in_force()
+    )
     batches = db.session.scalars(query).all()
     return own if own in batches else next(iter(batches), None)
 
@@ -61,7 +63,7 @@ def find_accepting_batch(own: Cycle, now: datetime) -> Cycle | None:
 def find_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> tuple[Cycle, Phase] | None:
     """Return the batch that will next take proposals (or this one) from the pool, with its proposing phase."""
     query = _select_batches().where(
-        _BATCH.place_id == place_id, _is_upcoming(now), ~_passed_over(literal(proposal_id))
+        _BATCH.place_id == place_id, _is_upcoming(now), ~_was_passed_over(literal(proposal_id))
     )
     row = db.session.execute(query.limit(1)).first()
     return (row[0], row[1]) if row else None
@@ -78,14 +80,14 @@ def predict_next_batch(place_id: int, now: datetime) -> tuple[int, int]:
     return latest.year, latest.batch + 1
 
 
-def _admits() -> ColumnElement[bool]:
+def _is_admitting() -> ColumnElement[bool]:
     """Return the SQL condition that a `Cycle` has its rules in force and has not published its proposals (D1)."""
-    return _rules_in_force() & ~exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
+    return _has_rules_in_force() & ~exists().where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
 
 
 def may_admit(cycle_id: int) -> bool:
     """Return whether a batch can still take proposals from the pool."""
-    return db.session.scalar(select(Cycle.id).where(Cycle.id == cycle_id, _admits())) is not None
+    return db.session.scalar(select(Cycle.id).where(Cycle.id == cycle_id, _is_admitting())) is not None
 
 
 def list_admissions(now: datetime) -> list[tuple[int, int, datetime]]:
@@ -99,7 +101,7 @@ def list_admissions(now: datetime) -> list[tuple[int, int, datetime]]:
         .join(Proposal, Proposal.id == SubjectRow.id)
         .with_only_columns(Proposal.id, Cycle.id, Phase.starts_at)
         .where(Proposal.state == "pooled", Proposal.state_since < Phase.ends_at, Phase.starts_at <= now)
-        .where(_admits(), ~_passed_over(Proposal.id))
+        .where(_is_admitting(), ~_was_passed_over(Proposal.id))
         .order_by(Proposal.pool_number)
     )
     return [(row[0], row[1], row[2]) for row in db.session.execute(query)]

@@ -28,7 +28,7 @@ def pool(place: str) -> Any:
     return render_template(
         "proposals/pool.html",
         place=community,
-        cycle=cycles.binding(community.id),
+        cycle=cycles.find_in_force(community.id),
         page=paging.page(rows, lambda proposal: proposal.pool_number),
         cards=load_pool_cards([proposal.id for proposal in rows[: paging.SIZE]]),
         states=STATES,
@@ -41,7 +41,7 @@ def pool(place: str) -> Any:
 @allow("proposal.read")
 def propose(place: str) -> Any:
     """Redirect to the proposal form or, before the community's first cycle, to the page that explains why not."""
-    cycle = cycles.asking(places.community(place).id, now())
+    cycle = cycles.find_for_new_proposal(places.community(place).id, now())
     if cycle is None or cycle.pack_hash is None:
         return redirect(url_for("proposals.pool", place=place), 303)
     return redirect(url_for("proposals.new", **cycle.url_args), 303)

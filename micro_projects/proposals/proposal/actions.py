@@ -6,7 +6,7 @@ import secrets
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import hand_over_followers
 from micro_projects.community.people.models import RollEntry
@@ -60,13 +60,15 @@ def draft(
     """
     permit(by, "proposal.draft", cycle.place_id, cycle.path)
     require_opened(cycle)
-    author = _author(by, cycle, entry)
+    author = _resolve_author_id(by, cycle, entry)
     require(queries.drafts_of(author, cycle.id) < rules.DRAFTS, rules.TOO_MANY_DRAFTS, most=rules.DRAFTS)
     proposal = new_row(by, cycle, author, words, now)
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
     db.session.add(ProposalDraft(proposal_id=proposal.id, **words.clean().columns(), saved_at=now))
     db.session.flush()
-    journal.write_audit_entry(by, "proposal.draft", proposal.ref, now, on_behalf_of=_other(by, author))
+    journal.write_audit_entry(
+        by, "proposal.draft", proposal.ref, now, on_behalf_of=_get_on_behalf_id(by, author)
+    )
     return proposal
 
 
@@ -116,7 +118,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     batch = pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle
     if batch is not None:
         _require_window(batch, now)
-    cycle = batch or cycles.binding(cycle.place_id) or cycle
+    cycle = batch or cycles.find_in_force(cycle.place_id) or cycle
     require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     row = queries.draft(proposal.id)
     text = queries.text_of(row)
@@ -129,9 +131,9 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     draft_code = proposal.code
     move_to_cycle(proposal, cycle)
     if batch is not None:
-        _number(proposal, cycle, now)
+        _assign_cycle_number(proposal, cycle, now)
     else:
-        _number_in_pool(proposal, cycle)
+        _assign_pool_number(proposal, cycle)
     add_version(proposal, text, proposal.author_id, now)
     db.session.delete(row)
     publish_photos(proposal)
@@ -145,7 +147,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         draft=draft_code,
     )
     if batch is not None:
-        _tell_submitted(proposal, cycle, now)
+        _notify_submitted(proposal, cycle, now)
     else:
         notifications.send([proposal.author_id], notifications.POOLED, proposal, now, code=proposal.code)
 
@@ -165,7 +167,7 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     db.session.add(Second(proposal_id=proposal.id, entry_id=entry.id, at=now))
     proposal.seconds += 1
     db.session.flush()
-    on_behalf_of = _other(by, entry.person_id)
+    on_behalf_of = _get_on_behalf_id(by, entry.person_id)
     journal.write_audit_entry(
         by, "proposal.support", proposal.ref, now, on_behalf_of=on_behalf_of, seconds=proposal.seconds
     )
@@ -229,7 +231,7 @@ _NOT_CARRIED = (
 
 
 def carry(
-    by: Actor, old: Proposal, cycle: Cycle, now: datetime, *, photos: Sequence[tuple[Prepared, str]] = ()
+    by: Actor, old: Proposal, cycle: Cycle, now: datetime, *, photos: Sequence[tuple[StoredUpload, str]] = ()
 ) -> Proposal:
     """Copy a deferred proposal into the next cycle with its text, seconds, position and `photos`; return the copy."""
     permit(by, "proposal.carry", old.place_id, old.path)
@@ -246,7 +248,7 @@ def carry(
     proposal = new_row(by, cycle, old.author_id, text, now)
     proposal.carried_from_id, proposal.similar_shown_at = old.id, now
     copy_columns(old, proposal, exclude=_NOT_CARRIED)
-    _number(proposal, cycle, now)
+    _assign_cycle_number(proposal, cycle, now)
     add_version(proposal, text, old.author_id, now)
     transition_proposal(
         proposal, "submit", by=by, at=now, on_behalf_of=on_behalf_of, code=proposal.code, carried=old.code
@@ -261,11 +263,11 @@ def carry(
     db.session.flush()
     if proposal.seconds >= cycle.pack.seconders:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
-    _tell_submitted(proposal, cycle, now)
+    _notify_submitted(proposal, cycle, now)
     return proposal
 
 
-def sound(proposal: Proposal, words: Text) -> Text:
+def validate_text(proposal: Proposal, words: Text) -> Text:
     """Validate and return the normalised text for a proposal's new version.
 
     Raises `Refused` if it is incomplete, over the cost cap or lacks a required survey.
@@ -313,7 +315,7 @@ def add_version(proposal: Proposal, words: Text, made_by: int, now: datetime) ->
     return row
 
 
-def _author(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
+def _resolve_author_id(by: Actor, cycle: Cycle, entry: RollEntry | None) -> int:
     """Return the author's person id: the actor or the resident of `entry`.
 
     Raises `Refused` unless they are on the roll.
@@ -351,7 +353,7 @@ def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) ->
     return proposal
 
 
-def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+def _assign_cycle_number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     """Give the proposal the cycle's next number. Raises `Refused` if the author has reached their limit."""
     number = queries.next_number(cycle.id)
     limit = cycle.pack.proposals_per_resident
@@ -360,7 +362,7 @@ def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     give_number(proposal, cycle, number, now)
 
 
-def _number_in_pool(proposal: Proposal, cycle: Cycle) -> None:
+def _assign_pool_number(proposal: Proposal, cycle: Cycle) -> None:
     """Give the proposal the pool's next number. Raises `Refused` if the author has too many waiting."""
     limit = cycle.pack.proposals_per_resident
     require(
@@ -412,7 +414,7 @@ def _require_window(cycle: Cycle, now: datetime) -> None:
     require_gate(cycle.ref, "C1", now)
 
 
-def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
+def _notify_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     """Notify the author that the proposal was submitted and how many seconds it needs by when."""
     notifications.send(
         [proposal.author_id],
@@ -425,6 +427,6 @@ def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     )
 
 
-def _other(by: Actor, person_id: int) -> int | None:
+def _get_on_behalf_id(by: Actor, person_id: int) -> int | None:
     """Return `person_id` as the audit trail's on-behalf-of id, or None if that is the actor."""
     return None if by.person_id == person_id else person_id

@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy import ScalarSelect, Text, cast, exists, func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.db.expressions import inline_literal
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
 from micro_projects.disclosure.objections import holds
@@ -17,9 +17,9 @@ from micro_projects.proposals.proposal.rules import DEFERRALS
 
 def newest(column: Any) -> ScalarSelect[Any]:
     """Build a subquery for `column` of the audit entry of a `Proposal`'s latest deferral."""
-    query = select(column).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
+    query = select(column).order_by(AuditEntry.id.desc()).limit(1).correlate(Proposal)
     acts = [inline_literal(act) for act in DEFERRALS]
-    return query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act.in_(acts)).scalar_subquery()
+    return query.where(AuditEntry.subject_id == Proposal.id, AuditEntry.act.in_(acts)).scalar_subquery()
 
 
 def objected() -> ScalarSelect[Any]:
@@ -27,7 +27,7 @@ def objected() -> ScalarSelect[Any]:
     deferred, as space-separated ``id:code`` pairs, or NULL.
     """
     pair = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
-    holds_query = holds.select_at(Proposal.id, inline_literal("D2"), newest(JournalEntry.at))
+    holds_query = holds.select_at(Proposal.id, inline_literal("D2"), newest(AuditEntry.at))
     return (
         holds_query.with_only_columns(func.aggregate_strings(pair, " ")).correlate(Proposal).scalar_subquery()
     )
@@ -39,16 +39,16 @@ def codes(objections: str) -> list[str]:
     return [code for _id, _colon, code in sorted(pairs, key=lambda pair: int(pair[0]))]
 
 
-def let_go() -> ScalarSelect[Any]:
+def select_notice_released() -> ScalarSelect[Any]:
     """Build a subquery for whether the deliberation notice (D2) had ended for a `Proposal` by the time it was
     deferred. A notice older than the last council vote does not count.
     """
     voted_since = exists().where(
-        JournalEntry.subject_id == Proposal.id,
-        JournalEntry.act == inline_literal("proposal.advance"),
-        JournalEntry.at > Notice.posted_at,
+        AuditEntry.subject_id == Proposal.id,
+        AuditEntry.act == inline_literal("proposal.advance"),
+        AuditEntry.at > Notice.posted_at,
     )
-    in_time = NoticeSubject.released_at <= newest(JournalEntry.at)
+    in_time = NoticeSubject.released_at <= newest(AuditEntry.at)
     query = select(in_time & ~voted_since.correlate(Proposal, Notice)).select_from(NoticeSubject)
     query = query.join(Notice, Notice.id == NoticeSubject.notice_id)
     query = query.where(NoticeSubject.subject_id == Proposal.id, Notice.kind == inline_literal("D2"))

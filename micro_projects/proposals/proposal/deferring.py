@@ -16,7 +16,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals import due_queries
 from micro_projects.proposals.proposal import deferral_queries, notifications, queries
-from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.proposals.proposal.moving import transition_each
 from micro_projects.proposals.proposal.page_queries import ProposalPage
 from micro_projects.web.i18n.messages import Sentence, build_message
 
@@ -40,7 +40,7 @@ NOT_FOR_CONDITIONS = (EXCLUDED, NO_LIST[EXCLUDED], COUNTED)
 """Reasons that meeting the conditions does not take away."""
 
 
-def why(read: ProposalPage) -> Sentence | None:
+def explain_deferral(read: ProposalPage) -> Sentence | None:
     """Return the reason for a proposal's latest deferral, or None if it is not deferred. Runs no query."""
     if read.proposal.state != "deferred":
         return None
@@ -57,11 +57,11 @@ def why(read: ProposalPage) -> Sentence | None:
     previous_state = facts.get("from")
     if previous_state == "selected":
         return build_message(RESULT_UPHELD)
-    reason = _left_off(read) if previous_state == "advanced" else build_message(BY_COUNCIL)
+    reason = _explain_left_off_ballot(read) if previous_state == "advanced" else build_message(BY_COUNCIL)
     return replace(reason, msgid=replacements.get(reason.msgid, reason.msgid))
 
 
-def _left_off(details: ProposalPage) -> Sentence:
+def _explain_left_off_ballot(details: ProposalPage) -> Sentence:
     """Return the reason an advanced proposal was left off the ballot when it was frozen."""
     if details.objected:
         return build_message(OBJECTED, codes={"names": deferral_queries.codes(details.objected)})
@@ -77,14 +77,18 @@ def defer_left(cycle_id: int, now: datetime) -> None:
         if due_queries.is_counted(cycle_id, simplified) and due_queries.has_result(cycle_id, simplified)
     }
     remaining = [candidate for candidate in remaining if candidate.simplified in decided]
-    if remaining and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
+    if (
+        remaining
+        and not notices.has_running_or_contested_notice(cycle_id, "D3", now)
+        and not _will_notice_be_extended(cycle_id, now)
+    ):
         with batch_notifications():
-            take_each(remaining, "defer", by=CLOCK_ACTOR, at=now, counted=True)
+            transition_each(remaining, "defer", by=CLOCK_ACTOR, at=now, counted=True)
             for proposal in remaining:
                 notifications.send([proposal.author_id], notifications.MISSED_VOTE, proposal, now)
 
 
-def _runs_longer(cycle_id: int, now: datetime) -> bool:
+def _will_notice_be_extended(cycle_id: int, now: datetime) -> bool:
     """Return whether one of the cycle's ended result notices (D3) is about to be extended by the scheduler."""
     results = (notice for notice in notices.of_cycle(cycle_id) if notice.kind == "D3")
     return any(gains_days(notice, now) or runs_again(notice, now) for notice in results)

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import Select, select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.cycles.models import Cycle
 from micro_projects.db import bulk
@@ -36,7 +36,7 @@ from micro_projects.proposals.proposal.models import (
     Rerun,
     Screening,
 )
-from micro_projects.proposals.proposal.moving import take_each, transition_proposal
+from micro_projects.proposals.proposal.moving import transition_each, transition_proposal
 from micro_projects.proposals.proposal.withheld import OWN_WORDS, withheld_words
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import Sentence, build_message
@@ -75,7 +75,9 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     screenings = page_queries.screenings([proposal.id for proposal in received])
     withheld = withheld_words(cycle.place_id)
     facts = {
-        proposal: _facts(proposal, versions[proposal.id], screenings.get(proposal.id), withheld)
+        proposal: _build_proposal_facts(
+            proposal, versions[proposal.id], screenings.get(proposal.id), withheld
+        )
         for proposal in received
     }
     # The first notice is also the time to appeal, so a rejected large proposal keeps the standard period.
@@ -107,7 +109,7 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     return notice
 
 
-def _facts(
+def _build_proposal_facts(
     proposal: Proposal,
     version: ProposalVersion,
     screening: Screening | None,
@@ -140,10 +142,10 @@ def supplement(
     by: Actor, kind: str, proposal: Proposal, now: datetime, *, why: str, correction: str | None = None
 ) -> Notice:
     """Post and return a supplementary notice of `kind` for one proposal, with a full notice period."""
-    return _supplements(by, kind, [proposal], now, why, correction)[0]
+    return _post_supplements(by, kind, [proposal], now, why, correction)[0]
 
 
-def _supplements(
+def _post_supplements(
     by: Actor,
     kind: str,
     proposals: Sequence[Proposal],
@@ -160,10 +162,10 @@ def _supplements(
     for previous_notice, group in by_notice.items():
         cycle, ids = queries.cycle_of(group[0]), [proposal.id for proposal in group]
         versions, screenings = queries.versions(ids), page_queries.screenings(ids)
-        extra = proposal_hooks.get_deliberation_facts(ids) if _answered(kind) else {}
+        extra = proposal_hooks.get_deliberation_facts(ids) if _includes_deliberation_facts(kind) else {}
         withheld = withheld_words(cycle.place_id)
         proposal_facts = [
-            _facts(member, versions[member.id], screenings.get(member.id), withheld)
+            _build_proposal_facts(member, versions[member.id], screenings.get(member.id), withheld)
             | extra.get(member.id, {})
             for member in group
         ]
@@ -172,7 +174,7 @@ def _supplements(
             kind,
             cycle.subject,
             [proposal.ref for proposal in group],
-            _why(reason_code, group),
+            _build_supplement_headline(reason_code, group),
             now,
             facts={
                 "supplement": reason_code,
@@ -187,14 +189,14 @@ def _supplements(
     return posted
 
 
-def _answered(kind: str) -> bool:
+def _includes_deliberation_facts(kind: str) -> bool:
     """Return whether a public notice of `kind` includes facts about the proposals' deliberation, which only the
     deliberation notice (D2) does.
     """
     return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
 
 
-def _why(reason_code: str, proposals: Sequence[Proposal]) -> Sentence:
+def _build_supplement_headline(reason_code: str, proposals: Sequence[Proposal]) -> Sentence:
     """Build the headline of a supplementary notice from its reason code and proposals."""
     if proposals[1:]:
         return build_message(SUPPLEMENT_OF_SEVERAL[reason_code], count=len(proposals))
@@ -208,12 +210,15 @@ def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> No
     if notice.kind not in ("D1", "D2", "D3"):
         return
     if ids := [subject.id for subject in subjects if subject.kind == "proposal"]:
-        rows = [(notice.id, notice.kind, *version) for version in db.session.execute(*_in_force(ids))]
+        rows = [
+            (notice.id, notice.kind, *version)
+            for version in db.session.execute(*_select_current_versions(ids))
+        ]
         bulk.insert_rows(DisclosedText, "notice_id kind proposal_id version text_hash", rows)
 
 
 @built_once
-def _in_force(ids: Sequence[int]) -> Select[int, int, bytes]:
+def _select_current_versions(ids: Sequence[int]) -> Select[int, int, bytes]:
     """Build a query for the current version number and text hash of these proposals."""
     query = select(Proposal.id, ProposalVersion.number, ProposalVersion.text_hash)
     query = query.join(Proposal, Proposal.id == ProposalVersion.proposal_id)
@@ -270,52 +275,62 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
         for proposal in proposals:
             urgent_actions.stop(proposal, notice.code, by, now)
     elif outcome == "fact":  # the decision's text is the correction
-        _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
+        _post_supplements(
+            by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0])
+        )
     elif notice.kind == "D1" and outcome == "procedure":
-        _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
+        _post_supplements(
+            by, "D1", _filter_by_state(proposals, "screened_in", "deliberating"), now, "procedure"
+        )
     elif notice.kind in ("D1", "D2"):
-        _owe(proposals if outcome == "substance" else [], notice, by, now)
-        revoted_ids = _voted_anew(ids, notice) if outcome == "procedure" else ()
+        _demand_new_versions(proposals if outcome == "substance" else [], notice, by, now)
+        revoted_ids = _find_revoted_ids(ids, notice) if outcome == "procedure" else ()
         decided = [
-            proposal for proposal in _in(proposals, "advanced", "deferred") if proposal.id not in revoted_ids
+            proposal
+            for proposal in _filter_by_state(proposals, "advanced", "deferred")
+            if proposal.id not in revoted_ids
         ]
-        _return(decided, notice, outcome, by, now)
+        _return_to_deliberation(decided, notice, outcome, by, now)
     elif outcome == "substance":
-        take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
-        _tell_authors(selected, notifications.DEFERRED, now)
+        transition_each(
+            selected := _filter_by_state(proposals, "selected"), "defer", by=by, at=now, notice=notice.code
+        )
+        _notify_authors(selected, notifications.DEFERRED, now)
     else:
         for proposal in proposals:
             proposal_hooks.result_objection_upheld.emit(proposal.id, notice, by, now)
 
 
-def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
+def _filter_by_state(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
     """Return the proposals that are in one of `states`."""
     return [proposal for proposal in proposals if proposal.state in states]
 
 
-def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
+def _find_revoted_ids(ids: Sequence[int], notice: Notice) -> set[int | None]:
     """Return the ids of proposals that were returned or voted on again by the council after this notice was posted."""
-    query = select(JournalEntry.subject_id).where(
-        JournalEntry.subject_id.in_(ids),
-        JournalEntry.act.in_(("proposal.return", "proposal.advance", "proposal.defer_again")),
-        JournalEntry.at > notice.posted_at,
+    query = select(AuditEntry.subject_id).where(
+        AuditEntry.subject_id.in_(ids),
+        AuditEntry.act.in_(("proposal.return", "proposal.advance", "proposal.defer_again")),
+        AuditEntry.at > notice.posted_at,
     )
     return set(db.session.scalars(query))
 
 
-def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
+def _return_to_deliberation(
+    proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime
+) -> None:
     """Return proposals to deliberation after an upheld objection, except those that stay deferred."""
     ids = [proposal.id for proposal in proposals]
     shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
-    if staying := _staying(proposals):
+    if staying := _filter_still_deferred(proposals):
         proposal_hooks.decisions_voided.emit(staying, by, now)
         proposals = [proposal for proposal in proposals if proposal not in staying]
-    take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
+    transition_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
 
-def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
+def _filter_still_deferred(proposals: Sequence[Proposal]) -> list[Proposal]:
     """Return the deferred proposals that stay deferred: all once the vote is counted, otherwise those carried over."""
-    deferred = _in(proposals, "deferred")
+    deferred = _filter_by_state(proposals, "deferred")
     counted = {
         simplified: due_queries.is_counted(queries.cycle_of(deferred[0]).id, simplified)
         for simplified in {proposal.simplified for proposal in deferred}
@@ -325,31 +340,31 @@ def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
     ]
 
 
-def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
+def _demand_new_versions(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
     """Record that these proposals need a new text version, and notify their authors.
 
     One already on the ballot cannot comply and is disqualified.
     """
-    at, owing = bulk.encode_instant(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
+    at, owing = bulk.encode_instant(now), _filter_by_state(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
     rows = [(proposal.id, notice.id, notice.kind, proposal.version, at) for proposal in owing]
     bulk.insert_rows(Rerun, "proposal_id notice_id kind version at", rows)
-    to_amend = _in(owing, *rules.MAY_OWE)
-    for proposal in _in(to_amend, "deferred"):
+    to_amend = _filter_by_state(owing, *rules.MAY_OWE)
+    for proposal in _filter_by_state(to_amend, "deferred"):
         if carried := queries.carried_to(proposal.id):
             notifications.send(
                 [proposal.author_id], notifications.UPHELD_CARRIED, proposal, now, code=carried.code
             )
             to_amend.remove(proposal)
-    staying = _staying(to_amend)
-    _tell_authors(staying, notifications.AMEND_DEFERRED, now)
+    staying = _filter_still_deferred(to_amend)
+    _notify_authors(staying, notifications.AMEND_DEFERRED, now)
     template = notifications.AMEND if notice.kind == "D1" else notifications.AMEND_FOR_VOTE
-    _tell_authors([proposal for proposal in to_amend if proposal not in staying], template, now)
+    _notify_authors([proposal for proposal in to_amend if proposal not in staying], template, now)
     notifications.pass_on(to_amend, notifications.TELL_TO_AMEND, now)
-    if on_ballot := _in(owing, "on_ballot"):
+    if on_ballot := _filter_by_state(owing, "on_ballot"):
         proposal_hooks.proposals_disqualified.emit(on_ballot, by, now)
 
 
-def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
+def _notify_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
     """Send each proposal's author the notification `msgid`, in one batch."""
     with inbox.batch_notifications():
         for proposal in proposals:

@@ -26,7 +26,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.spoken_money import parse_estimate
 from micro_projects.proposals.proposal import rules
 from micro_projects.proposals.proposal.grounds import LEGAL_GROUNDS, NEGATIVE_LIST
-from micro_projects.proposals.proposal.text_fields import NEEDED, OPEN_TO_STAFF, SAID, Text
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, NEEDED, OPEN_TO_STAFF, Text
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import (
     Form,
@@ -63,20 +63,20 @@ class EstimateField(MoneyField):
                 raise ValueError(format_refusal(refused)) from refused
 
 
-class _Written(Form):
+class _TextFieldsForm(Form):
     """Base form that receives a field for each text field of `Text`."""
 
 
-for _name, _said in SAID.items():
-    _kind = TextAreaField if _said.prose else StringField
+for _name, _spec in FIELD_SPECS.items():
+    _kind = TextAreaField if _spec.prose else StringField
     _first = required(_l("请写一个标题。")) if _name == "title" else Optional()
     _field = _kind(
-        _l(_said.label), [_first, at_most(_said.most)], description=_l(_said.hint) if _said.hint else ""
+        _l(_spec.label), [_first, at_most(_spec.most)], description=_l(_spec.hint) if _spec.hint else ""
     )
-    setattr(_Written, _name, _field)
+    setattr(_TextFieldsForm, _name, _field)
 
 
-class WordsForm(_Written):
+class ProposalTextForm(_TextFieldsForm):
     """Form for a proposal's text, kind and estimate."""
 
     kind = RadioField(
@@ -91,7 +91,7 @@ class WordsForm(_Written):
         description=_l("估个大概就可以；街道会给出专业价格。"),
     )
 
-    TEXTS = tuple(SAID)
+    TEXTS = tuple(FIELD_SPECS)
     """The names of the text fields, in order."""
     NEEDED: tuple[str, ...] = NEEDED
 
@@ -112,7 +112,7 @@ class WordsForm(_Written):
         return Text(**values, estimate=self.estimate.data or ZERO)
 
 
-class DraftForm(WordsForm):
+class DraftForm(ProposalTextForm):
     """Form for a draft proposal; a worker can name the resident it is for."""
 
     resident = StringField(
@@ -134,7 +134,7 @@ class DraftForm(WordsForm):
     send = SubmitField(_l("提交提案"))
     go_on = SubmitField(_l("先预览"))
 
-    NEEDED = tuple(name for name in WordsForm.NEEDED if name not in OPEN_TO_STAFF)
+    NEEDED = tuple(name for name in ProposalTextForm.NEEDED if name not in OPEN_TO_STAFF)
 
     def sound(self) -> bool:
         """Validate the form; when continuing to submission, also require every field. Return whether it is valid."""
@@ -258,7 +258,7 @@ class PlainForm(Form):
 
 def fill_from(form: Any, words: Text) -> None:
     """Prefill a form with a stored proposal text."""
-    for name in (*WordsForm.TEXTS, "kind", "estimate"):
+    for name in (*ProposalTextForm.TEXTS, "kind", "estimate"):
         form[name].data = getattr(words, name)
     if not words.estimate:
         form.estimate.data = None

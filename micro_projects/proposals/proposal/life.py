@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.kernel.refusal import N_
 from micro_projects.proposals.proposal.machine import STATES
 
@@ -182,7 +182,7 @@ OF_ANY_CYCLE = STATES | {"on_ballot": N_("已交付表决")}
 """State labels for lists that span cycles, neutral about who decides."""
 
 
-def get_list_labels(pack: Pack) -> dict[str, str]:
+def get_list_labels(pack: Ruleset) -> dict[str, str]:
     """Return the state labels for a cycle's lists: neutral ones if its two procedures are decided differently."""
     mixed = pack.procedure == "simplified" and pack.simplified_resolve_by != pack.resolve_by
     return OF_ANY_CYCLE if mixed else state_names(pack.resolve_by)

@@ -8,15 +8,15 @@ from datetime import datetime
 
 from sqlalchemy import ScalarSelect, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 
 
-def made_up(ids: Collection[int]) -> dict[int, datetime]:
+def load_extended_deadlines(ids: Collection[int]) -> dict[int, datetime]:
     """Return the latest extended deadline, by id, of those proposals that were given extra days after an outage."""
-    query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
-    query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.act == "proposal.extend")
+    query = select(AuditEntry.subject_id, AuditEntry.facts).order_by(AuditEntry.id)
+    query = query.where(AuditEntry.subject_id.in_(ids), AuditEntry.act == "proposal.extend")
     rows = db.session.execute(query).all() if ids else []
     return {row[0] or 0: until_in(row[1]) for row in rows}
 
@@ -28,7 +28,7 @@ def end_of(proposal_id: int, until: datetime) -> datetime:
 
 def ends_of(first_given: Mapping[int, datetime]) -> dict[int, datetime]:
     """Return the given deadlines by proposal id, each extended if an outage added days."""
-    extensions = made_up(list(first_given))
+    extensions = load_extended_deadlines(list(first_given))
     return {
         proposal_id: max(until, extensions.get(proposal_id, until))
         for proposal_id, until in first_given.items()
@@ -37,8 +37,8 @@ def ends_of(first_given: Mapping[int, datetime]) -> dict[int, datetime]:
 
 def newest() -> ScalarSelect[str]:
     """Build a subquery for the facts of a `Proposal`'s latest deadline extension."""
-    query = select(JournalEntry.facts).order_by(JournalEntry.id.desc()).limit(1).correlate(Proposal)
-    query = query.where(JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.extend")
+    query = select(AuditEntry.facts).order_by(AuditEntry.id.desc()).limit(1).correlate(Proposal)
+    query = query.where(AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.extend")
     return query.scalar_subquery()
 
 

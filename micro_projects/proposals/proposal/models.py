@@ -7,9 +7,9 @@ from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.community.journal.models import HasState, IsSubject, SubjectRow
-from micro_projects.db.indexes import index_of_given, index_where
+from micro_projects.db.indexes import index_not_null, index_where
 from micro_projects.db.triggers import add_check_trigger, append_only, enforce_transitions, never_deleted
-from micro_projects.disclosure.log.models import not_let_go
+from micro_projects.disclosure.log.models import build_not_released_sql
 from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
@@ -25,11 +25,11 @@ class Proposal(IsSubject, HasState, Base):
 
     __tablename__ = "proposal"
     __table_args__ = (
-        index_of_given("ix_proposal_carried_from_id", "carried_from_id"),
+        index_not_null("ix_proposal_carried_from_id", "carried_from_id"),
         Index("ix_proposal_state_id", "state", "id"),
-        index_of_given("ix_proposal_merged_into_id", "merged_into_id"),
-        index_of_given("ix_proposal_entered_by", "entered_by"),
-        index_of_given("ix_proposal_pool_number", "pool_number"),
+        index_not_null("ix_proposal_merged_into_id", "merged_into_id"),
+        index_not_null("ix_proposal_entered_by", "entered_by"),
+        index_not_null("ix_proposal_pool_number", "pool_number"),
     )
     KIND = "proposal"
 
@@ -102,7 +102,7 @@ class ProposalVersion(HasText, Base):
     made_by: Mapped[int] = mapped_column(ForeignKey("person.id"))
     made_at: Mapped[datetime]
     any_withheld: Mapped[bool] = column_property(
-        telling.any_withheld(telling.through(SubjectRow.place_id, proposal_id), NOTICES)
+        telling.any_withheld(telling.select_by_id(SubjectRow.place_id, proposal_id), NOTICES)
     )
 
 
@@ -265,7 +265,8 @@ for source, target, kind, since in (
         "proposal",
         when="UPDATE",
         columns="state",
-        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND " + not_let_go(kind, since=since),
+        sqlite_if=f"OLD.state = '{source}' AND NEW.state = '{target}' AND "
+        + build_not_released_sql(kind, since=since),
     )
 
 _SHOWN = (

@@ -8,8 +8,8 @@ from typing import Any
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.community.letters.queries import followers_of
-from micro_projects.disclosure.log.disclosing import disclose_about, many
+from micro_projects.community.letters.queries import preload_followers
+from micro_projects.disclosure.log.disclosing import batch_log_writes, disclose_about
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals import hookspecs as proposal_hooks
@@ -88,7 +88,7 @@ PLACE_TAKEN = N_("提案%(code)s《%(title)s》不再表决：和它互斥的提
 
 def transition_proposal(proposal: Proposal, act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Apply transition `act` to a proposal, log it and emit the transition events. The caller checks permission."""
-    take_all([proposal], act, by=by, at=at, **facts)
+    transition_all([proposal], act, by=by, at=at, **facts)
 
 
 def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
@@ -98,24 +98,28 @@ def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
     return {"by_office": True} if proposal_hooks.check_decided_by_office(proposal.id, now) else {}
 
 
-def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+def transition_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Apply transition `act` to proposals that share one state, then log each and emit the transition events."""
     previous_state = proposals[0].state if proposals else ""
-    journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
+    journal.transition_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
         if "counted" in facts:
-            _disclose(proposal, AFTER_COUNT, previous_state, at)
+            _disclose_transition(proposal, AFTER_COUNT, previous_state, at)
         elif (previous_state, act) == ("selected", "defer"):
-            _disclose(proposal, AFTER_UPHELD, previous_state, at)
+            _disclose_transition(proposal, AFTER_UPHELD, previous_state, at)
         elif act in STEPPED and (previous_state, act) not in QUIET:
-            _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], previous_state, at)
+            _disclose_transition(
+                proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], previous_state, at
+            )
         elif act in MINUTED_ELSEWHERE and proposal_hooks.check_minuted_in_other_cycle(proposal):
-            _disclose(proposal, MINUTED_ELSEWHERE[act], previous_state, at)
+            _disclose_transition(proposal, MINUTED_ELSEWHERE[act], previous_state, at)
         proposal_hooks.proposal_transitioned.emit(proposal, act, at)
     proposal_hooks.proposals_transitioned.emit(proposals, act, by, at)
 
 
-def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
+def transition_each(
+    proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any
+) -> None:
     """Apply state transition `act` to proposals that may be in different states, batching their log entries and
     notifications.
     """
@@ -124,21 +128,29 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
     by_state: dict[str, list[Proposal]] = {}
     for proposal in proposals:
         by_state.setdefault(proposal.state, []).append(proposal)
-    with many(), batch_notifications(), followers_of([proposal.id for proposal in proposals]):
+    with (
+        batch_log_writes(),
+        batch_notifications(),
+        preload_followers([proposal.id for proposal in proposals]),
+    ):
         for group in by_state.values():
-            take_all(group, act, by=by, at=at, **facts)
+            transition_all(group, act, by=by, at=at, **facts)
 
 
 def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
     """Log publicly that proposals get no new vote after a void round, because their text cannot be approved or they
     are `excluded`.
     """
-    with many(), batch_notifications(), followers_of([proposal.id for proposal in proposals]):
+    with (
+        batch_log_writes(),
+        batch_notifications(),
+        preload_followers([proposal.id for proposal in proposals]),
+    ):
         for proposal in proposals:
-            _disclose(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
+            _disclose_transition(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
 
 
-def _disclose(proposal: Proposal, template: str, previous_state: str, at: datetime) -> None:
+def _disclose_transition(proposal: Proposal, template: str, previous_state: str, at: datetime) -> None:
     """Write a ``proposal.moved`` public log entry for a change from state `previous_state`."""
     disclose_about(
         proposal,

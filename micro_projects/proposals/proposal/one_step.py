@@ -20,12 +20,12 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.photos import rules as photo_rules
 from micro_projects.proposals.photos.actions import add_photo
 from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import OFF_MAP, Where
+from micro_projects.proposals.points.rules import OFF_MAP, Location
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.forms import DraftForm
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.similar import queries as similar_queries
-from micro_projects.web.converters import within_reach
+from micro_projects.web.converters import discard_if_too_large
 from micro_projects.web.errors import format_refusal
 from micro_projects.web.forms import ValidationError
 
@@ -35,8 +35,8 @@ class ProposalForm(DraftForm):
 
     photos = PhotosField(_l("照片"), limit=photo_rules.MOST)
     grid = SelectField(_l("在哪个网格"), choices=[], default="")
-    x = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
-    y = IntegerField(validators=[Optional()], filters=[within_reach], widget=HiddenInput())
+    x = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())
+    y = IntegerField(validators=[Optional()], filters=[discard_if_too_large], widget=HiddenInput())
     seen = SelectMultipleField(choices=[], validate_choice=False)
     """The URLs of the similar proposals that were shown while the author typed."""
 
@@ -50,11 +50,11 @@ class ProposalForm(DraftForm):
             *(SelectChoice(code, grid.said()) for code, grid in grids.items()),
         ]
 
-    def get_position(self) -> Where:
+    def get_position(self) -> Location:
         """Return the marked point or, failing that, the chosen grid."""
         if self.map and self.x.data is not None and self.y.data is not None:
-            return Where(self.map.drawing.to.position(self.x.data, self.y.data))
-        return Where(grid=self.grid.data or "")
+            return Location(self.map.drawing.to.position(self.x.data, self.y.data))
+        return Location(grid=self.grid.data or "")
 
     def validate_grid(self, _field: SelectField) -> None:
         """Reject and clear a point outside the community."""
@@ -68,7 +68,7 @@ def finish_draft(by: Actor, proposal: Proposal, form: ProposalForm, now: datetim
     """Attach the form's photos and position to a saved draft, submit it if asked, and return the next URL."""
     for upload in form.photos.uploads:
         add_photo(by, proposal, upload.photo, proposal.title, now)
-    if (position := form.get_position()) != Where():
+    if (position := form.get_position()) != Location():
         set_point(by, proposal, position, now)
     if not (form.send.data or form.go_on.data):
         return url_for("proposals.proposal", code=proposal.code)

@@ -15,7 +15,7 @@ from micro_projects.proposals.due_queries import approval_key
 from micro_projects.proposals.proposal.models import Proposal
 
 
-class Owed(NamedTuple):
+class OutstandingIssues(NamedTuple):
     """Outstanding issues with proposals that the home page shows until resolved."""
 
     approvals: list[tuple[Proposal, datetime]]
@@ -24,17 +24,17 @@ class Owed(NamedTuple):
     """Urgent projects that the council did not ratify."""
 
 
-def owed(path: str, now: datetime) -> Owed:
+def load_outstanding(path: str, now: datetime) -> OutstandingIssues:
     """Return the overdue approvals and unratified urgent projects in the area at `path` and below."""
-    rows = [(row[0], row[1]) for row in db.session.execute(*_owed(path, now))]
-    return Owed(
+    rows = [(row[0], row[1]) for row in db.session.execute(*_select_outstanding(path, now))]
+    return OutstandingIssues(
         [(proposal, at) for proposal, at in rows if proposal.state == "selected"],
         [proposal for proposal, _ in rows if proposal.state == "not_ratified"],
     )
 
 
 @built_once
-def _owed(path: str, now: datetime) -> Select[Proposal, datetime]:
+def _select_outstanding(path: str, now: datetime) -> Select[Proposal, datetime]:
     """Build the query for (proposal, overdue since) of overdue approvals and unratified urgent projects in the area
     at `path` and below.
     """

@@ -23,7 +23,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import CalendarVersion, Place
 from micro_projects.cycles.models import Cycle, Phase
@@ -37,7 +37,11 @@ from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.kernel.tuples import unpacks_until
-from micro_projects.proposals.due_queries import asking_limit, d3_let_go, round_over
+from micro_projects.proposals.due_queries import (
+    round_over,
+    select_referral_deadline,
+    select_result_release_time,
+)
 from micro_projects.proposals.listing.models import ProposalNumber
 from micro_projects.proposals.listing.queries import STOPPED
 from micro_projects.proposals.photos import queries as photos
@@ -67,12 +71,12 @@ def screenings(ids: Sequence[int]) -> dict[int, Screening]:
 
 def phase_start(cycle_id: int, name: str) -> datetime:
     """Return the planned start of the cycle's phase `name`."""
-    starts: datetime = db.session.scalars(*_phase_start(cycle_id, name)).one()
+    starts: datetime = db.session.scalars(*_select_phase_start(cycle_id, name)).one()
     return starts
 
 
 @built_once
-def _phase_start(cycle_id: int, name: str) -> Select[datetime]:
+def _select_phase_start(cycle_id: int, name: str) -> Select[datetime]:
     """Build the query for the start of a cycle's phase."""
     return select(Phase.starts_at).where(Phase.cycle_id == cycle_id, Phase.name == name)
 
@@ -85,13 +89,13 @@ def authors(proposal_id: int) -> set[int]:
 def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
     """Return the authors, including those of merged proposals, by proposal id."""
     authors_by_id: dict[int, set[int]] = {proposal_id: set() for proposal_id in ids}
-    for proposal_id, author in db.session.execute(*_authors(list(authors_by_id))):
+    for proposal_id, author in db.session.execute(*_select_authors(list(authors_by_id))):
         authors_by_id[proposal_id].add(author)
     return authors_by_id
 
 
 @built_once
-def _authors(ids: Sequence[int]) -> Select[int, int]:
+def _select_authors(ids: Sequence[int]) -> Select[int, int]:
     """Build a recursive query for (proposal id, author id), including merged proposals."""
     roots = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
     parts = roots.cte("parts", recursive=True)
@@ -107,7 +111,7 @@ def households(proposal_id: int) -> set[int]:
     return set(db.session.scalars(*select_housemates(proposal_id)))
 
 
-def apart_from(person_id: int | None) -> ColumnElement[bool]:
+def is_impartial(person_id: int | None) -> ColumnElement[bool]:
     """Build the SQL condition that the person has no conflict of interest in a `Proposal`."""
     return Proposal.id.not_in(select_written(person_id)) & Proposal.entered_by.is_distinct_from(person_id)
 
@@ -115,7 +119,7 @@ def apart_from(person_id: int | None) -> ColumnElement[bool]:
 def refused(place_id: int) -> Sequence[Proposal]:
     """Return a community's refused proposals, except those the council decided not to refer to the district."""
     was_declined = exists().where(
-        JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
+        AuditEntry.subject_id == Proposal.id, AuditEntry.act == "proposal.not_ask_district"
     )
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "refused", ~was_declined)
@@ -123,7 +127,7 @@ def refused(place_id: int) -> Sequence[Proposal]:
 
 
 @unpacks_until("state")
-class Line(NamedTuple):
+class ProposalListRow(NamedTuple):
     """One row of a cycle's proposal list."""
 
     number: int
@@ -139,11 +143,11 @@ class Line(NamedTuple):
 
 def newest_and_stopped(person_id: int, most: int = 10) -> Sequence[tuple[Proposal, bool]]:
     """Return a person's newest proposals, each with whether it is an urgent order stopped by an objection."""
-    return [(row[0], bool(row[1])) for row in db.session.execute(*_newest_of(person_id, most))]
+    return [(row[0], bool(row[1])) for row in db.session.execute(*_select_newest_by_author(person_id, most))]
 
 
 @built_once
-def _newest_of(person_id: int, most: int) -> Executable:
+def _select_newest_by_author(person_id: int, most: int) -> Executable:
     """Build the query for a person's newest proposals with their stopped flag."""
     query = select(Proposal, STOPPED).where(Proposal.author_id == person_id)
     return query.order_by(Proposal.id.desc()).limit(most)
@@ -156,11 +160,11 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
     )
     query = (
         select(SubjectRow.code)
-        .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
+        .join(AuditEntry, AuditEntry.subject_id == SubjectRow.id)
         .where(
-            JournalEntry.subject_id.in_(own_ids),
-            JournalEntry.act.in_(("proposal.submit", "proposal.pool")),
-            JournalEntry.facts.contains(f'"draft":"{draft_code}"', autoescape=True),
+            AuditEntry.subject_id.in_(own_ids),
+            AuditEntry.act.in_(("proposal.submit", "proposal.pool")),
+            AuditEntry.facts.contains(f'"draft":"{draft_code}"', autoescape=True),
         )
     )
     return db.session.scalar(query)
@@ -168,11 +172,11 @@ def submitted_from(draft_code: str, person_id: int) -> str | None:
 
 def listing(
     cycle_id: int, states: Sequence[str], kind: str, words: str, after: int, limit: int
-) -> list[Line]:
+) -> list[ProposalListRow]:
     """Return a page of a cycle's submitted proposals numbered above `after`, filtered by states, kind and title or
     code.
     """
-    query, params = _listing(cycle_id, after, limit)
+    query, params = _select_listing(cycle_id, after, limit)
     if states:
         query = query.where(Proposal.state.in_(states))
     if kind:
@@ -180,11 +184,11 @@ def listing(
     if words:
         in_title = Proposal.title.icontains(words, autoescape=True)
         query = query.where(or_(in_title, SubjectRow.code == words.upper()))
-    return [Line(*row) for row in db.session.execute(query, params)]
+    return [ProposalListRow(*row) for row in db.session.execute(query, params)]
 
 
 @built_once
-def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
+def _select_listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
     """Build the unfiltered query for one page of a cycle's proposal list."""
     columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
     return (
@@ -237,10 +241,10 @@ class ProposalPage(NamedTuple):
     deferral: str | None = None
     """The facts of its newest deferral."""
     office_asks_by: datetime | None = None
-    """If refused: `due_queries.asking_limit`."""
+    """If refused: `due_queries.select_referral_deadline`."""
     objected: str | None = None
     d2_let_go: bool | None = None
-    """If deferred: `deferral_queries.let_go`; `objected` holds `deferral_queries.objected`."""
+    """If deferred: `deferral_queries.select_notice_released`; `objected` holds `deferral_queries.objected`."""
     was_down: bool | None = None
     """If screened out: whether a D1 notice of its cycle has an outage not yet compensated."""
 
@@ -252,14 +256,16 @@ def load_proposal_page(code: str, entry_id: int = 0, judge_id: int = 0) -> Propo
     interest.
     """
     row = require_found(
-        db.session.execute(*_sheet(code, entry_id, judge_id, judged=bool(judge_id))).first(),
+        db.session.execute(*_select_proposal_page(code, entry_id, judge_id, judged=bool(judge_id))).first(),
         rules.NO_PROPOSAL,
     )
     return ProposalPage(*cast(tuple[Any, ...], row))
 
 
 @built_once
-def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*tuple[Any, ...]]:
+def _select_proposal_page(
+    code: str, entry_id: int, judge_id: int, *, judged: bool
+) -> Select[*tuple[Any, ...]]:
     """Build the single query for a proposal's page: the proposal with this code, its text, author, cycle and other
     related data, in the order of `ProposalPage`.
     """
@@ -295,16 +301,16 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             photos.first(Proposal.id).is_not(None),
             case((copied.kind == "matter", copied.code)),
             continued.limit(1).correlate(Proposal).scalar_subquery(),
-            case((Proposal.state == "selected", d3_let_go())),
+            case((Proposal.state == "selected", select_result_release_time())),
             select(func.max(CalendarVersion.id)).scalar_subquery(),
-            ~apart_from(judge_id) if judged else false(),
+            ~is_impartial(judge_id) if judged else false(),
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id, Proposal.simplified))),
             case((Proposal.state == "deferred", carry_until(subject.place_id, Cycle.year, Cycle.batch))),
-            case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
-            case((Proposal.state == "refused", asking_limit())),
+            case((Proposal.state == "deferred", deferral_queries.newest(AuditEntry.facts))),
+            case((Proposal.state == "refused", select_referral_deadline())),
             case((Proposal.state == inline_literal("deferred"), deferral_queries.objected())),
-            case((Proposal.state == inline_literal("deferred"), deferral_queries.let_go())),
+            case((Proposal.state == inline_literal("deferred"), deferral_queries.select_notice_released())),
             case((Proposal.state == inline_literal("screened_out"), had_outage)),
         )
         .join(subject, subject.id == Proposal.id)
@@ -327,7 +333,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
     )
 
 
-class Past(NamedTuple):
+class HistoryEvent(NamedTuple):
     """One event in a proposal's history: an audit action or a notice."""
 
     at: datetime
@@ -335,32 +341,32 @@ class Past(NamedTuple):
     notice: str | None
 
 
-_IN_ITS_PLACE = '"by_office":true'
+_BY_OFFICE_FACT = '"by_office":true'
 """Marks audit facts of a decision by the sub-district. User text cannot match it, since JSON escapes its quotes."""
 
 
-def past(proposal_id: int) -> list[Past]:
+def load_history(proposal_id: int) -> list[HistoryEvent]:
     """Return a proposal's steps and notices in chronological order."""
-    return [Past(row[0], row[1], row[2]) for row in db.session.execute(*_past(proposal_id))]
+    return [HistoryEvent(row[0], row[1], row[2]) for row in db.session.execute(*_select_history(proposal_id))]
 
 
 @built_once
-def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
+def _select_history(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     """Build the union query of a proposal's audit steps and notices, in chronological order."""
-    unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
-    by_office = JournalEntry.facts.contains(_IN_ITS_PLACE, autoescape=True)
+    unvoted = (AuditEntry.act == "proposal.not_fund") & ~AuditEntry.facts.contains('"round"')
+    by_office = AuditEntry.facts.contains(_BY_OFFICE_FACT, autoescape=True)
     acts = select(
-        JournalEntry.at.label("at"),
-        case((unvoted, NOT_VOTED_ON), (by_office, JournalEntry.act + OFFICE), else_=JournalEntry.act).label(
+        AuditEntry.at.label("at"),
+        case((unvoted, NOT_VOTED_ON), (by_office, AuditEntry.act + OFFICE), else_=AuditEntry.act).label(
             "act"
         ),
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
-        JournalEntry.id.label("turn"),
+        AuditEntry.id.label("turn"),
     ).where(
-        JournalEntry.subject_id == proposal_id,
-        JournalEntry.subject_kind == "proposal",
-        JournalEntry.act.in_(STEPS),
+        AuditEntry.subject_id == proposal_id,
+        AuditEntry.subject_kind == "proposal",
+        AuditEntry.act.in_(STEPS),
     )
     notice_rows = (
         select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id)
@@ -372,10 +378,10 @@ def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
 
 def decided_by_office(ids: Sequence[int]) -> set[int]:
     """Return the ids of those proposals whose latest decision the sub-district made in the council's place."""
-    query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
-    query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.subject_kind == "proposal")
-    latest_facts = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
-    return {proposal_id for proposal_id in ids if _IN_ITS_PLACE in latest_facts.get(proposal_id, "")}
+    query = select(AuditEntry.subject_id, AuditEntry.facts).order_by(AuditEntry.id)
+    query = query.where(AuditEntry.subject_id.in_(ids), AuditEntry.subject_kind == "proposal")
+    latest_facts = {row[0]: row[1] for row in db.session.execute(query.where(AuditEntry.act.in_(DECIDING)))}
+    return {proposal_id for proposal_id in ids if _BY_OFFICE_FACT in latest_facts.get(proposal_id, "")}
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import Proposal
 
 UNSCREENED = ("draft", "pooled", "submitted", "seconded")
 
 
-def is_simplified(proposal: Proposal, pack: Pack) -> bool:
+def is_simplified(proposal: Proposal, pack: Ruleset) -> bool:
     """Return whether a proposal follows the simplified procedure or, before screening, would by its estimate."""
     return pack.is_small(proposal.estimate) if proposal.state in UNSCREENED else proposal.simplified
 

@@ -39,7 +39,7 @@ def apply_limit(by: Actor, proposal: Proposal, cost: Money, now: datetime) -> No
 
 def announce_change(by: Actor, subject: IsSubject, author_id: int | None, cost: Money, now: datetime) -> None:
     """Audit and publish that a proposal or project has left the simplified procedure, and notify its author."""
-    limit = Money(cycles.pack_for(subject).simplified_limit)
+    limit = Money(cycles.ruleset_for(subject).simplified_limit)
     message = build_message(CHANGED, code=subject.code, cost=cost, limit=limit)
     journal.write_audit_entry(by, "procedure.change", subject.ref, now, cost=cost.fen)
     send_notification([author_id] if author_id else [], message, f"/{subject.ref.kind}s/{subject.code}", now)

@@ -8,7 +8,7 @@ from typing import Any
 
 from sqlalchemy import Executable, ScalarSelect, Select, exists, func, select
 
-from micro_projects.community.journal.models import DueWork, JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, DueWork, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import search
 from micro_projects.community.places import queries as places
@@ -45,11 +45,11 @@ def by_code(code: str) -> Proposal:
 
 def find(code: str) -> Proposal | None:
     """Return the proposal with this code, or None."""
-    return db.session.scalar(*_select_find(code))
+    return db.session.scalar(*_select_by_code(code))
 
 
 @built_once
-def _select_find(code: str) -> Select[Proposal]:
+def _select_by_code(code: str) -> Select[Proposal]:
     """Build the query for the proposal with this code."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     return query.where(SubjectRow.kind == "proposal", SubjectRow.code == code)
@@ -77,11 +77,11 @@ def _select_titles(codes: Sequence[str]) -> Select[str, str]:
 
 def by_ids(ids: Sequence[int]) -> Sequence[Proposal]:
     """Return the proposals with these ids, ordered by number."""
-    return db.session.scalars(*_by_ids(ids)).all()
+    return db.session.scalars(*_select_by_ids(ids)).all()
 
 
 @built_once
-def _by_ids(ids: Sequence[int]) -> Select[Proposal]:
+def _select_by_ids(ids: Sequence[int]) -> Select[Proposal]:
     """Build the query for the proposals with these ids."""
     return select(Proposal).where(Proposal.id.in_(ids)).order_by(Proposal.number, Proposal.id)
 
@@ -109,11 +109,11 @@ def received(cycle_id: int) -> list[Proposal]:
 
 def urgent(place_id: int) -> Sequence[Proposal]:
     """Return a community's urgent projects that await ratification by the council."""
-    return db.session.scalars(*_urgent(place_id)).all()
+    return db.session.scalars(*_select_urgent(place_id)).all()
 
 
 @built_once
-def _urgent(place_id: int) -> Executable:
+def _select_urgent(place_id: int) -> Executable:
     """Build the query for a community's urgent proposals awaiting ratification."""
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
     query = query.where(SubjectRow.place_id == place_id, Proposal.state == "urgent")
@@ -131,11 +131,11 @@ def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
 
 def states(cycle_id: int) -> set[str]:
     """Return the distinct states of a cycle's submitted proposals."""
-    return set(db.session.scalars(*_states(cycle_id)))
+    return set(db.session.scalars(*_select_states(cycle_id)))
 
 
 @built_once
-def _states(cycle_id: int) -> Select[str]:
+def _select_states(cycle_id: int) -> Select[str]:
     """Build the query for the distinct states of a cycle's submitted proposals."""
     query = select(Proposal.state).join(SubjectRow, SubjectRow.id == Proposal.id).distinct()
     query = query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "proposal")
@@ -177,11 +177,11 @@ def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """Return the current text versions of these proposals, by proposal id."""
     if not ids:
         return {}
-    return {row.proposal_id: row for row in db.session.scalars(*_versions(ids))}
+    return {row.proposal_id: row for row in db.session.scalars(*_select_current_versions(ids))}
 
 
 @built_once
-def _versions(ids: Sequence[int]) -> Select[ProposalVersion]:
+def _select_current_versions(ids: Sequence[int]) -> Select[ProposalVersion]:
     """Build the query for the current versions of these proposals."""
     query = select(ProposalVersion).join(Proposal, Proposal.id == ProposalVersion.proposal_id)
     return query.where(Proposal.id.in_(ids), ProposalVersion.number == Proposal.version)
@@ -199,11 +199,11 @@ def text_hash(proposal_id: int, version_number: int) -> bytes:
 
 def hash_in_notice(proposal_id: int, kind: str) -> bytes | None:
     """Return the hash of the proposal text shown in its latest notice of `kind`, or None."""
-    return db.session.scalars(*_hash_in_notice(proposal_id, kind)).first()
+    return db.session.scalars(*_select_hash_in_notice(proposal_id, kind)).first()
 
 
 @built_once
-def _hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
+def _select_hash_in_notice(proposal_id: int, kind: str) -> Select[bytes]:
     """Build the query for a proposal's text hash in its latest notice of `kind`."""
     query = select(DisclosedText.text_hash).where(
         DisclosedText.proposal_id == proposal_id, DisclosedText.kind == kind
@@ -255,11 +255,11 @@ def appeal_until(proposal: Proposal) -> datetime | None:
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
     """Return a community's undecided screening appeals with their proposals, oldest first."""
-    return [(row[0], row[1]) for row in db.session.execute(*_appeals_waiting(place_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_pending_appeals(place_id))]
 
 
 @built_once
-def _appeals_waiting(place_id: int) -> Executable:
+def _select_pending_appeals(place_id: int) -> Executable:
     """Build the query for a community's undecided screening appeals."""
     query = (
         select(Proposal, ScreeningAppeal)
@@ -289,11 +289,11 @@ def first_notice(cycle_id: int, kind: str) -> Notice | None:
 
 def pending_reruns(proposal_id: int) -> Sequence[Rerun]:
     """Return the unmet demands for a new text version that the proposal can still satisfy."""
-    return db.session.scalars(*_pending_reruns(proposal_id)).all()
+    return db.session.scalars(*_select_pending_reruns(proposal_id)).all()
 
 
 @built_once
-def _pending_reruns(proposal_id: int) -> Select[Rerun]:
+def _select_pending_reruns(proposal_id: int) -> Select[Rerun]:
     """Build the query for a proposal's unmet demands for a new version."""
     query = select(Rerun).where(Rerun.proposal_id == proposal_id, Rerun.settled_at.is_(None))
     query = query.join(Proposal, Proposal.id == Rerun.proposal_id).where(Proposal.state.in_(rules.MAY_OWE))
@@ -344,8 +344,8 @@ def was_deferred(proposal: Proposal) -> bool:
         return True
     if proposal.state != "lapsed":
         return False
-    query = select(JournalEntry.facts).where(
-        JournalEntry.subject_id == proposal.id, JournalEntry.act == "proposal.lapse"
+    query = select(AuditEntry.facts).where(
+        AuditEntry.subject_id == proposal.id, AuditEntry.act == "proposal.lapse"
     )
     return '"from":"deferred"' in (db.session.scalar(query.limit(1)) or "")
 

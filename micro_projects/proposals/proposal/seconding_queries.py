@@ -23,15 +23,15 @@ def has_seconded(proposal_id: int, entry_id: int) -> bool:
 
 def seconding(proposal_id: int, entries: Collection[int]) -> set[int]:
     """Return those roll entry ids whose residents have seconded the proposal."""
-    return set(db.session.scalars(_of_seconders(proposal_id).where(RollEntry.id.in_(entries))))
+    return set(db.session.scalars(_select_supporter_entries(proposal_id).where(RollEntry.id.in_(entries))))
 
 
 def seconded_by(entry_id: int) -> Exists:
     """Build the SQL condition that the resident of this roll entry has seconded a `Proposal`."""
-    return _of_seconders(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
+    return _select_supporter_entries(Proposal.id).where(RollEntry.id == entry_id).correlate(Proposal).exists()
 
 
-def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
+def _select_supporter_entries(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
     """Build a query for all roll entry ids of a proposal's supporters; someone who re-enrolled has several."""
     original_entry = get_alias(RollEntry, "seconded_as")
     query = select(RollEntry.id).join(original_entry, original_entry.person_id == RollEntry.person_id)
@@ -40,11 +40,11 @@ def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
 
 def seconders(proposal_id: int) -> set[int]:
     """Return the person ids of a proposal's supporters."""
-    return set(db.session.scalars(*_seconders(proposal_id)))
+    return set(db.session.scalars(*_select_supporter_ids(proposal_id)))
 
 
 @built_once
-def _seconders(proposal_id: int) -> Select[int]:
+def _select_supporter_ids(proposal_id: int) -> Select[int]:
     """Build the query for the person ids of a proposal's supporters."""
     query = select(RollEntry.person_id).join(Second, Second.entry_id == RollEntry.id)
     return query.where(Second.proposal_id == proposal_id)
@@ -52,5 +52,7 @@ def _seconders(proposal_id: int) -> Select[int]:
 
 def seconding_entries(proposal_id: int, place_id: int) -> list[int]:
     """Return the active roll entry ids of a proposal's supporters in a community."""
-    query = _of_seconders(proposal_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
+    query = _select_supporter_entries(proposal_id).where(
+        RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+    )
     return list(dict.fromkeys(db.session.scalars(query.order_by(Second.id))))

@@ -15,8 +15,8 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.rules import window_open
 from micro_projects.disclosure.log.kinds import KINDS as NOTICES
 from micro_projects.disclosure.objections import holds
-from micro_projects.disclosure.objections.holds import Held
-from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.objections.holds import SubjectHolds
+from micro_projects.disclosure.periods.queries import awaits_extension
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import hookspecs as proposal_hooks
@@ -67,27 +67,29 @@ def attempt(do: Callable[[], object]) -> tuple[list[str], int]:
     return [], 200
 
 
-def said(sentence: Sentence) -> str:
+def translate_sentence(sentence: Sentence) -> str:
     """Translate and format a `Sentence` in the reader's language."""
     return format_message(_(sentence.msgid), sentence.kept(), language())
 
 
-def life(proposal: Any) -> list[dict[str, Any]]:
+def build_timeline(proposal: Any) -> list[dict[str, Any]]:
     """Return a proposal's timeline entries: its steps, its notices and those added by other packages."""
     later_stages: list[dict[str, Any]] = []
     added: list[tuple[datetime, str, str, str]] = []
-    history = page_queries.past(proposal.id)
+    history = page_queries.load_history(proposal.id)
     reached_ballot = proposal.state not in rules.BEFORE_BALLOT  # no round or project has entries before then
     was_on_ballot = reached_ballot or any(step.act == "proposal.ballot" for step in history)
     for contribution in proposal_hooks.collect_proposal_history.emit(proposal.id) if was_on_ballot else ():
         if isinstance(contribution, dict):
             later_stages.append({"when": "", **contribution})
         else:
-            added += [(event.at, said(event.title), event.url, "") for event in contribution or ()]
+            added += [
+                (event.at, translate_sentence(event.title), event.url, "") for event in contribution or ()
+            ]
     rows = [
         (step.at, f"{_(NOTICES[step.act].name)} {step.notice}", f"/notices/{step.notice}", "")
         if step.notice
-        else (step.at, _(_as_resolved(STEPS[step.act], later_stages)), "", step.act)
+        else (step.at, _(_reword_for_decider(STEPS[step.act], later_stages)), "", step.act)
         for step in history
     ]
     ordered = sorted(rows + added, key=lambda row: row[0])
@@ -97,14 +99,14 @@ def life(proposal: Any) -> list[dict[str, Any]]:
     return entries + later_stages if reached_ballot else entries
 
 
-def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
-    """Return the untranslated label of the proposal's state, adjusted by its timeline `life`."""
+def get_state_label(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
+    """Return the untranslated label of the proposal's state, adjusted by its timeline `build_timeline`."""
     if any(row.get("act") == "proposal.stop" for row in life):
         return STEPS["proposal.stop"]
-    return _as_resolved(STATES[proposal.state], life)
+    return _reword_for_decider(STATES[proposal.state], life)
 
 
-def _as_resolved(text: str, timeline: Sequence[dict[str, Any]]) -> str:
+def _reword_for_decider(text: str, timeline: Sequence[dict[str, Any]]) -> str:
     """Return a proposal's status `text`, reworded if its timeline `timeline` shows that the council or sub-district
     decided instead of a residents' vote.
     """
@@ -114,15 +116,15 @@ def _as_resolved(text: str, timeline: Sequence[dict[str, Any]]) -> str:
     return BY_COUNCIL.get(text, text) if any(row.get("resolve_by") == "council" for row in timeline) else text
 
 
-def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
-    """Return the first entry of a proposal's timeline `life` that carries a current status under the key ``now``,
+def find_status_entry(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
+    """Return the first entry of a proposal's timeline `build_timeline` that carries a current status under the key ``now``,
     or an empty dict.
     """
     return next((row for row in life if "now" in row), {})
 
 
 @dataclass(frozen=True, slots=True)
-class OpenActs:
+class AvailableActions:
     """The actions available to the viewer on a proposal's page."""
 
     second: bool = False
@@ -140,11 +142,13 @@ class OpenActs:
     decision: bool = False
 
 
-def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
+def list_available_actions(
+    sheet: ProposalPage, actor: Actor | None, until: datetime | None, now: datetime
+) -> AvailableActions:
     """Return the actions that the actor can take on the proposal now; `until` is the current step's deadline."""
     proposal = sheet.proposal
     if actor is None:
-        return OpenActs()
+        return AvailableActions()
 
     def has_permission(act: str) -> bool:
         """Return whether the actor has permission `act` in the proposal's area."""
@@ -161,14 +165,14 @@ def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, 
     decides_first = actor.holds(frozenset({"officer"}), proposal.path) or proposal.state == "reconsidering"
     can_decide = (decides_first or late) and not sheet.stands_aside
     appealing = proposal.state == "screened_out" and sheet.appeal is None
-    return OpenActs(
+    return AvailableActions(
         second=seconding and is_on_roll and not is_own and not sheet.seconded,
         second_for=seconding and worker,
         own=is_own and author,
         edit=proposal.state == "draft" and author,
         correct=author and proposal.state in version_rules.STATES,
         photos=author and proposal.state in photo_rules.STATES,
-        point=author and point_rules.in_time(proposal.state, author=not worker) is None,
+        point=author and point_rules.find_timing_refusal(proposal.state, author=not worker) is None,
         withdraw=author and MACHINE.can(proposal.state, "withdraw"),
         appeal=appealing and author and _may_appeal(sheet, now),
         carry=proposal.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
@@ -192,7 +196,7 @@ def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
     notice = (
         queries.first_notice(sheet.cycle.id, "D1") if sheet.was_down and sheet.cycle.state == "open" else None
     )
-    return notice is not None and seems_over(notice, now)
+    return notice is not None and awaits_extension(notice, now)
 
 
 def _may_carry(details: ProposalPage, now: datetime) -> bool:
@@ -229,10 +233,10 @@ def deadline(sheet: ProposalPage) -> datetime | None:
         start, days = sheet.let_go, ruleset.approval_days
     else:
         return None
-    return _end(sheet, start, days)
+    return _compute_deadline(sheet, start, days)
 
 
-def _end(details: ProposalPage, start: datetime, days: int) -> datetime:
+def _compute_deadline(details: ProposalPage, start: datetime, days: int) -> datetime:
     """Return a proposal's deadline, `days` working days after `start`, or its extension after an outage if that is
     later.
     """
@@ -240,7 +244,7 @@ def _end(details: ProposalPage, start: datetime, days: int) -> datetime:
     return max(until, lost_days.until_in(details.extended)) if details.extended else until
 
 
-def held_sentence(sheet: ProposalPage, held: Held) -> str:
+def held_sentence(sheet: ProposalPage, held: SubjectHolds) -> str:
     """Return the status sentence for a proposal blocked by an objection or a demanded new version; otherwise empty."""
     proposal = sheet.proposal
     kinds, text = HELD.get(proposal.state, ("", ""))
@@ -248,11 +252,15 @@ def held_sentence(sheet: ProposalPage, held: Held) -> str:
     blocking = [objection for objection in held.objections if objection.notice_id in notices]
     if blocking:
         last = max(blocking, key=lambda objection: objection.due_at or objection.entered_at)
-        return said(build_message(text, who=holds.who(last)))
+        return translate_sentence(build_message(text, who=holds.describe_next_actor(last)))
     if sheet.owed and proposal.state in ("screened_in", "deliberating"):
         owed = queries.pending_reruns(proposal.id)
         text = OWED if any(rerun.kind == "D1" for rerun in owed) else OWED_FOR_VOTE
-        return said(build_message(text, until=_end(sheet, max(rerun.at for rerun in owed), rules.RERUN_DAYS)))
+        return translate_sentence(
+            build_message(
+                text, until=_compute_deadline(sheet, max(rerun.at for rerun in owed), rules.RERUN_DAYS)
+            )
+        )
     return ""
 
 
@@ -261,10 +269,10 @@ def first_sentence(
 ) -> str:
     """Return the translated status sentence for the top of a proposal's page.
 
-    A status in `life` from another package takes precedence.
+    A status in `build_timeline` from another package takes precedence.
     """
     default_text = ANSWERS_NOW[sheet.proposal.state]
-    if (status_entry := told(life)) and status_entry["now"] != _(default_text):
+    if (status_entry := find_status_entry(life)) and status_entry["now"] != _(default_text):
         return str(status_entry["now"])
     facts: dict[str, object] = {
         "seconds": sheet.proposal.seconds,
@@ -273,7 +281,7 @@ def first_sentence(
         "ends": sheet.window_ends,
     }
     overrides = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
-    text = _as_resolved(next(filter(None, overrides), default_text), life)
+    text = _reword_for_decider(next(filter(None, overrides), default_text), life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "pooled":
@@ -295,4 +303,4 @@ def first_sentence(
     elif sheet.proposal.state == "screened_out" and sheet.appeal and text == default_text:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
-    return said(Sentence(text, needed))
+    return translate_sentence(Sentence(text, needed))

@@ -16,7 +16,7 @@ LONGEST_TEXT = 3000
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class FieldSpec:
     """The specification of one proposal text field."""
 
     label: str
@@ -31,7 +31,7 @@ class Said:
     """Whether it is the author's free text, which can be redacted separately."""
 
 
-class Shown(NamedTuple):
+class DisplayField(NamedTuple):
     """One field of a text as a page shows it."""
 
     name: str
@@ -44,10 +44,10 @@ class Shown(NamedTuple):
 class Text:
     """The text of a proposal. In a draft, fields may be empty."""
 
-    title: Annotated[str, Said(N_("标题"), N_("一句话说清楚要办什么，最多 40 个字。"), LONGEST_TITLE)]
+    title: Annotated[str, FieldSpec(N_("标题"), N_("一句话说清楚要办什么，最多 40 个字。"), LONGEST_TITLE)]
     problem: Annotated[
         str,
-        Said(
+        FieldSpec(
             N_("现在有什么问题"),
             N_("谁碰到了，在哪里，从什么时候开始，有什么后果。"),
             LONGEST_TEXT,
@@ -57,10 +57,12 @@ class Text:
     ]
     wish: Annotated[
         str,
-        Said(N_("希望怎么办"), N_("尽量具体：装什么，装多少，做几次。"), LONGEST_TEXT, prose=True, own=True),
+        FieldSpec(
+            N_("希望怎么办"), N_("尽量具体：装什么，装多少，做几次。"), LONGEST_TEXT, prose=True, own=True
+        ),
     ]
-    location: Annotated[str, Said(N_("地点"))]
-    beneficiaries: Annotated[str, Said(N_("哪些人受益"), needed=False, own=True)]
+    location: Annotated[str, FieldSpec(N_("地点"))]
+    beneficiaries: Annotated[str, FieldSpec(N_("哪些人受益"), needed=False, own=True)]
     kind: str
     estimate: Money
     # Add new fields below with an empty default, so that existing versions keep their hash.
@@ -77,7 +79,7 @@ class Text:
     def clean(self) -> Text:
         """Return a normalised and truncated copy, as it is stored and hashed."""
         values = self.columns()
-        for name, spec in SAID.items():
+        for name, spec in FIELD_SPECS.items():
             values[name] = (text.clean_paragraphs if spec.prose else text.clean_line)(values[name])[
                 : spec.most
             ]
@@ -92,21 +94,21 @@ class Text:
         """Return the SHA-256 of the canonical text, which identifies what is voted on (invariant 3)."""
         return canonical.sha256_of(self.facts())
 
-    def shown(self) -> Iterator[Shown]:
+    def shown(self) -> Iterator[DisplayField]:
         """Yield the non-empty text fields for display, except the title."""
-        for name, spec in SAID.items():
+        for name, spec in FIELD_SPECS.items():
             if name != "title" and (value := getattr(self, name)):
-                yield Shown(name, spec.label, value, spec.prose)
+                yield DisplayField(name, spec.label, value, spec.prose)
 
 
-SAID: dict[str, Said] = {
+FIELD_SPECS: dict[str, FieldSpec] = {
     name: hint.__metadata__[0]
     for name, hint in get_type_hints(Text, include_extras=True).items()
     if hasattr(hint, "__metadata__")
 }
 """The specifications of the text fields, by name and in order."""
 LATER = frozenset(text_field.name for text_field in fields(Text) if text_field.default == "")
-NEEDED = (*(name for name, spec in SAID.items() if spec.needed), "kind", "estimate")
+NEEDED = (*(name for name, spec in FIELD_SPECS.items() if spec.needed), "kind", "estimate")
 """The fields of a complete text."""
 OPEN_TO_STAFF = ("kind", "estimate")
 """The needed fields that an author may leave for staff to fill in at screening."""

@@ -26,9 +26,9 @@ from micro_projects.proposals.proposal.models import (
     ProposalVersion,
     Screening,
 )
-from micro_projects.proposals.proposal.text_fields import SAID, Text
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
-OWN_WORDS = tuple(name for name, about in SAID.items() if about.own)
+OWN_WORDS = tuple(name for name, about in FIELD_SPECS.items() if about.own)
 
 
 def redact_version(version: ProposalVersion) -> Text:
@@ -39,18 +39,20 @@ def redact_version(version: ProposalVersion) -> Text:
 def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
     """Return the texts of several versions with redactions applied."""
     return [
-        without(version.words, redacted)
-        for version, redacted in zip(versions, gone_of(versions), strict=True)
+        redact_text(version.words, redacted)
+        for version, redacted in zip(versions, list_redacted_strings(versions), strict=True)
     ]
 
 
-def told_with_reason(version: ProposalVersion, screening: Screening | None) -> tuple[Text, str | None]:
+def redact_version_and_reason(
+    version: ProposalVersion, screening: Screening | None
+) -> tuple[Text, str | None]:
     """Return a version's text and its screening reason, both with redactions applied."""
-    (redacted,), reason = gone_of([version]), screening.reason if screening else None
-    return without(version.words, redacted), WITHHELD if reason and reason in redacted else reason
+    (redacted,), reason = list_redacted_strings([version]), screening.reason if screening else None
+    return redact_text(version.words, redacted), WITHHELD if reason and reason in redacted else reason
 
 
-def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
+def list_redacted_strings(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
     """Return, for each proposal version, the strings by its author that were redacted from public notices.
 
     Runs no query if the community has no redactions.
@@ -64,7 +66,7 @@ def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
     return [redacted.get(version.proposal_id, ()) for version in versions]
 
 
-def without(text: Text, gone: Collection[str]) -> Text:
+def redact_text(text: Text, gone: Collection[str]) -> Text:
     """Return the proposal text with each free-text field whose value is in `gone` (redacted strings) replaced by a
     "withheld" placeholder.
     """
@@ -76,15 +78,23 @@ def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int,
     """Return the proposal fields and screening reasons redacted from a community's notices, by author id."""
     by_author: dict[int, set[str]] = {}
     withheld = redactions.withheld_in(place_id, NOTICES, states)
-    pairs = _words([reference for facts, part in withheld for reference in _named(facts, {"part": part})])
+    pairs = _load_field_texts(
+        [reference for facts, part in withheld for reference in _iter_field_references(facts, {"part": part})]
+    )
     if not all(facts for facts, _part in withheld):
-        pairs += [pair for notice in redactions.without_facts(place_id, NOTICES) for pair in _lacking(notice)]
+        pairs += [
+            pair
+            for notice in redactions.without_facts(place_id, NOTICES)
+            for pair in _infer_redacted_texts(notice)
+        ]
     for author_id, text in pairs:
         by_author.setdefault(author_id, set()).add(text)
     return by_author
 
 
-def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
+def _iter_field_references(
+    facts: Mapping[str, Any], part: Mapping[str, str]
+) -> Iterator[tuple[str, int, str]]:
     """Yield (proposal code, version number, field name) for each field in a public notice's JSON facts that refers
     to the redacted text `part`.
     """
@@ -95,7 +105,7 @@ def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[
                 yield proposal_facts["proposal"], proposal_facts.get("version", 1), name
 
 
-def _words(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
+def _load_field_texts(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
     """Look up each (proposal code, version number, field name) and return its (author id, text).
 
     The field ``reason`` is the screening reason.
@@ -117,12 +127,12 @@ def _words(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
     return [texts[reference] for reference in references]
 
 
-def _lacking(notice: Notice) -> list[tuple[int, str]]:
+def _infer_redacted_texts(notice: Notice) -> list[tuple[int, str]]:
     """Return the (author id, text) pairs of proposal text redacted from a public notice whose facts were destroyed.
     They are inferred from the byte sizes of its stored texts and those that remain.
     """
-    sizes, surviving = redactions.own_words(notice.log_id, notice.log_index)
-    texts = _shown(notice)
+    sizes, surviving = redactions.load_user_texts(notice.log_id, notice.log_index)
+    texts = _list_published_versions(notice)
     screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
     reasons = {id_: screening.reason for id_, screening in page_queries.screenings(screened).items()}
     published = [
@@ -135,7 +145,7 @@ def _lacking(notice: Notice) -> list[tuple[int, str]]:
     return [pair for pair in published if pair[1] in missing]
 
 
-def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
+def _list_published_versions(notice: Notice) -> list[tuple[int, ProposalVersion]]:
     """Return (author id, proposal version) for each text that a public notice printed.
 
     The first notice of proposals (D1) includes those rejected at screening.

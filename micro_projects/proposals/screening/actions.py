@@ -7,7 +7,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
-from micro_projects.disclosure.periods.queries import seems_over
+from micro_projects.disclosure.periods.queries import awaits_extension
 from micro_projects.disclosure.periods.rules import DAYS_OWED
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -45,7 +45,7 @@ def prepare_screening(
     fill_open_fields(by, proposal, now, kind=kind, estimate=estimate)
     if not ground:
         require_within_cap(queries.cycle_of(proposal), proposal)
-    row = queries.screening(proposal.id) or _new(proposal)
+    row = queries.screening(proposal.id) or _create_screening(proposal)
     row.prepared_by, row.prepared_ground, row.prepared_note = by.id, ground or None, note
     db.session.flush()
     journal.write_audit_entry(by, "proposal.prepare_screening", proposal.ref, now, ground=ground or None)
@@ -77,7 +77,7 @@ def screen(
     require_filled(proposal)
     if passed:
         require_within_cap(cycle, proposal)
-    row = queries.screening(proposal.id) or _new(proposal)
+    row = queries.screening(proposal.id) or _create_screening(proposal)
     proposal.simplified = cycle.pack.is_small(proposal.estimate)
     row.decided_by, row.decided_at, row.passed = by.id, now, passed
     row.ground, row.reason = (None if passed else ground), reason
@@ -106,7 +106,7 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     assert proposal.cycle_id is not None
     notice = queries.first_notice(proposal.cycle_id, "D1")
     until = notice.ends_at if notice else None
-    require(not (notice and seems_over(notice, now)), DAYS_OWED)
+    require(not (notice and awaits_extension(notice, now)), DAYS_OWED)
     require(until is None or now < until, rules.APPEAL_OVER, until=until)
     require(words.strip(), rules.REASON_NEEDED)
     db.session.add(ScreeningAppeal(proposal_id=proposal.id, text=words, at=now))
@@ -139,7 +139,7 @@ def appeal_decided(proposal_id: int, carried: bool, by: Actor, now: datetime) ->
         disclosure_actions.supplement(by, "D1", proposal, now, why="readmitted")
 
 
-def _new(proposal: Proposal) -> Screening:
+def _create_screening(proposal: Proposal) -> Screening:
     """Add an empty screening record for the proposal to the session and return it."""
     row = Screening(proposal_id=proposal.id)
     db.session.add(row)

@@ -28,7 +28,7 @@ LATE_IN_OFFICE = N_(
 def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
     """Remind the council's moderators that a screening appeal must be decided by `until`."""
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
-    _require_open(proposal)
+    _require_open_appeal(proposal)
     journal.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
     recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, ("moderator",))]
     notifications.send(recipients, notifications.APPEAL_WAITS, proposal, now, until=until)
@@ -37,12 +37,12 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
 def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
     """Publish that a screening appeal is overdue, and notify the author and the responsible roles."""
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
-    _require_open(proposal)
+    _require_open_appeal(proposal)
     require(now >= until, rules.NOT_YET_OVERDUE, until=until)
     journal.write_audit_entry(
         by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat()
     )
-    passed_on = bool(due_queries.with_office([proposal.id]))
+    passed_on = bool(due_queries.get_office_appeal_deadlines([proposal.id]))
     template, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
     offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
     recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, offices)]
@@ -58,7 +58,7 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
     )
 
 
-def _require_open(proposal: Proposal) -> None:
+def _require_open_appeal(proposal: Proposal) -> None:
     """Raise `Refused` unless the proposal has an undecided appeal."""
     row = queries.appeal(proposal.id)
     require(row is not None and row.decided_at is None, WRONG_STATE)

@@ -22,16 +22,20 @@ session.
 """
 
 
-def near(now: datetime) -> Iterator[Due]:
+def find_due_reminders(now: datetime) -> Iterator[Due]:
     """Yield a job item for each screening appeal whose deadline is near."""
     waiting = due_queries.appeals()
     done_keys, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
-    passed_on = due_queries.with_office([appeal.id for appeal in waiting])
+    passed_on = due_queries.get_office_appeal_deadlines([appeal.id for appeal in waiting])
     for appeal in waiting:
         assert working_days is not None
         days = max(appeal.cycle.pack.appeal_council_days - REMIND_DAYS, 1)
         at = add_working_days(appeal.since, days, working_days)
-        if at <= now < _until(appeal) and str(appeal.id) not in done_keys and appeal.id not in passed_on:
+        if (
+            at <= now < _get_council_deadline(appeal)
+            and str(appeal.id) not in done_keys
+            and appeal.id not in passed_on
+        ):
             yield Due(str(appeal.id), at)
 
 
@@ -41,15 +45,15 @@ def late(now: datetime) -> Iterator[Due]:
     """
     waiting = due_queries.appeals()
     done_keys = queries.done_keys(OVERDUE) if waiting else set()
-    passed_on = due_queries.with_office([appeal.id for appeal in waiting])
+    passed_on = due_queries.get_office_appeal_deadlines([appeal.id for appeal in waiting])
     for appeal in waiting:
         key = f"{appeal.id}:office" if appeal.id in passed_on else str(appeal.id)
-        until = passed_on.get(appeal.id) or _until(appeal)
+        until = passed_on.get(appeal.id) or _get_council_deadline(appeal)
         if until <= now and key not in done_keys:
             yield Due(key, until)
 
 
-def _until(appeal: due_queries.Waiting) -> datetime:
+def _get_council_deadline(appeal: due_queries.WaitingProposal) -> datetime:
     """Return the council's deadline for deciding a waiting appeal."""
     return places.due_after(appeal.since, appeal.cycle.pack.appeal_council_days)
 
@@ -66,11 +70,11 @@ def remind(due: Due, now: datetime) -> None:
 def note(due: Due, now: datetime) -> None:
     """Publish that the screening appeal named by `due` is overdue."""
     proposal_id, _, office = due.key.partition(":")
-    require_due(bool(office) == bool(due_queries.with_office([int(proposal_id)])))
+    require_due(bool(office) == bool(due_queries.get_office_appeal_deadlines([int(proposal_id)])))
     appeal_actions.note_overdue(CLOCK_ACTOR, queries.by_id(int(proposal_id)), due.due_at, now)
 
 
 JOBS = (
-    Job(REMIND, near, remind, among=ScreeningAppeal.decided_at.is_(None)),
+    Job(REMIND, find_due_reminders, remind, among=ScreeningAppeal.decided_at.is_(None)),
     Job(OVERDUE, late, note, among=ScreeningAppeal.decided_at.is_(None)),
 )

@@ -68,15 +68,15 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     """
     permit(by, "proposal.decide", proposal.place_id, proposal.path)
     require(proposal.state == "selected", WRONG_STATE)
-    require(told_queries.is_told(proposal.id, "D3"), NO_NOTICE)
+    require(told_queries.was_notice_posted(proposal.id, "D3"), NO_NOTICE)
     require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
     cycle = queries.cycle_of(proposal)
-    released = told_queries.let_go(proposal.id)
+    released = told_queries.get_result_release_time(proposal.id)
     assert released is not None
     require_turn(by, proposal, places.due_after(released, cycle.pack.approval_days), now)
-    _require_sound(by, proposal, ruling)
-    row = _write(by, proposal, ruling, now)
+    _require_valid_ruling(by, proposal, ruling)
+    row = _store_decision(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     approved, refused, ask = (
@@ -95,12 +95,14 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
     if ruling.approved:
         proposal_hooks.proposal_approved.emit(proposal, by, now)
     else:
-        notifications.send(_conveners(proposal, now), ask, proposal, now, until=ask_until(proposal))
+        notifications.send(
+            _list_moderator_ids(proposal, now), ask, proposal, now, until=get_referral_deadline(proposal)
+        )
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED, now)
     return row
 
 
-def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
+def record_referral_vote(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     """Record the council's vote on referring a refusal to the district (P14).
 
     If not `carried`, the refusal becomes final at its deadline.
@@ -108,10 +110,10 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     proposal = queries.by_id(proposal_id)
     by_office = who_decides(proposal, now)
     if carried:
-        passed_on = by_office or due_queries.asking_with_office([proposal.id])
-        in_time = passed_on or now < ask_until(proposal)
+        passed_on = by_office or due_queries.get_office_referral_deadlines([proposal.id])
+        in_time = passed_on or now < get_referral_deadline(proposal)
         if not in_time and proposal in page_queries.refused(proposal.place_id):
-            making_up.require_none_owed(proposal.state_since, _first_given(proposal), now)
+            making_up.require_none_owed(proposal.state_since, _get_original_deadline(proposal), now)
         require(in_time, rules.ASK_OVER)
         transition_proposal(proposal, "ask_district", by=by, at=now, **by_office)
     else:
@@ -122,12 +124,12 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
     )
 
 
-def ask_until(proposal: Proposal) -> datetime:
+def get_referral_deadline(proposal: Proposal) -> datetime:
     """Return the council's deadline for referring a refused proposal to the district."""
-    return lost_days.end_of(proposal.id, _first_given(proposal))
+    return lost_days.end_of(proposal.id, _get_original_deadline(proposal))
 
 
-def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
+def get_referral_deadlines(refused: Sequence[Proposal]) -> dict[int, datetime]:
     """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
@@ -140,12 +142,12 @@ def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
     return lost_days.ends_of(deadlines)
 
 
-def _first_given(proposal: Proposal) -> datetime:
+def _get_original_deadline(proposal: Proposal) -> datetime:
     """Return the referral deadline of a refused proposal before any outage extension."""
     return places.due_after(proposal.state_since, queries.cycle_of(proposal).pack.refusal_days)
 
 
-def _conveners(proposal: Proposal, now: datetime) -> list[int]:
+def _list_moderator_ids(proposal: Proposal, now: datetime) -> list[int]:
     """Return the person ids of the council moderators for the proposal's community."""
     return [holder.person_id for holder in people.holders(proposal.path, now, ("moderator",))]
 
@@ -158,8 +160,8 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     if db.session.scalar(select(notices.holding("D3", proposal.id))):
         require_gate(proposal.ref, "D3", now)
     _require_not_held(proposal)
-    _require_sound(by, proposal, ruling)
-    row = _write(by, proposal, ruling, now)
+    _require_valid_ruling(by, proposal, ruling)
+    row = _store_decision(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
     template = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
@@ -177,20 +179,22 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     (P14).
     """
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
-    until = ask_until(proposal)
+    until = get_referral_deadline(proposal)
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
-    require(not due_queries.asking_with_office([proposal.id]), WRONG_STATE)
+    require(not due_queries.get_office_referral_deadlines([proposal.id]), WRONG_STATE)
     undecided = proposal in page_queries.refused(proposal.place_id)
-    if undecided and (extended := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
+    if undecided and (
+        extended := making_up.later_end(proposal.state_since, _get_original_deadline(proposal), now)
+    ):
         journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=extended.isoformat())
-        recipients = [proposal.author_id, *_conveners(proposal, now)]
+        recipients = [proposal.author_id, *_list_moderator_ids(proposal, now)]
         notifications.send(recipients, notifications.ASK_LONGER, proposal, now, until=extended)
         return
     transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
     proposal_hooks.proposal_refused.emit(proposal, by, now)
     sentence = build_message(ASK_LAPSED, code=proposal.code, title=proposal.title)
-    _disclose("proposal.refused_finally", sentence, proposal, now, {})
+    _disclose_proposal("proposal.refused_finally", sentence, proposal, now, {})
 
 
 def hashes(proposal: Proposal) -> list[bytes | None]:
@@ -216,7 +220,7 @@ def _require_not_held(proposal: Proposal) -> None:
     require(open_count == 0, HELD, open=open_count)
 
 
-def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
+def _require_valid_ruling(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
     """Raise `Refused` unless the ruling is complete, the actor is impartial, the text is unchanged and approval
     conditions hold.
     """
@@ -229,7 +233,7 @@ def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
     require(not ruling.approved or condition_queries.risk_stands(proposal), condition_rules.RISK_UNMET)
 
 
-def _write(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
+def _store_decision(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
     """Insert and return the `Decision` row for a ruling."""
     row = Decision(
         proposal_id=proposal.id,
@@ -252,7 +256,7 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
     params = {"code": proposal.code, "title": proposal.title, "number": ruling.meeting_number}
     if ruling.approved:
         params["estimate"] = proposal.estimate  # type: ignore[assignment]
-    _disclose(
+    _disclose_proposal(
         f"proposal.{proposal.state}",  # approved, refused, refused_finally
         Sentence(msgid, params),
         proposal,
@@ -269,7 +273,7 @@ def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: dateti
     )
 
 
-def _disclose(
+def _disclose_proposal(
     kind: str, sentence: Sentence, proposal: Proposal, now: datetime, facts: dict[str, object]
 ) -> None:
     """Write a public log entry of `kind` about a proposal, adding its code to `facts`."""

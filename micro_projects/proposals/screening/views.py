@@ -35,7 +35,7 @@ from micro_projects.web.preview import publish
 @allow("proposal.screening")
 def screening(code: str) -> Any:
     """Show a proposal's screening page with the forms available to the user."""
-    return _screening_page(code, PrepareForm(), ReviewForm())
+    return _render_screening_page(code, PrepareForm(), ReviewForm())
 
 
 @bp.post("/proposals/<code>/screening/prepare")
@@ -54,7 +54,9 @@ def prepare(code: str) -> Any:
     return handle_form(
         form,
         save_notes,
-        lambda refused: _screening_page(code, form, ReviewForm(formdata=None), format_refusal_lines(refused)),
+        lambda refused: _render_screening_page(
+            code, form, ReviewForm(formdata=None), format_refusal_lines(refused)
+        ),
         address(code),
     )
 
@@ -81,7 +83,7 @@ def screen(code: str) -> Any:
     return handle_form(
         form,
         save_screening,
-        lambda refused: _screening_page(
+        lambda refused: _render_screening_page(
             code, PrepareForm(formdata=None), form, format_refusal_lines(refused)
         ),
         address(code),
@@ -89,7 +91,7 @@ def screen(code: str) -> Any:
     )
 
 
-def _screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any = ()) -> str:
+def _render_screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any = ()) -> str:
     """Render the screening page with whichever of the two forms the user may submit."""
     details = page_queries.load_proposal_page(code, judge_id=get_actor().id)
     proposal, is_recused = details.proposal, details.stands_aside
@@ -117,7 +119,7 @@ def _screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any =
 @allow("proposal.decide")
 def decision(code: str) -> Any:
     """Show the approval form for a selected proposal and anything that blocks it (P14)."""
-    return _decision_page(code, DecisionForm())
+    return _render_decision_page(code, DecisionForm())
 
 
 @bp.post("/proposals/<code>/decision")
@@ -131,19 +133,19 @@ def decide(code: str) -> Any:
 
     def save_decision(at: datetime) -> None:
         """Store the attached document and record the decision."""
-        file_id = _keep(form, proposal, at)
-        decide_action(get_actor(), proposal, _ruling(form, file_id), at)
+        file_id = _store_decision_document(form, proposal, at)
+        decide_action(get_actor(), proposal, _build_ruling(form, file_id), at)
 
     return handle_form(
         form,
         save_decision,
-        lambda refused: _decision_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_decision_page(code, form, format_refusal_lines(refused)),
         address(code),
         within=publish,
     )
 
 
-def _ruling(form: DecisionForm, file_id: int | None) -> Ruling:
+def _build_ruling(form: DecisionForm, file_id: int | None) -> Ruling:
     """Build a `Ruling` from the decision form."""
     return Ruling(
         form.approved.data == "yes",
@@ -155,7 +157,7 @@ def _ruling(form: DecisionForm, file_id: int | None) -> Ruling:
     )
 
 
-def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
+def _store_decision_document(form: DecisionForm, proposal: Any, at: Any) -> int | None:
     """Store the uploaded decision document privately and return its file id, or None without one."""
     prepared = form.document.prepared
     if prepared is None:
@@ -166,7 +168,7 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
     return file_actions.attach_file(get_actor(), prepared, *owner, alt, at, public=False).id
 
 
-def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
+def _render_decision_page(code: str, form: Any, extra: Any = ()) -> str:
     """Render the approval form. Raises `Refused` without permission or with a conflict of interest."""
     details = page_queries.load_proposal_page(code)
     proposal = details.proposal

@@ -37,11 +37,11 @@ def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Simil
     """Return the community's submitted proposals most similar to a text, open cycles first, excluding id `but`."""
     weights = rules.weights(title, problem)
     terms = list(weights)[: rules.MOST_TERMS]
-    select_by_term = _of_place(place_id)
+    select_by_term = _build_term_selector(place_id)
     term_counts = frequencies(select_by_term, terms)
     candidates_by_id = {
         row.id: (row, problem)
-        for row, problem in _rows(candidates(select_by_term, rules.rarest(term_counts)))
+        for row, problem in _load_candidates(candidates(select_by_term, rules.rarest(term_counts)))
     }
     candidates_by_id.pop(but, None)
     common = [term for term, count in term_counts.items() if count >= rules.RARE]
@@ -50,7 +50,7 @@ def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Simil
     return sorted(best, key=lambda row: not row.cycle_open)
 
 
-def _of_place(place_id: int) -> Having:
+def _build_term_selector(place_id: int) -> Having:
     """Return a function that builds the query for a community's proposal ids containing a term."""
     return lambda term: select(SimilarTerm.proposal_id.label("id")).where(
         SimilarTerm.place_id == place_id, SimilarTerm.term == term
@@ -88,7 +88,7 @@ def candidates(having: Having, terms: Sequence[str]) -> list[int]:
     return list(db.session.scalars(query.limit(rules.CANDIDATES)))
 
 
-def _rows(ids: Collection[int]) -> list[tuple[Similar, str]]:
+def _load_candidates(ids: Collection[int]) -> list[tuple[Similar, str]]:
     """Load candidate proposals with the start of their problem text, omitting withdrawn and stopped ones."""
     query = (
         select(

@@ -27,7 +27,7 @@ OF_TITLE = 2.0
 COMMON_WEIGHT = 0.25
 
 _RUN = re.compile(f"[{CJK}]+|(?:(?![{CJK}])[^\\W_])+")
-_ORDINARY = frozenset(
+_STOP_WORDS = frozenset(
     "居民 小区 社区 街道 希望 建议 需要 问题 目前 现在 方便 进行 很多 没有 我们 大家 影响 存在 以及 因为 所以 如果 "
     "可以 能够 一些 这个 那个 他们 自己 经常 已经 还有 同时 对于 关于 为了 由于 并且 或者 这里 那里 时候 情况 提案 "
     "解决 加装 安装 增设 设置 "
@@ -43,13 +43,13 @@ def terms(text: str) -> list[str]:
 
     distinct: dict[str, None] = {}
     for run in _RUN.findall(normalize("NFKC", text).casefold()):
-        for word in rjieba.cut_for_search(run) if re.match(f"[{CJK}]", run) else [_singular(run)]:
-            if len(word) > 1 and word not in _ORDINARY:
+        for word in rjieba.cut_for_search(run) if re.match(f"[{CJK}]", run) else [_singularize(run)]:
+            if len(word) > 1 and word not in _STOP_WORDS:
                 distinct[word] = None
     return list(distinct)
 
 
-def _singular(word: str) -> str:
+def _singularize(word: str) -> str:
     """Strip the plural "s" from an English word."""
     return word[:-1] if len(word) > 3 and word.endswith("s") and not word.endswith("ss") else word
 

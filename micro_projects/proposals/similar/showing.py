@@ -13,10 +13,10 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.life import OF_ANY_CYCLE
 from micro_projects.proposals.similar.queries import Similar
 
-_TALKED_OF = ("deliberating", "deferred")
+_DELIBERATION_STATES = ("deliberating", "deferred")
 
 
-class Line(NamedTuple):
+class Suggestion(NamedTuple):
     """One entry in the list of similar proposals."""
 
     title: str
@@ -30,20 +30,22 @@ class Line(NamedTuple):
     """Whether it may be seconded here."""
 
 
-def lines(found: Iterable[Similar], me: Actor) -> list[Line]:
+def lines(found: Iterable[Similar], me: Actor) -> list[Suggestion]:
     """Return a display line with a suggested next step for each similar proposal."""
-    return [_line(similar, me) for similar in found]
+    return [_build_suggestion(similar, me) for similar in found]
 
 
-def _line(similar: Similar, actor: Actor) -> Line:
+def _build_suggestion(similar: Similar, actor: Actor) -> Suggestion:
     """Build the display line for a similar proposal, with advice that depends on its state and author."""
     url = url_for("proposals.proposal", code=similar.code)
     status = f"{_('%(year)s年', year=similar.year)} · {_(OF_ANY_CYCLE[similar.state])}"
     if similar.author_id == actor.person_id:
-        return Line(similar.title, url, status, _("这是您自己提过的。"), _("查看这件提案"), second=False)
+        return Suggestion(
+            similar.title, url, status, _("这是您自己提过的。"), _("查看这件提案"), second=False
+        )
     if similar.state == "pooled" or (similar.cycle_open and similar.state == "submitted"):
         status += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", similar.seconds)
-        return Line(
+        return Suggestion(
             similar.title,
             url,
             status,
@@ -51,13 +53,13 @@ def _line(similar: Similar, actor: Actor) -> Line:
             _("看全文、附议"),
             second=True,
         )
-    if similar.cycle_open and similar.state in _TALKED_OF:
+    if similar.cycle_open and similar.state in _DELIBERATION_STATES:
         advice = _("已经在商议：去讨论里补充您的想法；您的提案初审通过后，也可以提议合并。")
-        return Line(similar.title, f"{url}/discussion", status, advice, _("去讨论"), second=False)
+        return Suggestion(similar.title, f"{url}/discussion", status, advice, _("去讨论"), second=False)
     if similar.cycle_open and similar.state in ("seconded", "screened_in", "advanced", "on_ballot"):
         advice = _("已经在往下办，不用再提；想补充的，可以告诉提案人或社区。")
-        return Line(similar.title, url, status, advice, _("查看进展"), second=False)
-    return Line(
+        return Suggestion(similar.title, url, status, advice, _("查看进展"), second=False)
+    return Suggestion(
         similar.title,
         url,
         status,
@@ -67,10 +69,10 @@ def _line(similar: Similar, actor: Actor) -> Line:
     )
 
 
-def draft_lines(found: Iterable[tuple[str, str]]) -> list[Line]:
+def draft_lines(found: Iterable[tuple[str, str]]) -> list[Suggestion]:
     """Return display lines for the user's own similar drafts, given as (code, title)."""
     return [
-        Line(
+        Suggestion(
             title,
             url_for("proposals.edit", code=code),
             _("您的草稿"),

@@ -34,9 +34,9 @@ def similar(place: str) -> Any:
     community, actor = places.place(place), get_actor()
     title = clean_line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
     problem = clean_paragraphs(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
-    if actor.person_id is None or not _slowly(actor.person_id):
+    if actor.person_id is None or not _is_within_rate_limit(actor.person_id):
         return "", 429
-    suggestions: list[similar_showing.Line] = []
+    suggestions: list[similar_showing.Suggestion] = []
     if len(title) + len(problem) >= LEAST_TYPED:
         weights, excluded_code = similar_rules.weights(title, problem), request.args.get("but", "")
         drafts = similar_queries.own_drafts(community.id, actor.person_id, weights)
@@ -47,7 +47,7 @@ def similar(place: str) -> Any:
     return response
 
 
-def _slowly(person_id: int) -> bool:
+def _is_within_rate_limit(person_id: int) -> bool:
     """Count a request and return whether the person is within this process's rate limit."""
     times_by_person = current_app.extensions.setdefault("similar_asked", {})
     if len(times_by_person) > REMEMBERED:

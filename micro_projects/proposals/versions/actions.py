@@ -13,7 +13,7 @@ from micro_projects.kernel.refusal import require
 from micro_projects.kernel.state_machine import WRONG_STATE
 from micro_projects.proposals.proposal import queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.actions import add_version, sound
+from micro_projects.proposals.proposal.actions import add_version, validate_text
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.proposal.text_fields import Text
@@ -30,12 +30,15 @@ def correct(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     permit(by, "proposal.correct", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
     require(proposal.state in rules.STATES, rules.TOO_LATE)
-    old, words = queries.text_of(queries.version(proposal.id, proposal.version)), sound(proposal, words)
+    old, words = (
+        queries.text_of(queries.version(proposal.id, proposal.version)),
+        validate_text(proposal, words),
+    )
     require(words != old, rules.UNCHANGED)
     if proposal.seconds:
         seconded = version_queries.first_seconded(proposal.id).words
         seconded = replace(seconded, kind=old.kind, estimate=old.estimate)  # staff may have filled them in
-        require(rules.only_typing(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
+        require(rules.is_typo_fix(seconded, words), rules.MORE_THAN_TYPING, most=rules.MOST)
     add_version(proposal, words, proposal.author_id, now)
     journal.write_audit_entry(
         by, "proposal.correct", proposal.ref, now, on_behalf_of=behalf, version=proposal.version

@@ -11,7 +11,7 @@ from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.proposals.blueprint import bp
 from micro_projects.proposals.proposal import page_queries, queries
 from micro_projects.proposals.proposal import rules as proposal_rules
-from micro_projects.proposals.proposal.forms import WordsForm, fill_from
+from micro_projects.proposals.proposal.forms import ProposalTextForm, fill_from
 from micro_projects.proposals.proposal.moving import require_author
 from micro_projects.proposals.versions import actions, rules
 from micro_projects.web.access import allow
@@ -25,20 +25,20 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("proposal.correct")
 def correcting(code: str) -> Any:
     """Show the correction form, prefilled with the current text."""
-    details, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
+    details, form = page_queries.load_proposal_page(code), ProposalTextForm(formdata=None)
     form.leave_open(proposal_rules.list_open_fields(details.proposal))
     fill_from(form, queries.text_of(require_found(details.version, proposal_rules.NO_PROPOSAL)))
-    return _page(form, code)
+    return _render_correction_page(form, code)
 
 
 @bp.post("/proposals/<code>/correct")
 @allow("proposal.correct")
 def correct(code: str) -> Any:
     """Save a correction to a submitted proposal."""
-    form = WordsForm()
+    form = ProposalTextForm()
     form.leave_open(proposal_rules.list_open_fields(queries.by_code(code)))
     if not form.validate() or not form.complete():
-        return _page(form, code), 422
+        return _render_correction_page(form, code), 422
 
     def save_correction(at: datetime) -> None:
         """Save the correction unless the text changed since the page was loaded."""
@@ -49,12 +49,12 @@ def correct(code: str) -> Any:
     return handle_form(
         None,
         save_correction,
-        lambda refused: _page(form, code, refused),
+        lambda refused: _render_correction_page(form, code, refused),
         url_for("proposals.proposal", code=code),
     )
 
 
-def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
+def _render_correction_page(form: ProposalTextForm, code: str, refused: Refused | None = None) -> str:
     """Render the correction form for the proposal's author."""
     details = page_queries.load_proposal_page(code)
     require_author(get_actor(), details.proposal)

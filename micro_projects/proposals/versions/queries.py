@@ -11,21 +11,21 @@ from micro_projects.extensions import db
 from micro_projects.proposals.proposal.models import ProposalVersion, Second
 
 
-class Line(NamedTuple):
+class VersionRow(NamedTuple):
     """A version and who wrote it."""
 
     version: ProposalVersion
     name: str
 
 
-def of(proposal_id: int) -> list[Line]:
+def list_versions(proposal_id: int) -> list[VersionRow]:
     """Return a proposal's versions with their authors' names, oldest first."""
     query = (
         select(ProposalVersion, Person.public_name)
         .join(Person, Person.id == ProposalVersion.made_by)
         .where(ProposalVersion.proposal_id == proposal_id)
     )
-    return [Line(row[0], row[1]) for row in db.session.execute(query.order_by(ProposalVersion.number))]
+    return [VersionRow(row[0], row[1]) for row in db.session.execute(query.order_by(ProposalVersion.number))]
 
 
 def first_seconded(proposal_id: int) -> ProposalVersion:

@@ -6,7 +6,7 @@ from dataclasses import fields
 from difflib import SequenceMatcher
 
 from micro_projects.kernel.refusal import N_, Refusal
-from micro_projects.proposals.proposal.text_fields import SAID, Text
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
 STATES = ("pooled", "submitted", "seconded")
 """The states before screening."""
@@ -25,17 +25,19 @@ MORE_THAN_TYPING = Refusal(
 UNCHANGED = Refusal("unchanged", N_("文字没有变。"), N_("改好再按“改好了”。"), 422)
 
 
-def only_typing(old: Text, new: Text) -> bool:
+def is_typo_fix(old: Text, new: Text) -> bool:
     """Return whether the new text differs from the old by no more than small typo fixes."""
     same = all(
         getattr(old, field.name) == getattr(new, field.name)
         for field in fields(Text)
-        if field.name not in SAID
+        if field.name not in FIELD_SPECS
     )
-    return same and all(_changed(getattr(old, name), getattr(new, name)) <= MOST for name in SAID)
+    return same and all(
+        _count_changed_characters(getattr(old, name), getattr(new, name)) <= MOST for name in FIELD_SPECS
+    )
 
 
-def _changed(old: str, new: str) -> int:
+def _count_changed_characters(old: str, new: str) -> int:
     """Return the number of characters that differ between two strings."""
     steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
     return sum(max(i2 - i1, j2 - j1) for tag, i1, i2, j1, j2 in steps if tag != "equal")

@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 
 from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel import word_diff
-from micro_projects.proposals.proposal.text_fields import SAID, Text
+from micro_projects.proposals.proposal.text_fields import FIELD_SPECS, Text
 
 
 class FieldChange(NamedTuple):
@@ -20,7 +20,7 @@ class FieldChange(NamedTuple):
 
 def field_changes(old: Text, new: Text) -> list[FieldChange]:
     """Return the word-level changes in each field that differs between two texts, in display order."""
-    fields = [(_(spec.label), getattr(old, name), getattr(new, name)) for name, spec in SAID.items()]
+    fields = [(_(spec.label), getattr(old, name), getattr(new, name)) for name, spec in FIELD_SPECS.items()]
     fields += [
         (_("类别"), _(KINDS[old.kind]) if old.kind else "", _(KINDS[new.kind]) if new.kind else ""),
         (_("估算"), str(old.estimate or ""), str(new.estimate or "")),

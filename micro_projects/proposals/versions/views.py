@@ -20,10 +20,10 @@ from micro_projects.web.access import allow
 def versions(code: str) -> Any:
     """List a proposal's versions and compare ``old`` with ``new``; by default the newest two."""
     details = page_queries.load_proposal_page(code)
-    lines = version_queries.of(details.proposal.id)
+    lines = version_queries.list_versions(details.proposal.id)
     require(bool(lines), rules.NO_PROPOSAL)
-    new = _asked("new", len(lines), len(lines))
-    old = _asked("old", max(1, new - 1), len(lines))
+    new = _read_version_argument("new", len(lines), len(lines))
+    old = _read_version_argument("old", max(1, new - 1), len(lines))
     first, second = sorted((old, new))
     texts = redact_versions([lines[number - 1].version for number in (first, second)])
     return render_template(
@@ -37,7 +37,7 @@ def versions(code: str) -> Any:
     )
 
 
-def _asked(name: str, default: int, maximum: int) -> int:
+def _read_version_argument(name: str, default: int, maximum: int) -> int:
     """Return query argument `name` as a version number from 1 to `maximum`, or `default` if missing or invalid."""
     text = request.args.get(name, "")
     number = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 0

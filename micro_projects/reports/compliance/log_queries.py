@@ -58,11 +58,13 @@ def _is_intact(rows: Sequence[Any]) -> bool:
     )
 
 
-def _find_included(signed: signing.Signed, leaves: dict[int, bytes]) -> set[int]:
+def _find_included(signed: signing.SignedLog, leaves: dict[int, bytes]) -> set[int]:
     """Return the indexes of the leaves that a validly signed checkpoint includes."""
     if signed.checkpoint is None or not leaves:
         return set()
-    keys = signing.verifiers(signed.log.origin, signing.signing(signing.keys(signed.log.id), signed.size))
+    keys = signing.verifiers(
+        signed.log.origin, signing.keys_valid_at(signing.keys(signed.log.id), signed.size)
+    )
     try:
         head = checkpoint.parse(note.open_note(signed.checkpoint.note, keys).text)
         covered = [index for index in leaves if index < head.size]

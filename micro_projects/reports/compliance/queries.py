@@ -13,7 +13,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession
 from micro_projects.disclosure.log.models import LogEntry, Notice, NoticeSubject, PostingReport
 from micro_projects.disclosure.objections.models import Objection
@@ -211,7 +211,7 @@ def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[s
     )
     calendar, notices = places.calendar(), {}
     for notice, pack_json, on_board_at in db.session.execute(query).all():
-        days = Pack.thawed(pack_json.encode()).for_procedure(notice.simplified).notice_days[notice.kind]
+        days = Ruleset.thawed(pack_json.encode()).for_procedure(notice.simplified).notice_days[notice.kind]
         url = f"/notices/{notice.code}"
         disclosure = Disclosure(
             url=url,

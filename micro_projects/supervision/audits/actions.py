@@ -84,7 +84,7 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
     disclosing.extended(audit, now)
 
 
-def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
+def send_draft_for_comment(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
     """Send the draft report to the audited staff for comment.
 
     Raises `Refused` if a sampled item has no working paper.
@@ -114,11 +114,11 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
 
     Raises `Refused` outside the hearing period.
     """
-    office = require_found(queries.heard_as(by, audit), NOT_ALLOWED)
+    office = require_found(queries.find_auditee_role(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
-    has_ended = rules.heard(0, audit.hear_until, now)
-    require(not (has_ended and _later_end(audit, now)), DAYS_OWED)
+    has_ended = rules.is_hearing_complete(0, audit.hear_until, now)
+    require(not (has_ended and _find_extended_deadline(audit, now)), DAYS_OWED)
     require(not has_ended, rules.HEARING_OVER)
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
@@ -137,26 +137,26 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     responses = queries.responses(audit.id)
     AUDIT.target(audit.state, "report")
-    if rules.of_several(audit.path):
-        _require_time_over(audit, rules.HEARING_ALL, now)
+    if rules.covers_several_communities(audit.path):
+        _require_hearing_over(audit, rules.HEARING_ALL, now)
     elif not responses:
-        _require_time_over(audit, rules.STILL_HEARING, now)
+        _require_hearing_over(audit, rules.STILL_HEARING, now)
     audit.report, audit.reported_at = text, now
     journal.apply_transition(audit, AUDIT, "report", by=by, at=now)
     disclosing.reported(audit, responses, now)
     notifications.to_audited(audit, notifications.REPORTED, now, by=by)
 
 
-def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
+def _require_hearing_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
     """Raise `Refused` with `refusal` unless the period for commenting on the audit's draft report is over, counting
     outage days that the scheduler has yet to add.
     """
-    require(rules.heard(0, audit.hear_until, now), refusal, until=audit.hear_until)
-    new_end = _later_end(audit, now)
+    require(rules.is_hearing_complete(0, audit.hear_until, now), refusal, until=audit.hear_until)
+    new_end = _find_extended_deadline(audit, now)
     require(new_end is None, refusal, until=new_end)
 
 
-def _later_end(audit: Audit, now: datetime) -> datetime | None:
+def _find_extended_deadline(audit: Audit, now: datetime) -> datetime | None:
     """Return the deadline for commenting on the audit's draft report, extended for system outages; None if no
     extension is owed.
     """
@@ -177,7 +177,7 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     """Notify the auditors that the hearing period is over, or extend it first if an outage took days from it."""
     permit(by, "audit.remind", audit.place_id, audit.path)
-    if new_end := _later_end(audit, now):
+    if new_end := _find_extended_deadline(audit, now):
         audit.hear_until = new_end
         journal.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=new_end.isoformat())
         notifications.to_audited(audit, notifications.LONGER, now, by=by, until=new_end)

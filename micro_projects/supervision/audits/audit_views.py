@@ -56,16 +56,16 @@ def audits() -> Any:
 @allow("audit.open")
 def new() -> Any:
     """Show the form for opening an audit."""
-    return _new(_open_form())
+    return _render_new_page(_build_open_form())
 
 
-def _open_form() -> forms.Open:
+def _build_open_form() -> forms.OpenAuditForm:
     """Build the form for opening an audit, offering the areas that the current user audits."""
-    areas = queries.places_below(desk_reading.audited(get_actor()))
-    return forms.Open(places=list(places.choices(areas, get_place_name).items()))
+    areas = queries.places_below(desk_reading.list_audited_paths(get_actor()))
+    return forms.OpenAuditForm(places=list(places.choices(areas, get_place_name).items()))
 
 
-def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:
+def _render_new_page(form: forms.OpenAuditForm, refused: Refused | None = None, status: int = 200) -> Any:
     """Return the new-audit page with any error, and the HTTP status."""
     return render_template(
         "supervision/audits/new.html", form=form, extra=format_refusal_lines(refused)
@@ -76,7 +76,7 @@ def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) ->
 @allow("audit.open")
 def open_audit() -> Any:
     """Open an audit from the submitted form, after previewing what will be published."""
-    form = _open_form()
+    form = _build_open_form()
     return handle_form(
         form,
         lambda at: actions.open_audit(
@@ -89,7 +89,7 @@ def open_audit() -> Any:
             form.ends.data,
             at,
         ),
-        lambda refused: _new(form, refused),
+        lambda refused: _render_new_page(form, refused),
         lambda audit: url_for("audits.audit", code=audit.code),
         within=publish,
     )
@@ -99,7 +99,7 @@ def open_audit() -> Any:
 @allow("audits.read")
 def audit(code: str) -> Any:
     """Show an audit's page."""
-    return _page(queries.audit(code))
+    return _render_audit_page(queries.audit(code))
 
 
 OWN_FORMS = {
@@ -111,31 +111,35 @@ OWN_FORMS = {
 """The forms offered to the auditor in each audit state."""
 KINDS = {
     "sample": forms.Sample,
-    "hear": forms.Hear,
+    "hear": forms.DraftReportForm,
     "extend": forms.Extend,
     "end": forms.End,
     "report": forms.Report,
     "respond": forms.Respond,
     "follow_up": forms.SetFollowUp,
-    "look": forms.Look,
+    "look": forms.FollowUpResultForm,
 }
 
 
-def _page(audit_row: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
+def _render_audit_page(
+    audit_row: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200
+) -> Any:
     """Return an audit's page with the forms the current user may use, and the HTTP status.
 
     `form` and `refused` redisplay a failed submission.
     """
     actor = get_actor_or_none()
-    is_auditor = queries.audits(actor, audit_row)
+    is_auditor = queries.is_independent_auditor(actor, audit_row)
     is_auditee = (
-        audit_row.state == "hearing" and actor is not None and queries.heard_as(actor, audit_row) is not None
+        audit_row.state == "hearing"
+        and actor is not None
+        and queries.find_auditee_role(actor, audit_row) is not None
     )
     names = OWN_FORMS[audit_row.state] if is_auditor else ()
-    in_time = is_auditee and not rules.heard(0, audit_row.hear_until, now())
+    in_time = is_auditee and not rules.is_hearing_complete(0, audit_row.hear_until, now())
     just_over = (
         audit_row.state == "hearing"
-        and rules.heard(0, audit_row.hear_until, now())
+        and rules.is_hearing_complete(0, audit_row.hear_until, now())
         and audit_row.reminded_at is None
     )
     days_owed = just_over and making_up.is_owed(audit_row.state_since, rules.HEARING_DAYS, now())
@@ -155,10 +159,11 @@ def _page(audit_row: Audit, *, form: Any = None, refused: Refused | None = None,
         heard=is_auditee,
         days_owed=days_owed,
         forms={
-            name: form if isinstance(form, KINDS[name]) else _blank(name, audit_row) for name in open_forms
+            name: form if isinstance(form, KINDS[name]) else _build_blank_form(name, audit_row)
+            for name in open_forms
         },
-        looks=_looks(audit_row, form, is_auditor),
-        blank_look=_blank("look", audit_row) if is_auditor else None,
+        looks=_build_follow_up_forms(audit_row, form, is_auditor),
+        blank_look=_build_blank_form("look", audit_row) if is_auditor else None,
         why_ended=queries.why_ended(audit_row) if audit_row.state == "ended" else "",
         samples=queries.samples(audit_row.id),
         items=queries.items(audit_row.id),
@@ -176,57 +181,57 @@ def _page(audit_row: Audit, *, form: Any = None, refused: Refused | None = None,
         finding_states=FINDING_STATES,
         finding_tones=FINDING_TONES,
         severities=SEVERITIES,
-        extras={_name(form): format_refusal_lines(refused)},
-        offers=_offers(audit_row) if "sample" in names else [],
+        extras={_get_form_name(form): format_refusal_lines(refused)},
+        offers=_list_sample_options(audit_row) if "sample" in names else [],
         today=now().astimezone(ZONE).date(),
         now=now(),
     )
     return page, status
 
 
-def _name(form: Any) -> str:
+def _get_form_name(form: Any) -> str:
     """Return the name of a submitted audit form, or ``page`` if it is not one, to decide where its error is
     displayed.
     """
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
-def _offers(audit_row: Audit) -> list[tuple[str, int, int]]:
+def _list_sample_options(audit_row: Audit) -> list[tuple[str, int, int]]:
     """Return (kind, population size, suggested sample size) for each non-empty population in the audit's scope."""
     sizes = population_queries.counts(audit_row.path, *actions.period(audit_row))
     return [(kind, size, rules.offered_size(size)) for kind, size in sizes if size]
 
 
-def _blank(name: str, audit_row: Audit) -> Any:
+def _build_blank_form(name: str, audit_row: Audit) -> Any:
     """Build the unsubmitted audit form `name`, prefilled with the draft report."""
     return KINDS[name](formdata=None, data={"report": audit_row.draft, "draft": audit_row.draft})
 
 
-def _looks(audit_row: Audit, form: Any, is_auditor: bool) -> dict[str, Any]:
+def _build_follow_up_forms(audit_row: Audit, form: Any, is_auditor: bool) -> dict[str, Any]:
     """Return the forms for scheduling and recording follow-up checks of an audit's findings, by name, reusing the
     submitted `form`. Empty unless the user is its auditor (`is_auditor`).
     """
     if not is_auditor:
         return {}
     return {
-        name: form if isinstance(form, KINDS[name]) else _blank(name, audit_row)
+        name: form if isinstance(form, KINDS[name]) else _build_blank_form(name, audit_row)
         for name in ("follow_up", "look")
     }
 
 
-def _done(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+def _handle_audit_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
     """Process a form by running `action` on the audit, previewing anything it publishes, then redirect to the audit."""
     audit_row = queries.audit(code)
     return handle_form(
         form,
         lambda at: action(audit_row, at),
-        lambda refused: _page(queries.audit(code), form=form, refused=refused),
+        lambda refused: _render_audit_page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
         within=publish,
     )
 
 
-def _of_draft(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+def _handle_draft_form(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
     """Process a form by running `action` on the audit with this code and redirect to it.
 
     Rejects the submission if the draft report changed after the page was shown.
@@ -237,7 +242,7 @@ def _of_draft(code: str, form: Any, action: Callable[[Audit, datetime], Any]) ->
         require_unchanged(audit_row.draft or "")
         action(audit_row, at)
 
-    return _done(code, form, run_if_unchanged)
+    return _handle_audit_form(code, form, run_if_unchanged)
 
 
 @bp.post("/audits/<code>/extend")
@@ -245,7 +250,9 @@ def _of_draft(code: str, form: Any, action: Callable[[Audit, datetime], Any]) ->
 def extend(code: str) -> Any:
     """Process the form that extends an audit's term."""
     form = forms.Extend()
-    return _done(code, form, lambda audit_row, at: actions.extend(get_actor(), audit_row, form.ends.data, at))
+    return _handle_audit_form(
+        code, form, lambda audit_row, at: actions.extend(get_actor(), audit_row, form.ends.data, at)
+    )
 
 
 @bp.post("/audits/<code>/samples")
@@ -258,7 +265,7 @@ def draw(code: str) -> Any:
         lambda at, population: sample_actions.sample(
             get_actor(), audit_row, form.what.data, form.size.data, at, population
         ),
-        lambda refused: _page(queries.audit(code), form=form, refused=refused),
+        lambda refused: _render_audit_page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
         ahead=lambda: sample_actions.population(get_actor(), audit_row, form.what.data),
     )
@@ -268,15 +275,19 @@ def draw(code: str) -> Any:
 @allow("audit.hear")
 def hear(code: str) -> Any:
     """Process the form that sends the draft report for comment."""
-    form = forms.Hear()
-    return _done(code, form, lambda audit_row, at: actions.hear(get_actor(), audit_row, form.draft.data, at))
+    form = forms.DraftReportForm()
+    return _handle_audit_form(
+        code,
+        form,
+        lambda audit_row, at: actions.send_draft_for_comment(get_actor(), audit_row, form.draft.data, at),
+    )
 
 
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
 def resume(code: str) -> Any:
     """Withdraw the audit's draft report and reopen the audit."""
-    return _of_draft(code, None, lambda audit_row, at: actions.resume(get_actor(), audit_row, at))
+    return _handle_draft_form(code, None, lambda audit_row, at: actions.resume(get_actor(), audit_row, at))
 
 
 @bp.post("/audits/<code>/respond")
@@ -284,7 +295,7 @@ def resume(code: str) -> Any:
 def respond(code: str) -> Any:
     """Process an audited staff member's response to the draft report."""
     form = forms.Respond()
-    return _of_draft(
+    return _handle_draft_form(
         code, form, lambda audit_row, at: actions.respond(get_actor(), audit_row, form.text.data, at)
     )
 
@@ -294,7 +305,7 @@ def respond(code: str) -> Any:
 def report(code: str) -> Any:
     """Process the form that publishes the audit report."""
     form = forms.Report()
-    return _of_draft(
+    return _handle_draft_form(
         code, form, lambda audit_row, at: actions.report(get_actor(), audit_row, form.report.data, at)
     )
 
@@ -304,7 +315,9 @@ def report(code: str) -> Any:
 def end(code: str) -> Any:
     """Process the form that ends an audit without a report."""
     form = forms.End()
-    return _done(code, form, lambda audit_row, at: actions.end(get_actor(), audit_row, form.reason.data, at))
+    return _handle_audit_form(
+        code, form, lambda audit_row, at: actions.end(get_actor(), audit_row, form.reason.data, at)
+    )
 
 
 @bp.post("/audits/<code>/follow-ups/<finding>")
@@ -319,14 +332,14 @@ def set_follow_up(code: str, finding: str) -> Any:
             get_actor(), audit_row, queries.finding_of(audit_row.id, finding), form.due.data, at
         )
 
-    return _done(code, form, schedule_follow_up)
+    return _handle_audit_form(code, form, schedule_follow_up)
 
 
 @bp.post("/audits/<code>/looks/<int:look>")
 @allow("audit.follow_up")
 def look(code: str, look: int) -> Any:
     """Process the form that records the result of a follow-up check."""
-    form = forms.Look()
+    form = forms.FollowUpResultForm()
 
     def record_result(audit_row: Audit, at: datetime) -> None:
         """Record the submitted result. Raises `Refused` (404) if the follow-up is not this audit's."""
@@ -342,4 +355,4 @@ def look(code: str, look: int) -> Any:
             at,
         )
 
-    return _done(code, form, record_result)
+    return _handle_audit_form(code, form, record_result)

@@ -12,7 +12,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.audits import queries, rules
 from micro_projects.supervision.audits.flags.scope import overlapping
@@ -28,34 +28,38 @@ HEARD = N_("对审计%(code)s的报告草稿提书面意见")
 HEARD_ARE = rules.HEARD_ARE
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's audit tasks: running audits and due follow-ups for auditors, draft reports to answer for
     audited staff.
     """
-    items = [DeskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
+    items = [TaskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
     audited_paths = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
         return items
-    for audit, answers, must_respond in db.session.execute(*_running(actor, now)):
+    for audit, answers, must_respond in db.session.execute(*_select_running_audits(actor, now)):
         facts, url_args = {"code": audit.code, "title": audit.title}, {"code": audit.code}
-        if queries.audits(actor, audit):
-            enough = 0 if rules.of_several(audit.path) else answers
-            waits = audit.state == "hearing" and not rules.heard(enough, audit.hear_until, now)
+        if queries.is_independent_auditor(actor, audit):
+            enough = 0 if rules.covers_several_communities(audit.path) else answers
+            waits = audit.state == "hearing" and not rules.is_hearing_complete(enough, audit.hear_until, now)
             until = audit.hear_until if waits else audit.ends_at
             label = WAITS if waits else RUNS if audit.state == "open" else REPORT
-            items.append(DeskItem(label, "audits.audit", url_args, until, facts, waits=waits))
+            items.append(TaskItem(label, "audits.audit", url_args, until, facts, waits=waits))
         elif must_respond:
-            items.append(DeskItem(HEARD, "audits.audit", url_args, audit.hear_until, facts))
+            items.append(TaskItem(HEARD, "audits.audit", url_args, audit.hear_until, facts))
     if audited_paths:
         handled = tuple(sorted({holding.path for holding in actor.bound_by if holding.role in rules.HANDLES}))
         today = now.astimezone(ZONE).date()
-        for code, number in db.session.execute(*_to_look_again(audited_paths, today, handled=handled)):
-            items.append(DeskItem(AGAIN, "audits.audit", {"code": code}, None, {"code": code, "n": number}))
+        for code, number in db.session.execute(
+            *_select_due_follow_ups(audited_paths, today, handled=handled)
+        ):
+            items.append(TaskItem(AGAIN, "audits.audit", {"code": code}, None, {"code": code, "n": number}))
     return items
 
 
 @built_once
-def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...]) -> Select[str, int]:
+def _select_due_follow_ups(
+    below: Sequence[str], today: date, *, handled: tuple[str, ...]
+) -> Select[str, int]:
     """Build the query for (audit code, number of due follow-up checks) in the areas `below`.
 
     Excludes areas that overlap `handled`, where the auditor has an operational role.
@@ -72,7 +76,7 @@ def _to_look_again(below: Sequence[str], today: date, *, handled: tuple[str, ...
 
 
 @built_once
-def _running(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
+def _select_running_audits(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
     """Build the task list query for running audits that the actor conducts or must comment on.
 
     Selects the audit, the number of responses to its draft and whether the actor still owes one.

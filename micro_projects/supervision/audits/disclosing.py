@@ -40,16 +40,16 @@ def opened(audit: Audit, place: Place, now: datetime) -> None:
         ends=audit.ends_at,
     )
     facts = {
-        "commitment": _commitment(audit),
+        "commitment": _compute_commitment(audit),
         "ends_at": audit.ends_at.isoformat(),
         "since": audit.since_on.isoformat(),
         "title": audit.title,
         "until": audit.until_on.isoformat(),
     }
-    _disclose(audit, "audit.opened", message, now, facts, {"questions": audit.questions})
+    _disclose_audit(audit, "audit.opened", message, now, facts, {"questions": audit.questions})
 
 
-def _commitment(audit: Audit) -> str | None:
+def _compute_commitment(audit: Audit) -> str | None:
     """Return the SHA-256 hex digest of the audit's sampling secret, or None if it has none."""
     return sha256(audit.secret).hexdigest() if audit.secret else None
 
@@ -57,7 +57,7 @@ def _commitment(audit: Audit) -> str | None:
 def extended(audit: Audit, now: datetime) -> None:
     """Publish an audit's new end date."""
     message = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
-    _disclose(audit, "audit.extended", message, now, {"ends_at": audit.ends_at.isoformat()})
+    _disclose_audit(audit, "audit.extended", message, now, {"ends_at": audit.ends_at.isoformat()})
 
 
 def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
@@ -66,17 +66,17 @@ def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
         SAMPLED, code=audit.code, number=sample.number, population=sample.population, size=sample.size
     )
     facts = {
-        "commitment": _commitment(audit),
+        "commitment": _compute_commitment(audit),
         "digest": sample.digest.hex(),
         "number": sample.number,
         "population": sample.population,
         "size": sample.size,
         "what": sample.what,
     }
-    _disclose(audit, "audit.sampled", message, now, facts)
+    _disclose_audit(audit, "audit.sampled", message, now, facts)
 
 
-def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
+def reported(audit: Audit, said: Sequence[queries.ResponseWithAuthor], now: datetime) -> None:
     """Publish the audit report with its findings, samples, sampling secret and the responses `said`."""
     findings = queries.findings(audit.id)
     outcomes = queries.outcomes(queries.papers(audit.id))
@@ -100,16 +100,16 @@ def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
             {"finding": finding.code, "severity": finding.severity, "state": finding.state}
             for finding in findings
         ],
-        "samples": _samples(audit, outcomes),
+        "samples": _build_sample_facts(audit, outcomes),
         "secret": audit.secret.hex() if audit.secret else None,
         "unmasked": unmasked,
     }
     texts = {"report": audit.report or ""}
     texts |= {f"response-{number}": response.response.text for number, response in enumerate(said, 1)}
-    _disclose(audit, "audit.reported", message, now, facts, texts)
+    _disclose_audit(audit, "audit.reported", message, now, facts, texts)
 
 
-def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
+def _build_sample_facts(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
     """Return, for each sample, the data needed to reproduce the draw and each drawn item's outcome."""
     items = queries.items(audit.id)
     return [
@@ -136,17 +136,17 @@ def ended(audit: Audit, reason: str, now: datetime) -> None:
     """Publish that an audit ended without a report, with the reason and the unmasking count."""
     unmasked = queries.unmaskings(audit.id)
     message = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
-    _disclose(audit, "audit.ended", message, now, {"unmasked": unmasked}, {"reason": reason})
+    _disclose_audit(audit, "audit.ended", message, now, {"unmasked": unmasked}, {"reason": reason})
 
 
 def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
     """Publish the result of a follow-up check on a finding."""
     message = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
     facts = {"finding": finding.code, "outcome": outcome}
-    _disclose(audit, "audit.followed_up", message, now, facts, {"words": text})
+    _disclose_audit(audit, "audit.followed_up", message, now, facts, {"words": text})
 
 
-def _disclose(
+def _disclose_audit(
     audit: Audit,
     kind: str,
     message: Sentence,

@@ -17,7 +17,7 @@ from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 
 
-def belongs(finding: Finding, by: Actor, now: datetime) -> None:
+def link_finding_to_audit(finding: Finding, by: Actor, now: datetime) -> None:
     """Link a finding raised by an auditor to the running audit that covers its area, if there is one."""
     if finding.raised_as != "auditor":
         return
@@ -72,7 +72,7 @@ def follow_up(by: Actor, audit: Audit, look: FollowUp, outcome: str, text: str, 
     disclosing.followed_up(audit, finding, outcome, text, now)
 
 
-def remind_look(by: Actor, look: FollowUp, now: datetime) -> None:
+def remind_follow_up(by: Actor, look: FollowUp, now: datetime) -> None:
     """Notify the auditors that a follow-up check is due."""
     audit = db.session.get_one(Audit, look.audit_id)
     permit(by, "audit.remind", audit.place_id, audit.path)

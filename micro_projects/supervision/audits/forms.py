@@ -25,7 +25,7 @@ from micro_projects.web.forms import (
 )
 
 
-class Open(Form):
+class OpenAuditForm(Form):
     """The form for opening an audit with its public scope and term."""
 
     place = SelectField(_l("审计对象"), [require_choice()], choices=[])
@@ -88,7 +88,7 @@ class ItemPaper(Paper):
     )
 
 
-class Hear(Form):
+class DraftReportForm(Form):
     """The form for sending the draft report for comment."""
 
     draft = TextAreaField(
@@ -132,7 +132,7 @@ class SetFollowUp(Form):
     due = DateField(_l("后续检查日期"), [required(_l("请填写日期。"))])
 
 
-class Look(Form):
+class FollowUpResultForm(Form):
     """The form for a follow-up check's result."""
 
     outcome = RadioField(

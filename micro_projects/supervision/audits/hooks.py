@@ -15,10 +15,10 @@ from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.supervision.audits import follow_up_actions, queries, rules
-from micro_projects.supervision.audits.desk import desk
+from micro_projects.supervision.audits.desk import list_tasks
 from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.supervision.audits.flags.limit_queries import render_split_warning
 from micro_projects.supervision.audits.models import Audit
@@ -26,11 +26,11 @@ from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.web import hookspecs as web_hooks
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each audit, by id."""
     rows = db.session.scalars(select(Audit).where(Audit.id.in_(ids)))
     return {
-        audit.id: Described(_("审计%(code)s", code=audit.code), f"/audits/{audit.code}") for audit in rows
+        audit.id: SubjectLink(_("审计%(code)s", code=audit.code), f"/audits/{audit.code}") for audit in rows
     }
 
 
@@ -42,7 +42,7 @@ def covers(by: Actor, path: str, now: datetime) -> bool:
     return is_independent and queries.covering(by, path, now) is not None
 
 
-def begins_at(who: Actor) -> str:
+def get_start_page(who: Actor) -> str:
     """Return the compliance report's URL as the start page of a user who is only an auditor; otherwise an empty
     string.
     """
@@ -53,9 +53,9 @@ BINDINGS = (
     proposal_hooks.render_proposal_sections.bind(render_split_warning),
     conduct_hooks.check_audit_covers_place.bind(covers),
     letter_hooks.describe_subjects.bind("audit", describe),
-    web_hooks.list_desk_items.bind("audits", desk),
+    web_hooks.list_desk_items.bind("audits", list_tasks),
     file_hooks.select_sole_file_reader.bind("audit", queries.attachment_only_for),
     oversight_hooks.count_unmaskings.bind(desk_reading.unmasked),
-    people_hooks.suggest_start_page.bind(begins_at),
-    oversight_hooks.finding_raised.bind(follow_up_actions.belongs),
+    people_hooks.suggest_start_page.bind(get_start_page),
+    oversight_hooks.finding_raised.bind(follow_up_actions.link_finding_to_audit),
 )

@@ -14,9 +14,9 @@ from micro_projects.supervision.audits.models import Audit, FollowUp
 from micro_projects.web.formatting import ZONE
 
 
-def heard(now: datetime) -> Iterator[Due]:
+def find_ended_hearings(now: datetime) -> Iterator[Due]:
     """Yield a due job for each audit whose hearing period has ended without a reminder."""
-    for audit in queries.heard_out(now):
+    for audit in queries.list_ended_hearings(now):
         assert audit.hear_until is not None
         yield Due(f"{audit.id}:{audit.hear_until.isoformat()}", audit.hear_until)
 
@@ -28,18 +28,18 @@ def remind_heard(due: Due, now: datetime) -> None:
     actions.remind_heard(CLOCK_ACTOR, audit, now)
 
 
-def looks(now: datetime) -> Iterator[Due]:
+def find_due_follow_ups(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each follow-up check of an audit finding that is due and has had no reminder."""
-    for follow_up in queries.looks_due(now.astimezone(ZONE).date()):
+    for follow_up in queries.list_due_follow_ups(now.astimezone(ZONE).date()):
         yield Due(str(follow_up.id), midnight(follow_up.due_on, ZONE))
 
 
-def remind_look(due: Due, now: datetime) -> None:
+def remind_follow_up(due: Due, now: datetime) -> None:
     """Remind the auditors of the due follow-up check."""
-    follow_up_actions.remind_look(CLOCK_ACTOR, db.session.get_one(FollowUp, int(due.key)), now)
+    follow_up_actions.remind_follow_up(CLOCK_ACTOR, db.session.get_one(FollowUp, int(due.key)), now)
 
 
 JOBS = (
-    Job("audit.heard", heard, remind_heard, among=Audit.state == "hearing"),
-    Job("audit.look", looks, remind_look, among=FollowUp.done_at.is_(None)),
+    Job("audit.heard", find_ended_hearings, remind_heard, among=Audit.state == "hearing"),
+    Job("audit.look", find_due_follow_ups, remind_follow_up, among=FollowUp.done_at.is_(None)),
 )

@@ -27,14 +27,16 @@ LOOK = N_("审计%(code)s有一条发现事项到了后续检查的日期。")
 
 def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: Any) -> None:
     """Notify the staff of the audited area and of the areas above and below it, except `by`."""
-    people = queries.audited(audit, now.astimezone(ZONE).date()) - {by.person_id}
+    people = queries.get_auditee_ids(audit, now.astimezone(ZONE).date()) - {by.person_id}
     send_notification(people, build_message(msgid, code=audit.code, **facts), url(audit), now)
 
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
     """Notify the area's current auditors who are independent of it."""
     auditors = {holder.person_id for holder in holders(audit.path, now, ("auditor",))}
-    people = {person_id for person_id in auditors if queries.audits(actor(person_id, now), audit)}
+    people = {
+        person_id for person_id in auditors if queries.is_independent_auditor(actor(person_id, now), audit)
+    }
     send_notification(people, build_message(msgid, code=audit.code), url(audit), now)
 
 

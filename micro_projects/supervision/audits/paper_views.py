@@ -23,27 +23,27 @@ from micro_projects.web.transactions import begin_create
 @allow("audit.write_paper")
 def paper(code: str) -> Any:
     """Show the working paper form; ``?sample=&rank=`` selects a sampled item."""
-    return _paper(queries.audit(code), _paper_form())
+    return _render_paper_page(queries.audit(code), _build_paper_form())
 
 
-def _item() -> tuple[int, int] | None:
+def _read_sampled_item() -> tuple[int, int] | None:
     """Return the (sample number, rank) of the sampled audit item named in the query string, or None."""
     sample, rank = (parse_integer(request.args.get(name, "")) for name in ("sample", "rank"))
     return (sample, rank) if sample is not None and rank is not None else None
 
 
-def _paper_form() -> forms.Paper:
+def _build_paper_form() -> forms.Paper:
     """Build the working paper form, with an outcome field if a sampled item is selected."""
-    return forms.ItemPaper() if _item() else forms.Paper()
+    return forms.ItemPaper() if _read_sampled_item() else forms.Paper()
 
 
-def _paper(audit: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
+def _render_paper_page(audit: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
     """Render the working paper form with the item's earlier papers.
 
     Raises `Refused` (404) for a non-auditor or an unknown item.
     """
-    require_found(audit if queries.audits(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
-    item_key = _item()
+    require_found(audit if queries.is_independent_auditor(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
+    item_key = _read_sampled_item()
     drawn = (
         [sampled for sampled in queries.items(audit.id, item_key[0]) if sampled.rank == item_key[1]]
         if item_key
@@ -72,7 +72,7 @@ def _paper(audit: Audit, form: forms.Paper, refused: Refused | None = None) -> s
 @allow("audit.write_paper")
 def write_paper(code: str) -> Any:
     """Save a submitted working paper and redirect to the audit."""
-    form = _paper_form()
+    form = _build_paper_form()
     audit = queries.audit(code)
     return handle_form(
         form,
@@ -82,11 +82,11 @@ def write_paper(code: str) -> Any:
             form.title.data,
             form.text.data,
             at,
-            item=_item(),
+            item=_read_sampled_item(),
             outcome=form.outcome.data if isinstance(form, forms.ItemPaper) else None,
             document=form.document.prepared,
         ),
-        lambda refused: _paper(queries.audit(code), form, refused),
+        lambda refused: _render_paper_page(queries.audit(code), form, refused),
         url_for("audits.audit", code=code, _anchor="papers"),
         within=begin_create,
     )
@@ -97,7 +97,7 @@ def write_paper(code: str) -> Any:
 def papers(code: str) -> Any:
     """Show all of an audit's working papers to an auditor, for printing."""
     audit = queries.audit(code)
-    require_found(audit if queries.audits(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
+    require_found(audit if queries.is_independent_auditor(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
     working_papers = queries.papers(audit.id)
     return render_template(
         "supervision/audits/papers.html",

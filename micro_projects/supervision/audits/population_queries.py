@@ -24,7 +24,7 @@ from micro_projects.voting.rounds.models import Round
 
 
 @dataclass(frozen=True, slots=True)
-class Thing:
+class PopulationItem:
     """An item that can be sampled."""
 
     code: str
@@ -42,10 +42,10 @@ class Population:
     query: Any
     when: Any
     where: Any
-    thing: Callable[[Any], Thing]
+    thing: Callable[[Any], PopulationItem]
 
 
-def _of_subject(model: Any) -> Any:
+def _select_with_subject_code(model: Any) -> Any:
     """Build a query for (subject code, `model` row)."""
     return select(SubjectRow.code, model).join(SubjectRow, SubjectRow.id == model.id)
 
@@ -53,45 +53,45 @@ def _of_subject(model: Any) -> Any:
 POPULATIONS: Mapping[str, Population] = {
     "proposals": Population(
         N_("提案"),
-        _of_subject(Proposal).where(Proposal.submitted_at.is_not(None)),
+        _select_with_subject_code(Proposal).where(Proposal.submitted_at.is_not(None)),
         Proposal.submitted_at,
         SubjectRow.path,
-        lambda row: Thing(row[0], row[1].title, f"/proposals/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[1].title, f"/proposals/{row[0]}"),
     ),
     "rounds": Population(
         N_("投票"),
-        _of_subject(Round),
+        _select_with_subject_code(Round),
         Round.opens_at,
         SubjectRow.path,
-        lambda row: Thing(row[0], row[1].title, f"/rounds/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[1].title, f"/rounds/{row[0]}"),
     ),
     "sessions": Population(
         N_("议事会会议"),
-        _of_subject(CouncilSession),
+        _select_with_subject_code(CouncilSession),
         CouncilSession.starts_at,
         SubjectRow.path,
-        lambda row: Thing(row[0], row[1].venue, f"/sessions/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[1].venue, f"/sessions/{row[0]}"),
     ),
     "notices": Population(
         N_("公示"),
         select(Notice.code, Notice),
         Notice.posted_at,
         Notice.path,
-        lambda row: Thing(row[0], row[0], f"/notices/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[0], f"/notices/{row[0]}"),
     ),
     "objections": Population(
         N_("异议"),
         select(Objection.code, Objection).join(Notice, Notice.id == Objection.notice_id),
         Objection.received_at,
         Notice.path,
-        lambda row: Thing(row[0], row[0], f"/objections/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[0], f"/objections/{row[0]}"),
     ),
     "projects": Population(
         N_("项目"),
-        _of_subject(Project),
+        _select_with_subject_code(Project),
         Project.born_at,
         SubjectRow.path,
-        lambda row: Thing(row[0], row[1].title, f"/projects/{row[0]}"),
+        lambda row: PopulationItem(row[0], row[1].title, f"/projects/{row[0]}"),
     ),
     "contracts": Population(
         N_("合同"),
@@ -100,7 +100,7 @@ POPULATIONS: Mapping[str, Population] = {
         .order_by(Contract.id),
         Contract.at,
         SubjectRow.path,
-        lambda row: Thing(f"{row[0]}:{row[1].number}", row[1].number, f"/projects/{row[0]}"),
+        lambda row: PopulationItem(f"{row[0]}:{row[1].number}", row[1].number, f"/projects/{row[0]}"),
     ),
     "payments": Population(
         N_("付款"),
@@ -109,7 +109,7 @@ POPULATIONS: Mapping[str, Population] = {
         .where(PaymentRequest.released_at.is_not(None)),
         PaymentRequest.released_at,
         SubjectRow.path,
-        lambda row: Thing(
+        lambda row: PopulationItem(
             f"{row[0]}:{row[1].number}", str(row[1].amount), f"/projects/{row[0]}/payments/{row[1].number}"
         ),
     ),
@@ -122,14 +122,16 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
     payments, in an area and period.
     """
     branches = [
-        select(literal(kind), func.count()).select_from(_within(population, path, since, until).subquery())
+        select(literal(kind), func.count()).select_from(
+            _select_in_scope(population, path, since, until).subquery()
+        )
         for kind, population in POPULATIONS.items()
     ]
     sizes = {row[0]: row[1] for row in db.session.execute(union_all(*branches))}
     return [(kind, sizes[kind]) for kind in POPULATIONS]
 
 
-def _within(population: Population, path: str, since: datetime, until: datetime) -> Any:
+def _select_in_scope(population: Population, path: str, since: datetime, until: datetime) -> Any:
     """Return the query for one kind of record that an audit can sample, restricted to an area and the period
     [`since`, `until`).
     """
@@ -138,12 +140,12 @@ def _within(population: Population, path: str, since: datetime, until: datetime)
     )
 
 
-def things(what: str, path: str, since: datetime, until: datetime) -> list[Thing]:
+def list_items(what: str, path: str, since: datetime, until: datetime) -> list[PopulationItem]:
     """Return all records of kind `what` (such as proposals or payments) that an audit can sample in an area and
     period, sorted by unique code.
     """
     population = POPULATIONS[what]
-    rows = db.session.execute(_within(population, path, since, until))
+    rows = db.session.execute(_select_in_scope(population, path, since, until))
     items, code_counts = [], Counter[str]()
     for item in map(population.thing, rows):
         code_counts[item.code] += 1  # two contracts of a project may share a number

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import ScalarSelect, func, select
 
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people import independence
 from micro_projects.community.people.models import Person, RoleHolding
 from micro_projects.community.people.queries import in_force
@@ -73,14 +73,14 @@ def covering(by: Actor, path: str, now: datetime) -> Audit | None:
     return None
 
 
-class Listed(NamedTuple):
+class AuditWithPlace(NamedTuple):
     """An audit with its area."""
 
     audit: Audit
     place: Place
 
 
-def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[Listed]:
+def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[AuditWithPlace]:
     """Return a page of audits in and below an area, newest first, with ids below `after` (0 for the start)."""
     query = (
         select(Audit, Place)
@@ -93,7 +93,7 @@ def listed(path: str, after: int, limit: int, *, running: bool = False) -> list[
     if running:
         query = query.where(Audit.state.in_(RUNNING))
     rows = db.session.execute(query.order_by(Audit.id.desc()).limit(limit))
-    return [Listed(row[0], row[1]) for row in rows]
+    return [AuditWithPlace(row[0], row[1]) for row in rows]
 
 
 def places_below(paths: Sequence[str]) -> Sequence[Place]:
@@ -102,7 +102,7 @@ def places_below(paths: Sequence[str]) -> Sequence[Place]:
     return db.session.scalars(query.order_by(Place.level == "grid", Place.path)).all()
 
 
-def audited(audit: Audit, today: date) -> set[int]:
+def get_auditee_ids(audit: Audit, today: date) -> set[int]:
     """Return the person ids of the staff entitled to comment on the audit's draft report: those in its area and in
     the areas above and below.
     """
@@ -111,13 +111,13 @@ def audited(audit: Audit, today: date) -> set[int]:
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
 
 
-def heard_as(by: Actor, audit: Audit) -> Holding | None:
+def find_auditee_role(by: Actor, audit: Audit) -> Holding | None:
     """Return the role holding that makes the actor one of the audited staff, or None."""
     offices = (holding for holding in by.holdings if holding.role in rules.HEARD_ARE)
     return next((holding for holding in offices if rules.overlap(audit.path, holding.path)), None)
 
 
-def audits(by: Actor | None, audit: Audit) -> bool:
+def is_independent_auditor(by: Actor | None, audit: Audit) -> bool:
     """Return whether the actor is an independent auditor of the audit's area, and so may read its samples and
     papers.
     """
@@ -168,17 +168,17 @@ def outcomes(written: Sequence[AuditPaper]) -> dict[tuple[int, int], str]:
     }
 
 
-class Said(NamedTuple):
+class ResponseWithAuthor(NamedTuple):
     """A response to the draft report, with its author's public name."""
 
     response: AuditResponse
     by: str
 
 
-def responses(audit_id: int) -> list[Said]:
+def responses(audit_id: int) -> list[ResponseWithAuthor]:
     """Return the responses to the audit's latest draft, in order."""
-    sent = select(func.max(JournalEntry.at)).where(
-        JournalEntry.subject_id == audit_id, JournalEntry.act == "audit.hear"
+    sent = select(func.max(AuditEntry.at)).where(
+        AuditEntry.subject_id == audit_id, AuditEntry.act == "audit.hear"
     )
     query = (
         select(AuditResponse, Person.public_name)
@@ -186,7 +186,7 @@ def responses(audit_id: int) -> list[Said]:
         .where(AuditResponse.audit_id == audit_id, AuditResponse.at >= sent.scalar_subquery())
         .order_by(AuditResponse.id)
     )
-    return [Said(row[0], row[1]) for row in db.session.execute(query)]
+    return [ResponseWithAuthor(row[0], row[1]) for row in db.session.execute(query)]
 
 
 def findings(audit_id: int) -> Sequence[Finding]:
@@ -227,7 +227,7 @@ def why_ended(audit: Audit) -> str:
     return reason.decode() if reason else ""
 
 
-def heard_out(now: datetime) -> Sequence[Audit]:
+def list_ended_hearings(now: datetime) -> Sequence[Audit]:
     """Return the audits whose hearing period is over and whose auditors have not been reminded."""
     query = select(Audit).where(
         Audit.state == "hearing", Audit.hear_until <= now, Audit.reminded_at.is_(None)
@@ -235,7 +235,7 @@ def heard_out(now: datetime) -> Sequence[Audit]:
     return db.session.scalars(query.order_by(Audit.hear_until, Audit.id)).all()
 
 
-def looks_due(today: date) -> Sequence[FollowUp]:
+def list_due_follow_ups(today: date) -> Sequence[FollowUp]:
     """Return the pending follow-up checks that are due and have had no reminder."""
     query = select(FollowUp).where(
         FollowUp.done_at.is_(None), FollowUp.reminded_at.is_(None), FollowUp.due_on <= today

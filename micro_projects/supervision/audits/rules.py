@@ -104,14 +104,14 @@ def term_ok(ends: date, today: date) -> bool:
     return today < ends <= today + LONGEST_TERM
 
 
-def of_several(path: str) -> bool:
+def covers_several_communities(path: str) -> bool:
     """Return whether the audited area at `path` is above community level, so that one response to the draft report
     does not end the comment period for the others.
     """
     return path.count("/") < 3 and "-" not in path  # only communities and grids have hyphenated codes
 
 
-def heard(responses: int, hear_until: datetime | None, now: datetime) -> bool:
+def is_hearing_complete(responses: int, hear_until: datetime | None, now: datetime) -> bool:
     """Return whether the comment period on an audit's draft report is complete: there is a response, or the
     deadline has passed.
     """

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import current_log, root
 from micro_projects.extensions import db
@@ -15,21 +15,21 @@ from micro_projects.kernel.refusal import require
 from micro_projects.supervision.audits import disclosing, population_queries, queries, rules
 from micro_projects.supervision.audits.actions import period, require_independent, secret_of
 from micro_projects.supervision.audits.models import Audit, AuditItem, AuditPaper, AuditSample
-from micro_projects.supervision.audits.population_queries import Thing
+from micro_projects.supervision.audits.population_queries import PopulationItem
 from micro_projects.web.access import permit
 
 
-def population(by: Actor, audit: Audit, what: str) -> list[Thing]:
+def population(by: Actor, audit: Audit, what: str) -> list[PopulationItem]:
     """Return the items of kind `what` in the audit's scope.
 
     This is slow for a district, so call it before taking the write lock.
     """
     permit(by, "audit.sample", audit.place_id, audit.path)
-    return population_queries.things(what, audit.path, *period(audit))
+    return population_queries.list_items(what, audit.path, *period(audit))
 
 
 def sample(
-    by: Actor, audit: Audit, what: str, size: int, now: datetime, ahead: list[Thing] | None = None
+    by: Actor, audit: Audit, what: str, size: int, now: datetime, ahead: list[PopulationItem] | None = None
 ) -> AuditSample:
     """Draw and return a reproducible random sample of `size` items of kind `what`. `ahead` is a preloaded
     `population`.
@@ -95,7 +95,7 @@ def write_paper(
     *,
     item: tuple[int, int] | None = None,
     outcome: str | None = None,
-    document: Prepared | None = None,
+    document: StoredUpload | None = None,
 ) -> AuditPaper:
     """Store and return a working paper, either general or about the sampled `item` (sample, rank), whose previous
     paper it replaces.

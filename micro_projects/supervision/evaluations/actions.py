@@ -14,11 +14,11 @@ from micro_projects.community.people.roll import seen
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.population import Population
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.project import closing, parties, waiting
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
@@ -27,7 +27,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import hookspecs as evaluation_hooks
 from micro_projects.supervision.evaluations import notifications, queries, rules
-from micro_projects.supervision.evaluations.models import EvaluationAsked, EvaluationDraw
+from micro_projects.supervision.evaluations.models import EvaluationDraw, EvaluationInvitation
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
@@ -45,7 +45,7 @@ RESULT_FEW = N_(
 )
 
 
-class Frozen(NamedTuple):
+class PopulationSnapshot(NamedTuple):
     """A snapshot of the residents eligible for the draw and their grids.
 
     `since` is the last audit-trail id at the time.
@@ -56,17 +56,25 @@ class Frozen(NamedTuple):
     grids: Sequence[str]
 
 
-def frozen(project: Project) -> Frozen:
+def snapshot_population(project: Project) -> PopulationSnapshot:
     """Snapshot the residents eligible to evaluate a project.
 
     This is slow for a large roll, so call it before taking the write lock.
     """
-    since, eligible = seen.get_last_audit_id(), queries.population(project, pack_of(project).evaluation_asked)
-    return Frozen(since, Population.of(eligible.people), eligible.grids)
+    since, eligible = (
+        seen.get_last_audit_id(),
+        queries.population(project, get_ruleset(project).evaluation_asked),
+    )
+    return PopulationSnapshot(since, Population.of(eligible.people), eligible.grids)
 
 
 def prepare_draw(
-    by: Actor, project: Project, number: int, asks_at: datetime, now: datetime, ahead: Frozen | None = None
+    by: Actor,
+    project: Project,
+    number: int,
+    asks_at: datetime,
+    now: datetime,
+    ahead: PopulationSnapshot | None = None,
 ) -> EvaluationDraw:
     """Freeze and publish the list of residents eligible for a project's evaluation `number`, and return its random
     draw, to be seeded by next month's first lottery number.
@@ -74,7 +82,7 @@ def prepare_draw(
     `ahead` is that list computed before the write lock; it is recomputed if the roll has changed.
     """
     permit(by, "evaluation.draw", project.place_id, project.path)
-    snapshot = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
+    snapshot = ahead if ahead is not None and seen.is_unchanged(ahead.since) else snapshot_population(project)
     due = rules.number_due(now.astimezone(ZONE))
     draw = lots.prepare(
         by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=snapshot.codes
@@ -96,7 +104,7 @@ def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetim
     journal.write_audit_entry(by, "evaluation.await_number", project.ref, now, number=draw.number)
 
 
-def drawn(lot: Lot, now: datetime) -> None:
+def drawn(lot: RandomDraw, now: datetime) -> None:
     """Complete the task to enter the lottery number, if the random draw belongs to an evaluation."""
     draw = queries.draw_of(lot.id)
     if draw is not None:
@@ -111,7 +119,7 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     Those who left the roll are skipped, and this is published.
     """
     permit(by, "evaluation.begin", project.place_id, project.path)
-    chosen, skipped = _first(draw, project.place_id, pack_of(project).evaluation_asked)
+    chosen, skipped = _choose_invitees(draw, project.place_id, get_ruleset(project).evaluation_asked)
     closing.begin_evaluation(project, draw.number, by, now)
     midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
     evaluation = Evaluation(
@@ -123,12 +131,12 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     )
     db.session.add(evaluation)
     db.session.flush()
-    _ask(evaluation, chosen)
+    _store_invitations(evaluation, chosen)
     journal.write_audit_entry(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
     params = {"code": project.code, "title": project.title, "number": draw.number}
     message = build_message(notifications.DRAWN, title=project.title, at=evaluation.closes_at)
     send_notification(
-        [resident.person_id for resident in chosen], message, notifications.answering(project), now
+        [resident.person_id for resident in chosen], message, notifications.build_answer_url(project), now
     )
     disclose_about(
         project,
@@ -138,7 +146,7 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
         facts={
             "drawn": [resident.code for resident in chosen],
             "gone": [resident.code for resident in skipped],
-            "lot": db.session.get_one(Lot, draw.lot_id).code,
+            "lot": db.session.get_one(RandomDraw, draw.lot_id).code,
             "number": draw.number,
             "until": evaluation.closes_at.isoformat(),
         },
@@ -146,15 +154,15 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     return evaluation
 
 
-def _first(
+def _choose_invitees(
     draw: EvaluationDraw, place_id: int, limit: int
-) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
+) -> tuple[list[queries.DrawnResident], list[queries.DrawnResident]]:
     """Return the first `limit` drawn residents who are still on the roll, and those skipped because they left it."""
     order = queries.order(draw, place_id, 2 * limit)
     if sum(resident.entry_id is not None for resident in order) < limit:
         order = queries.order(draw, place_id)
-    chosen: list[queries.Drawn] = []
-    skipped: list[queries.Drawn] = []
+    chosen: list[queries.DrawnResident] = []
+    skipped: list[queries.DrawnResident] = []
     for resident in order:
         if len(chosen) == limit:
             break
@@ -162,13 +170,13 @@ def _first(
     return chosen, skipped
 
 
-def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
+def _store_invitations(made: Evaluation, chosen: list[queries.DrawnResident]) -> None:
     """Store the chosen residents as invitees of the evaluation, each with a unique questionnaire code."""
     slips: set[str] = set()
     while len(slips) < len(chosen):
         slips.add(base32.generate_code(rules.SLIP))
     db.session.add_all(
-        EvaluationAsked(
+        EvaluationInvitation(
             evaluation_id=made.id,
             rank=rank,
             entry_id=resident.entry_id,
@@ -188,8 +196,8 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
     message = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
-    silent = [resident.person_id for resident in queries.silent(made.id)]
-    send_notification(silent, message, notifications.answering(project), now)
+    silent = [resident.person_id for resident in queries.list_pending_invitees(made.id)]
+    send_notification(silent, message, notifications.build_answer_url(project), now)
     journal.write_audit_entry(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
 
 
@@ -199,18 +207,18 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     The first evaluation closes the project; an unsolved result emits `project_judged_unsolved`.
     """
     permit(by, "evaluation.close", project.place_id, project.path)
-    ruleset, findings = pack_of(project), parties.open_findings(project)
-    tallies = queries.counted(made.id)
-    _keep(made, tallies[True], tallies[False], ruleset.solved, ruleset.evaluation_least)
+    ruleset, findings = get_ruleset(project), parties.open_findings(project)
+    tallies = queries.load_tallies(made.id)
+    _store_results(made, tallies[True], tallies[False], ruleset.solved, ruleset.evaluation_least)
     made.closed_at = now
     db.session.flush()
     good = made.solved is True and not findings
     journal.write_audit_entry(
         by, "evaluation.close", project.ref, now, number=made.number, answers=made.answers
     )
-    closing.evaluated(project, made.number, good, by, now)
+    closing.finish_evaluation(project, made.number, good, by, now)
     facts = {
-        **_figures(made),
+        **_build_result_facts(made),
         "good": good,
         "least_answers": ruleset.evaluation_least,
         "number": made.number,
@@ -224,7 +232,9 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         evaluation_hooks.project_judged_unsolved.emit(project, by, now)
 
 
-def _keep(evaluation: Evaluation, invited: Tally, volunteers: Tally, share: int, min_answers: int) -> None:
+def _store_results(
+    evaluation: Evaluation, invited: Tally, volunteers: Tally, share: int, min_answers: int
+) -> None:
     """Store the verdict and the tallies of invited residents (`invited`) and volunteers (`volunteers`) on a project
     evaluation. `share` is the basis points needed for "solved"; below `min_answers` answers only the count is stored, to
     protect anonymity.
@@ -237,21 +247,23 @@ def _keep(evaluation: Evaluation, invited: Tally, volunteers: Tally, share: int,
         evaluation.own_yes, evaluation.own_satisfaction = volunteers.yes, volunteers.marks
 
 
-def _figures(evaluation: Evaluation) -> dict[str, object]:
+def _build_result_facts(evaluation: Evaluation) -> dict[str, object]:
     """Return an evaluation's publishable figures with their confidence interval, omitting those based on too few
     answers.
     """
-    facts = _shown(evaluation.answers, evaluation.yes, evaluation.satisfaction)
+    facts = _build_group_facts(evaluation.answers, evaluation.yes, evaluation.satisfaction)
     facts |= {
         "asked": evaluation.asked,
-        "not_drawn": _shown(evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction),
+        "not_drawn": _build_group_facts(
+            evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction
+        ),
     }
     if evaluation.yes is not None and evaluation.answers:
         facts["share_low"], facts["share_high"] = rules.interval(evaluation.yes, evaluation.answers)
     return facts
 
 
-def _shown(answers: int | None, yes: int | None, marks: int | None) -> dict[str, object]:
+def _build_group_facts(answers: int | None, yes: int | None, marks: int | None) -> dict[str, object]:
     """Return the publishable figures of one group of an evaluation's respondents: answers, "solved" answers, total
     and mean satisfaction. Only the number of answers if the rest is suppressed.
     """

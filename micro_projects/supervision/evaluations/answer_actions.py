@@ -21,7 +21,11 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.proposals.proposal import queries as residents
 from micro_projects.supervision.evaluations import notifications, queries, rules
-from micro_projects.supervision.evaluations.models import EvaluationAnswer, EvaluationAsked, EvaluationMark
+from micro_projects.supervision.evaluations.models import (
+    EvaluationAnswer,
+    EvaluationInvitation,
+    EvaluationMark,
+)
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
@@ -29,14 +33,14 @@ CALL_AGAIN = timedelta(hours=3)
 """The minimum interval between calls to one resident."""
 
 
-class Said(NamedTuple):
+class Answers(NamedTuple):
     """A resident's answers to the two evaluation questions."""
 
     solved: bool
     satisfaction: int
 
 
-def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
+def answer(by: Actor, project: Project, said: Answers, now: datetime) -> None:
     """Record a resident's own online answer to the project's evaluation (X10).
 
     Raises `Refused` if it is closed or they already answered.
@@ -44,23 +48,23 @@ def answer(by: Actor, project: Project, said: Said, now: datetime) -> None:
     permit(by, "evaluation.answer", project.place_id, project.path)
     entry = by.roll_entry(project.place_id)
     assert entry is not None
-    _write(by, project, _open(project, now), entry, said, "web", now)
+    _store_answer(by, project, _require_open_evaluation(project, now), entry, said, "web", now)
 
 
-def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> None:
+def record(by: Actor, project: Project, who: str, said: Answers, now: datetime) -> None:
     """Record an answer entered by staff.
 
     `who` is a paper questionnaire's code or, at the counter, the resident's id, phone or roll number.
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    evaluation, slip = _open(project, now), base32.normalize_code(who)
+    evaluation, slip = _require_open_evaluation(project, now), base32.normalize_code(who)
     if base32.is_valid_code(slip, rules.SLIP):
         invitation = require_found(queries.by_slip(evaluation.id, slip), rules.NOT_DRAWN)
-        _write(by, project, evaluation, invitation.entry_id, said, "paper", now)
+        _store_answer(by, project, evaluation, invitation.entry_id, said, "paper", now)
     else:
         entry = residents.entry_typed(who, project.place_id)
-        _write(by, project, evaluation, entry.id, said, "counter", now)
+        _store_answer(by, project, evaluation, entry.id, said, "counter", now)
 
 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
@@ -70,14 +74,14 @@ def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: 
     journal.write_audit_entry(by, "evaluation.print_slips", project.ref, now, number=made.number, slips=slips)
 
 
-def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
+def give_call(by: Actor, project: Project, now: datetime) -> EvaluationInvitation:
     """Assign and return the next invited resident for a staff member to phone, auditing the access.
 
     Raises `Refused` if there is nobody to call.
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    evaluation = _open(project, now)
+    evaluation = _require_open_evaluation(project, now)
     invitation = require_found(queries.next_to_call(evaluation.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
     invitation.caller_id, invitation.called_at = by.id, now
     journal.write_audit_entry(
@@ -87,7 +91,7 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
 
 
 def note_call(
-    by: Actor, project: Project, outcome: str, said: Said | None, now: datetime, *, rank: int | None = None
+    by: Actor, project: Project, outcome: str, said: Answers | None, now: datetime, *, rank: int | None = None
 ) -> None:
     """Record the outcome of a phone call for a project's evaluation: ``answered`` (with the answers `said`),
     ``unreached`` or ``declined``.
@@ -97,8 +101,8 @@ def note_call(
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    evaluation = _open(project, now)
-    displayed_invitation = db.session.get(EvaluationAsked, (evaluation.id, rank)) if rank else None
+    evaluation = _require_open_evaluation(project, now)
+    displayed_invitation = db.session.get(EvaluationInvitation, (evaluation.id, rank)) if rank else None
     require(
         displayed_invitation is None
         or not queries.has_answered(evaluation.id, displayed_invitation.entry_id),
@@ -112,7 +116,7 @@ def note_call(
     if outcome == "answered":
         require(said is not None, rules.WRONG_ANSWER)
         assert said is not None
-        _write(by, project, evaluation, invitation.entry_id, said, "phone", now)
+        _store_answer(by, project, evaluation, invitation.entry_id, said, "phone", now)
         return
     if outcome == "declined":
         invitation.declined_at = now
@@ -129,19 +133,19 @@ def note_call(
     )
 
 
-def _open(project: Project, now: datetime) -> Evaluation:
+def _require_open_evaluation(project: Project, now: datetime) -> Evaluation:
     """Return the project's evaluation that is accepting answers. Raises `Refused` if there is none."""
     evaluation = require_found(queries.newest(project.id), rules.NOT_ASKING)
     require(evaluation.closed_at is None and now < evaluation.closes_at, rules.OVER, at=evaluation.closes_at)
     return evaluation
 
 
-def _write(
+def _store_answer(
     by: Actor,
     project: Project,
     evaluation: Evaluation,
     entry_id: int,
-    answers: Said,
+    answers: Answers,
     channel: str,
     now: datetime,
 ) -> None:
@@ -151,7 +155,7 @@ def _write(
     """
     require(answers.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
     require(not queries.has_answered(evaluation.id, entry_id), rules.ANSWERED)
-    invitation = queries.asked(evaluation.id, entry_id)
+    invitation = queries.find_invitation(evaluation.id, entry_id)
     is_invited = invitation is not None
     is_assisted = channel != "web"
     db.session.add(

@@ -14,8 +14,8 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.supervision.evaluations import queries
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
-    EvaluationAsked,
     EvaluationDraw,
+    EvaluationInvitation,
     EvaluationMark,
 )
 
@@ -26,7 +26,7 @@ def answers() -> Iterator[Finding]:
     """Yield a finding where an evaluation's answers and respondents differ in number, or its figures differ from a
     recount.
     """
-    marks, answers_query = _of(EvaluationMark), _of(EvaluationAnswer)
+    marks, answers_query = _select_row_count(EvaluationMark), _select_row_count(EvaluationAnswer)
     query = select(SubjectRow.code, Evaluation, marks, answers_query)
     query = query.join(SubjectRow, SubjectRow.id == Evaluation.project_id).order_by(Evaluation.id)
     for code, evaluation, respondent_count, answer_count in db.session.execute(query).all():
@@ -35,7 +35,7 @@ def answers() -> Iterator[Finding]:
             yield Finding(RECOUNT, f"{label} has {answer_count} answers of {respondent_count} people")
         if evaluation.closed_at is None:
             continue
-        tallies = queries.counted(evaluation.id)
+        tallies = queries.load_tallies(evaluation.id)
         volunteers = (evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction)
         drawn = (evaluation.answers, evaluation.yes, evaluation.satisfaction)
         for figures, tally in ((drawn, tallies[True]), (volunteers, tallies[False])):
@@ -44,7 +44,7 @@ def answers() -> Iterator[Finding]:
                 yield Finding(RECOUNT, f"{label} does not count its answers")
 
 
-def _of(table: Any) -> Any:
+def _select_row_count(table: Any) -> Any:
     """Return a subquery counting the rows of `table` for the outer `Evaluation`."""
     query = select(func.count()).where(table.evaluation_id == Evaluation.id)
     return query.correlate(Evaluation).scalar_subquery()
@@ -56,9 +56,9 @@ def asked() -> Iterator[Finding]:
         EvaluationDraw.project_id == Evaluation.project_id, EvaluationDraw.number == Evaluation.number
     )
     query = (
-        select(SubjectRow.code, Evaluation.number, Evaluation.asked, func.count(EvaluationAsked.rank))
+        select(SubjectRow.code, Evaluation.number, Evaluation.asked, func.count(EvaluationInvitation.rank))
         .join(SubjectRow, SubjectRow.id == Evaluation.project_id)
-        .outerjoin(EvaluationAsked, EvaluationAsked.evaluation_id == Evaluation.id)
+        .outerjoin(EvaluationInvitation, EvaluationInvitation.evaluation_id == Evaluation.id)
         .where(drawn)
         .group_by(SubjectRow.code, Evaluation.id, Evaluation.number, Evaluation.asked)
     )

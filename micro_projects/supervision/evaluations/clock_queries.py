@@ -10,12 +10,12 @@ from sqlalchemy import ColumnElement, Executable, Select, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.journal.waiting import Moment
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.evaluation_models import Evaluation
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import EvaluationDraw
@@ -28,16 +28,16 @@ OVER = ("closed", "closed_with_reservations")
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
     """Return (project id, evaluation number, opening time) for evaluations whose population is due to be frozen."""
     candidates = []
-    for project_id, second, in_use_on, pack_json in db.session.execute(*_to_draw()):
+    for project_id, second, in_use_on, pack_json in db.session.execute(*_select_to_draw()):
         number = 2 if second else 1
-        asks_at = _asks_at(in_use_on, pack_json, number)
+        asks_at = _compute_opening_time(in_use_on, pack_json, number)
         if asks_at - rules.LEAD <= now:
             candidates.append((project_id, number, asks_at))
     return candidates
 
 
 @built_once
-def _to_draw() -> Executable:
+def _select_to_draw() -> Executable:
     """Build the query for projects in use whose next residents' evaluation has not been prepared.
 
     Selects project id, whether it is the second evaluation, first day of use and cycle rules.
@@ -49,23 +49,23 @@ def _to_draw() -> Executable:
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(
             Project.in_use_on.is_not(None),
-            (Project.state.in_(ACCEPTED) & ~_prepared(1)) | (is_second & ~_prepared(2)),
+            (Project.state.in_(ACCEPTED) & ~_is_prepared(1)) | (is_second & ~_is_prepared(2)),
         )
         .order_by(Project.id)
     )
 
 
-def _asks_at(in_use_on: date | None, pack_json: str, number: int) -> datetime:
+def _compute_opening_time(in_use_on: date | None, pack_json: str, number: int) -> datetime:
     """Return when evaluation `number` opens: 09:00 local time, the cycle rules' number of days after the project
     came into use.
     """
     assert in_use_on is not None
-    ruleset = Pack.thawed(pack_json.encode())
+    ruleset = Ruleset.thawed(pack_json.encode())
     days = ruleset.evaluate_after_days if number == 1 else ruleset.evaluate_again_days
     return datetime.combine(in_use_on + timedelta(days=days), time(9), ZONE)
 
 
-def _prepared(number: int) -> ColumnElement[bool]:
+def _is_prepared(number: int) -> ColumnElement[bool]:
     """Return the SQL condition that a project's evaluation `number` has a draw, or already exists from before draws
     were used.
     """
@@ -75,7 +75,7 @@ def _prepared(number: int) -> ColumnElement[bool]:
     return or_(drawn.correlate(Project).exists(), started.correlate(Project).exists())
 
 
-def _begun() -> ColumnElement[bool]:
+def _has_begun() -> ColumnElement[bool]:
     """Return the SQL condition that an `EvaluationDraw`'s evaluation has started."""
     query = select(Evaluation.id).where(
         Evaluation.project_id == EvaluationDraw.project_id, Evaluation.number == EvaluationDraw.number
@@ -86,31 +86,31 @@ def _begun() -> ColumnElement[bool]:
 def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
     """Return (draw, due time) for evaluations whose opening time has come and whose draw is complete."""
     candidates = [  # an upheld objection may have moved the in-use date
-        (draw, max(_asks_at(in_use_on, pack_json, draw.number), at or now))
-        for draw, at, in_use_on, pack_json in db.session.execute(*_to_begin(now))
+        (draw, max(_compute_opening_time(in_use_on, pack_json, draw.number), at or now))
+        for draw, at, in_use_on, pack_json in db.session.execute(*_select_to_begin(now))
     ]
     return [(draw, since) for draw, since in candidates if since <= now]
 
 
 @built_once
-def _to_begin(now: datetime) -> Executable:
+def _select_to_begin(now: datetime) -> Executable:
     """Build the query for completed random draws whose project evaluation is due but has not started.
 
     Selects the draw, its time, the project's first day of use and the cycle rules.
     """
-    waiting = select(EvaluationDraw.project_id).where(~_begun()).correlate(None)
+    waiting = select(EvaluationDraw.project_id).where(~_has_begun()).correlate(None)
     return (
-        select(EvaluationDraw, Lot.drawn_at, Project.in_use_on, Cycle.pack_json)
-        .join(Lot, Lot.id == EvaluationDraw.lot_id)
+        select(EvaluationDraw, RandomDraw.drawn_at, Project.in_use_on, Cycle.pack_json)
+        .join(RandomDraw, RandomDraw.id == EvaluationDraw.lot_id)
         .join(Project, Project.id == EvaluationDraw.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(
             EvaluationDraw.asks_at <= now,
-            Lot.drawn_at.is_not(None),
+            RandomDraw.drawn_at.is_not(None),
             Project.state.in_(ASKED_OF),
             Project.id.in_(waiting),  # filter before scanning all finished projects
-            ~_begun(),
+            ~_has_begun(),
         )
         .order_by(EvaluationDraw.asks_at, EvaluationDraw.project_id)
     )
@@ -120,26 +120,26 @@ def without_number(now: datetime) -> Sequence[EvaluationDraw]:
     """Return the due random draws of project evaluations whose seeding lottery number is available but has not been
     entered, and that have no task for it yet.
     """
-    return db.session.scalars(*_without_number(now)).all()
+    return db.session.scalars(*_select_without_number(now)).all()
 
 
 @built_once
-def _without_number(now: datetime) -> Executable:
+def _select_without_number(now: datetime) -> Executable:
     """Build the query for due draws that lack their lottery number and have no task for it yet."""
-    task = select(Wait.id).where(
-        Wait.project_id == EvaluationDraw.project_id,
-        Wait.what == "draw_evaluation",
-        Wait.ref_id == EvaluationDraw.number,
+    task = select(ProjectTask.id).where(
+        ProjectTask.project_id == EvaluationDraw.project_id,
+        ProjectTask.what == "draw_evaluation",
+        ProjectTask.ref_id == EvaluationDraw.number,
     )
     query = (
         select(EvaluationDraw)
-        .join(Lot, Lot.id == EvaluationDraw.lot_id)
+        .join(RandomDraw, RandomDraw.id == EvaluationDraw.lot_id)
         .join(Project, Project.id == EvaluationDraw.project_id)
         .where(
             EvaluationDraw.asks_at <= now,
-            Lot.number_due_at <= now,
-            Lot.drawn_at.is_(None),
-            Lot.second_entered_by.is_(None),
+            RandomDraw.number_due_at <= now,
+            RandomDraw.drawn_at.is_(None),
+            RandomDraw.second_entered_by.is_(None),
             Project.state.in_(ASKED_OF),
             ~task.correlate(EvaluationDraw).exists(),
         )

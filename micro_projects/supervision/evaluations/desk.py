@@ -17,9 +17,9 @@ from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import MOST, DeskItem
+from micro_projects.kernel.desk import MOST, TaskItem
 from micro_projects.kernel.refusal import N_
-from micro_projects.supervision.evaluations.models import EvaluationAsked
+from micro_projects.supervision.evaluations.models import EvaluationInvitation
 from micro_projects.supervision.evaluations.queries import is_silent
 
 ANSWER = N_("抽签抽到了您：项目“%(project)s”把问题解决了吗？")
@@ -27,7 +27,7 @@ HELP = N_("项目“%(project)s”的评价：还有%(silent)d人没回答，可
 HELPERS = frozenset({"worker", "affairs"})
 
 
-class Open(NamedTuple):
+class OpenEvaluation(NamedTuple):
     """An open evaluation; `silent` is the number of invitees yet to answer."""
 
     code: str
@@ -36,44 +36,44 @@ class Open(NamedTuple):
     silent: int
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's evaluation tasks: those to answer as an invited resident, and those to collect answers for
     as staff.
     """
     items = []
     if actor.rolls:
         items += [
-            DeskItem(
+            TaskItem(
                 ANSWER,
                 "evaluations.evaluate",
                 {"code": evaluation.code},
                 evaluation.closes_at,
                 {"project": evaluation.project},
             )
-            for evaluation in _to_answer(actor, now)
+            for evaluation in _list_to_answer(actor, now)
         ]
     if actor.roles & HELPERS:
         items += [
-            DeskItem(
+            TaskItem(
                 HELP,
                 "evaluations.asked",
                 {"code": evaluation.code},
                 evaluation.closes_at,
                 {"project": evaluation.project, "silent": evaluation.silent},
             )
-            for evaluation in _to_help(actor, now)
+            for evaluation in _list_needing_help(actor, now)
         ]
     return items
 
 
-def _silent(now: datetime) -> Select[str, str, datetime, int]:
+def _select_awaiting_answers(now: datetime) -> Select[str, str, datetime, int]:
     """Build the query for open project evaluations: project code, title, closing time and number of invited
     residents yet to answer.
     """
     return (
         select(SubjectRow.code, Project.title, Evaluation.closes_at, func.count())
-        .select_from(EvaluationAsked)
-        .join(Evaluation, Evaluation.id == EvaluationAsked.evaluation_id)
+        .select_from(EvaluationInvitation)
+        .join(Evaluation, Evaluation.id == EvaluationInvitation.evaluation_id)
         .join(Project, Project.id == Evaluation.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(Evaluation.closed_at.is_(None), Evaluation.closes_at > now, is_silent())
@@ -83,25 +83,27 @@ def _silent(now: datetime) -> Select[str, str, datetime, int]:
     )
 
 
-def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
+def _list_to_answer(actor: Actor, now: datetime) -> Sequence[OpenEvaluation]:
     """Return the open evaluations that the actor was invited to and has not answered."""
-    return [Open(*row) for row in db.session.execute(*_own(actor, now))]
+    return [OpenEvaluation(*row) for row in db.session.execute(*_select_own_invitations(actor, now))]
 
 
 @built_once
-def _own(actor: Actor, now: datetime) -> Executable:
+def _select_own_invitations(actor: Actor, now: datetime) -> Executable:
     """Build the query for open evaluations that the actor was invited to and has not answered."""
     own_entries = select(RollEntry.id).where(RollEntry.person_id == actor.id)
-    return _silent(now).where(EvaluationAsked.entry_id.in_(own_entries))
+    return _select_awaiting_answers(now).where(EvaluationInvitation.entry_id.in_(own_entries))
 
 
-def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
+def _list_needing_help(actor: Actor, now: datetime) -> Sequence[OpenEvaluation]:
     """Return the open evaluations in the actor's areas that still lack answers after the reminder."""
-    return [Open(*row) for row in db.session.execute(*_reminded(actor, now))]
+    return [OpenEvaluation(*row) for row in db.session.execute(*_select_reminded(actor, now))]
 
 
 @built_once
-def _reminded(actor: Actor, now: datetime) -> Executable:
+def _select_reminded(actor: Actor, now: datetime) -> Executable:
     """Build the query for already reminded evaluations in the actor's areas, excluding their conflicts of interest."""
     in_area = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
-    return _silent(now).where(in_area, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id))
+    return _select_awaiting_answers(now).where(
+        in_area, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id)
+    )

@@ -6,7 +6,7 @@ from flask_babel import lazy_gettext as _l
 from wtforms import RadioField, StringField
 from wtforms.fields import SelectChoice
 
-from micro_projects.supervision.evaluations.answer_actions import Said
+from micro_projects.supervision.evaluations.answer_actions import Answers
 from micro_projects.supervision.evaluations.rules import MARKS
 from micro_projects.web.forms import Form, at_most, require_choice, required, to_half_width
 
@@ -25,12 +25,12 @@ class Answer(Form):
         choices=[SelectChoice(str(mark), _l(word)) for mark, word in MARKS.items()],
     )
 
-    def said(self) -> Said:
+    def said(self) -> Answers:
         """Return the two answers. Call after `validate`."""
-        return Said(self.solved.data == "yes", int(self.satisfaction.data))
+        return Answers(self.solved.data == "yes", int(self.satisfaction.data))
 
 
-class Written(Answer):
+class StaffAnswerForm(Answer):
     """The evaluation form that staff fill in for a resident."""
 
     who = StringField(

@@ -10,23 +10,23 @@ from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, exists
 
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.project.models import Project
 from micro_projects.kernel.actor import Actor
 from micro_projects.supervision.evaluations import actions, rate_queries, rules
-from micro_projects.supervision.evaluations.desk import desk
+from micro_projects.supervision.evaluations.desk import list_tasks
 from micro_projects.web import hookspecs as web_hooks
 
 
-def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Handle a completed evaluation draw by closing the task to enter its lottery number."""
     actions.drawn(lot, now)
 
 
-def lot_wanted() -> ColumnElement[bool]:
+def is_draw_needed() -> ColumnElement[bool]:
     """Return the SQL condition that an evaluation draw is still needed, meaning its project is not terminated."""
-    return exists().where(Project.id == Lot.subject_id, Project.state != "terminated")
+    return exists().where(Project.id == RandomDraw.subject_id, Project.state != "terminated")
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
@@ -37,9 +37,9 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 
 BINDINGS = (
-    disclosure_hooks.select_lot_needed.bind(rules.PURPOSE, lot_wanted),
-    project_hooks.count_contractor_evaluations.bind(rate_queries.of_firm),
-    web_hooks.list_desk_items.bind("evaluations", desk),
+    disclosure_hooks.select_lot_needed.bind(rules.PURPOSE, is_draw_needed),
+    project_hooks.count_contractor_evaluations.bind(rate_queries.count_for_contractor),
+    web_hooks.list_desk_items.bind("evaluations", list_tasks),
     disclosure_hooks.lot_drawn.bind(rules.PURPOSE, drawn),
     project_hooks.collect_project_links.bind(project_links),
 )

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from micro_projects.community.journal.waiting import NOW, any_of
-from micro_projects.disclosure.log.models import Lot
-from micro_projects.disclosure.log.queries import disclosed
+from micro_projects.disclosure.log.models import RandomDraw
+from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.execution.project import queries as projects
 from micro_projects.execution.project.closing import ASKED_OF
 from micro_projects.execution.project.evaluation_models import Evaluation
@@ -25,12 +25,12 @@ def draws(now: datetime) -> Iterator[Due]:
         yield Due(f"{project_id}:{number}:{asks_at.isoformat()}", asks_at - rules.LEAD)
 
 
-def _frozen(due: Due) -> actions.Frozen:
+def _snapshot_population(due: Due) -> actions.PopulationSnapshot:
     """Snapshot the due project's eligible residents before the write lock is taken."""
-    return actions.frozen(projects.by_id(int(due.key.partition(":")[0])))
+    return actions.snapshot_population(projects.by_id(int(due.key.partition(":")[0])))
 
 
-def prepare_draw(due: Due, now: datetime, ahead: actions.Frozen | None = None) -> None:
+def prepare_draw(due: Due, now: datetime, ahead: actions.PopulationSnapshot | None = None) -> None:
     """Freeze the population and prepare the draw for the due evaluation."""
     project_id, number, asks_at = due.key.split(":", 2)
     project = projects.by_id(int(project_id))
@@ -46,8 +46,8 @@ def without_number(now: datetime) -> Iterator[Due]:
 
 def await_number(due: Due, now: datetime) -> None:
     """Open the task to enter the due draw's lottery number, unless it has been entered meanwhile."""
-    project, draw = _draw(due)
-    random_draw = db.session.get_one(Lot, draw.lot_id)
+    project, draw = _load_project_and_draw(due)
+    random_draw = db.session.get_one(RandomDraw, draw.lot_id)
     require_due(random_draw.drawn_at is None and random_draw.second_entered_by is None)
     actions.await_number(CLOCK_ACTOR, project, draw, now)
 
@@ -60,10 +60,10 @@ def openings(now: datetime) -> Iterator[Due]:
 
 def begin(due: Due, now: datetime) -> None:
     """Open the due evaluation and invite the drawn residents."""
-    actions.begin(CLOCK_ACTOR, *_draw(due), now)
+    actions.begin(CLOCK_ACTOR, *_load_project_and_draw(due), now)
 
 
-def _draw(due: Due) -> tuple[Project, EvaluationDraw]:
+def _load_project_and_draw(due: Due) -> tuple[Project, EvaluationDraw]:
     """Return the project and draw in a job's key, aborting the job if the project can no longer be evaluated."""
     project_id, number = (int(part) for part in due.key.split(":"))
     project = projects.by_id(project_id)
@@ -79,7 +79,7 @@ def reminders(now: datetime) -> Iterator[Due]:
 
 def remind(due: Due, now: datetime) -> None:
     """Remind the due evaluation's invitees who have not answered."""
-    actions.remind(CLOCK_ACTOR, *_made(due), now)
+    actions.remind(CLOCK_ACTOR, *_load_project_and_evaluation(due), now)
 
 
 def closings(now: datetime) -> Iterator[Due]:
@@ -90,10 +90,10 @@ def closings(now: datetime) -> Iterator[Due]:
 
 def close(due: Due, now: datetime) -> None:
     """Count the due evaluation and publish its result."""
-    actions.close(CLOCK_ACTOR, *_made(due), now)
+    actions.close(CLOCK_ACTOR, *_load_project_and_evaluation(due), now)
 
 
-def _made(due: Due) -> tuple[Project, Evaluation]:
+def _load_project_and_evaluation(due: Due) -> tuple[Project, Evaluation]:
     """Return the project and evaluation that a job's key identifies."""
     evaluation = db.session.get_one(Evaluation, int(due.key))
     return projects.by_id(evaluation.project_id), evaluation
@@ -104,17 +104,19 @@ JOBS = (
         "evaluation.draw",
         draws,
         prepare_draw,
-        ahead=_frozen,
+        ahead=_snapshot_population,
         among=Project.in_use_on.is_not(None),
-        turns_on=disclosed,
+        turns_on=last_entry_position,
     ),
     Job(
         "evaluation.await_number",
         without_number,
         await_number,
-        among=Lot.drawn_at.is_(None) & (Lot.number_due_at <= NOW),
+        among=RandomDraw.drawn_at.is_(None) & (RandomDraw.number_due_at <= NOW),
     ),
-    Job("evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=disclosed),
+    Job(
+        "evaluation.begin", openings, begin, among=EvaluationDraw.asks_at <= NOW, turns_on=last_entry_position
+    ),
     Job("evaluation.remind", reminders, remind, among=any_of(clock_queries.select_to_remind(NOW))),
     Job(
         "evaluation.close",

@@ -22,7 +22,7 @@ class EvaluationDraw(Base):
     asks_at: Mapped[datetime]
 
 
-class EvaluationAsked(Base):
+class EvaluationInvitation(Base):
     """A resident invited to an evaluation; `rank` follows the draw order."""
 
     __tablename__ = "evaluation_asked"
@@ -124,7 +124,7 @@ add_check_trigger(
 )
 
 
-def _how_many(table: str) -> str:
+def _build_count_sql(table: str) -> str:
     """Return trigger SQL that counts the rows of `table` with the new row's evaluation and `drawn` flag."""
     return (
         f"(SELECT COUNT(*) FROM {table} x WHERE x.evaluation_id = NEW.evaluation_id "  # noqa: S608 # nosec B608 - our own words
@@ -137,5 +137,5 @@ add_check_trigger(
     "evaluation_answer_marked",
     "evaluation_answer",
     when="INSERT",
-    sqlite_if=f"{_how_many('evaluation_answer')} >= {_how_many('evaluation_mark')}",
+    sqlite_if=f"{_build_count_sql('evaluation_answer')} >= {_build_count_sql('evaluation_mark')}",
 )

@@ -10,6 +10,6 @@ REMINDED = N_("还没有收到您对项目“%(title)s”的评价，请在%(at)
 WRITTEN_DOWN = N_("工作人员登记了您对项目“%(title)s”的评价。如果您没有答过，请马上告诉居务监督委员会。")
 
 
-def answering(project: Project) -> str:
+def build_answer_url(project: Project) -> str:
     """Return the path of the project's evaluation form."""
     return f"/projects/{project.code}/evaluate"

@@ -15,7 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
-from micro_projects.supervision.evaluations.queries import Line
+from micro_projects.supervision.evaluations.queries import InviteeRow
 from micro_projects.supervision.evaluations.rules import MARKS
 from micro_projects.web.concurrency_limit import acquire_slot
 from micro_projects.web.formatting import last_minute
@@ -24,7 +24,7 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.render import typeset
 
 
-def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime) -> bytes:
+def slips(project: Project, made: Evaluation, to: Sequence[InviteeRow], now: datetime) -> bytes:
     """Return a PDF with a named, coded questionnaire for each of the residents `to`."""
     names = people.secrets([invitee.person_id for invitee in to], "name")
     with force_chinese():

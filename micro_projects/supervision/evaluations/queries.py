@@ -12,7 +12,7 @@ from micro_projects.community.people.models import Person, PersonSecret, RollEnt
 from micro_projects.community.places import map_queries
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.disclosure.log.population import waiting_code
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.execution.project.models import Project
@@ -21,8 +21,8 @@ from micro_projects.proposals.points import queries as point_queries
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.models import (
     EvaluationAnswer,
-    EvaluationAsked,
     EvaluationDraw,
+    EvaluationInvitation,
     EvaluationMark,
 )
 from micro_projects.supervision.evaluations.rules import Tally
@@ -32,11 +32,11 @@ from micro_projects.supervision.oversight.supervisors.supervision_actions import
 
 def newest(project_id: int) -> Evaluation | None:
     """Return a project's newest evaluation, or None."""
-    return db.session.scalars(*_newest(project_id)).first()
+    return db.session.scalars(*_select_newest(project_id)).first()
 
 
 @built_once
-def _newest(project_id: int) -> Select[Evaluation]:
+def _select_newest(project_id: int) -> Select[Evaluation]:
     """Build the query for a project's newest evaluation."""
     query = select(Evaluation).where(Evaluation.project_id == project_id)
     return query.order_by(Evaluation.number.desc()).limit(1)
@@ -58,19 +58,21 @@ def population(project: Project, least: int) -> Population:
 
     Its supervisors and people with a conflict of interest are excluded.
     """
-    excluded = interested(project) | _supervisors(project.id)
-    grids = _grids(project)
+    excluded = interested(project) | _get_supervisor_ids(project.id)
+    grids = _find_nearby_grids(project)
     if grids:
         near = [
-            person_id for person_id in _listed(project.place_id, list(grids)) if person_id not in excluded
+            person_id
+            for person_id in _list_resident_ids(project.place_id, list(grids))
+            if person_id not in excluded
         ]
         if len(near) >= least:
             return Population(near, sorted(grids.values()))
-    everybody = _listed(project.place_id)
+    everybody = _list_resident_ids(project.place_id)
     return Population([person_id for person_id in everybody if person_id not in excluded] or everybody, [])
 
 
-def _grids(project: Project) -> dict[int, str]:
+def _find_nearby_grids(project: Project) -> dict[int, str]:
     """Return grid id -> code for the grids within `rules.REACH` of the project; empty if it is not on the map."""
     point = point_queries.newest(project.proposal_id or 0)
     if point is None:
@@ -82,7 +84,7 @@ def _grids(project: Project) -> dict[int, str]:
     return {map_.grids[code].id: code for code in codes if code in map_.grids}
 
 
-def _supervisors(project_id: int) -> set[int]:
+def _get_supervisor_ids(project_id: int) -> set[int]:
     """Return the ids of everyone who has ever supervised the project."""
     query = select(Supervisor.person_id).where(
         Supervisor.project_id == project_id, Supervisor.holding_id.is_not(None)
@@ -90,7 +92,7 @@ def _supervisors(project_id: int) -> set[int]:
     return set(db.session.scalars(query))
 
 
-def _listed(place_id: int, grids: Sequence[int] = ()) -> list[int]:
+def _list_resident_ids(place_id: int, grids: Sequence[int] = ()) -> list[int]:
     """Return the ids of the people on a community's roll, optionally only in `grids`."""
     query = select(RollEntry.person_id).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     if grids:
@@ -101,7 +103,7 @@ def _listed(place_id: int, grids: Sequence[int] = ()) -> list[int]:
 # The draw and invitees
 
 
-class Drawn(NamedTuple):
+class DrawnResident(NamedTuple):
     """A drawn resident; `entry_id` is None if they have since left the roll."""
 
     code: str
@@ -109,19 +111,19 @@ class Drawn(NamedTuple):
     person_id: int
 
 
-def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list[Drawn]:
+def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list[DrawnResident]:
     """Return the residents in draw order, or only the `first` so many, with their current roll entries."""
     is_current_entry = (
-        (RollEntry.person_id == LotPlace.member_id)
+        (RollEntry.person_id == DrawEntrant.member_id)
         & (RollEntry.place_id == place_id)
         & RollEntry.removed_at.is_(None)
     )
     entry = select(RollEntry.id).where(is_current_entry).scalar_subquery()  # a join could scan the whole roll
-    query = select(LotPlace.code, entry, LotPlace.member_id)
-    query = query.where(LotPlace.lot_id == draw.lot_id).order_by(LotPlace.rank)
+    query = select(DrawEntrant.code, entry, DrawEntrant.member_id)
+    query = query.where(DrawEntrant.lot_id == draw.lot_id).order_by(DrawEntrant.rank)
     if first is not None:
-        query = query.where(LotPlace.rank <= first)
-    return [Drawn(*row) for row in db.session.execute(query)]
+        query = query.where(DrawEntrant.rank <= first)
+    return [DrawnResident(*row) for row in db.session.execute(query)]
 
 
 def draw_of(lot_id: int) -> EvaluationDraw | None:
@@ -141,18 +143,19 @@ def entries_like(entry_id: int) -> Select[int]:
     )
 
 
-def asked(evaluation_id: int, entry_id: int) -> EvaluationAsked | None:
+def find_invitation(evaluation_id: int, entry_id: int) -> EvaluationInvitation | None:
     """Return the resident's invitation to the evaluation, under any of their roll entries, or None."""
-    query = select(EvaluationAsked).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id.in_(entries_like(entry_id))
+    query = select(EvaluationInvitation).where(
+        EvaluationInvitation.evaluation_id == evaluation_id,
+        EvaluationInvitation.entry_id.in_(entries_like(entry_id)),
     )
     return db.session.scalar(query)
 
 
-def by_slip(evaluation_id: int, slip: str) -> EvaluationAsked | None:
+def by_slip(evaluation_id: int, slip: str) -> EvaluationInvitation | None:
     """Return the invitation with this questionnaire code, or None."""
-    query = select(EvaluationAsked).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.slip == slip
+    query = select(EvaluationInvitation).where(
+        EvaluationInvitation.evaluation_id == evaluation_id, EvaluationInvitation.slip == slip
     )
     return db.session.scalar(query)
 
@@ -165,10 +168,10 @@ def has_answered(evaluation_id: int, entry_id: int) -> bool:
     return db.session.scalar(query.limit(1)) is not None
 
 
-class Line(NamedTuple):
+class InviteeRow(NamedTuple):
     """An invitee as listed for staff: a masked name and no phone number."""
 
-    asked: EvaluationAsked
+    asked: EvaluationInvitation
     person_id: int
     name: str
     household: str
@@ -177,48 +180,50 @@ class Line(NamedTuple):
     """The channel through which they answered, or None."""
 
 
-def lines(evaluation_id: int) -> list[Line]:
+def list_invitees(evaluation_id: int) -> list[InviteeRow]:
     """Return the residents invited to a project evaluation in draw order, each with masked name, household, grid
     and the channel they answered by, if any.
     """
-    return [Line(*row) for row in db.session.execute(*_select_lines(evaluation_id))]
+    return [InviteeRow(*row) for row in db.session.execute(*_select_invitees_cached(evaluation_id))]
 
 
 @built_once
-def _select_lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+def _select_invitees_cached(evaluation_id: int) -> Select[*tuple[Any, ...]]:
     """Build the cached query for an evaluation's invitees."""
-    return _lines(evaluation_id)
+    return _select_invitees(evaluation_id)
 
 
-def _lines(evaluation_id: int) -> Select[*tuple[Any, ...]]:
+def _select_invitees(evaluation_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for an evaluation's invitees in draw order: invitation, person id, masked name, household,
     grid name and answer channel.
     """
     return (
         select(
-            EvaluationAsked,
+            EvaluationInvitation,
             RollEntry.person_id,
             Person.public_name,
             RollEntry.household,
             Place.name,
             EvaluationMark.channel,
         )
-        .join(RollEntry, RollEntry.id == EvaluationAsked.entry_id)
+        .join(RollEntry, RollEntry.id == EvaluationInvitation.entry_id)
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .outerjoin(
             EvaluationMark,
-            (EvaluationMark.evaluation_id == EvaluationAsked.evaluation_id)
-            & (EvaluationMark.entry_id == EvaluationAsked.entry_id),
+            (EvaluationMark.evaluation_id == EvaluationInvitation.evaluation_id)
+            & (EvaluationMark.entry_id == EvaluationInvitation.entry_id),
         )
-        .where(EvaluationAsked.evaluation_id == evaluation_id)
-        .order_by(EvaluationAsked.rank)
+        .where(EvaluationInvitation.evaluation_id == evaluation_id)
+        .order_by(EvaluationInvitation.rank)
     )
 
 
-def silent(evaluation_id: int) -> list[Line]:
+def list_pending_invitees(evaluation_id: int) -> list[InviteeRow]:
     """Return the invitees whose answer is still awaited."""
-    return [Line(*row) for row in db.session.execute(_lines(evaluation_id).where(is_silent()))]
+    return [
+        InviteeRow(*row) for row in db.session.execute(_select_invitees(evaluation_id).where(is_silent()))
+    ]
 
 
 def is_silent() -> ColumnElement[bool]:
@@ -229,18 +234,19 @@ def is_silent() -> ColumnElement[bool]:
         get_alias(RollEntry, "listed"),
     )
     answered = exists().where(
-        mark.evaluation_id == EvaluationAsked.evaluation_id, mark.entry_id == EvaluationAsked.entry_id
+        mark.evaluation_id == EvaluationInvitation.evaluation_id,
+        mark.entry_id == EvaluationInvitation.entry_id,
     )
     listed = exists().where(
-        drawn_entry.id == EvaluationAsked.entry_id,
+        drawn_entry.id == EvaluationInvitation.entry_id,
         current_entry.person_id == drawn_entry.person_id,
         current_entry.place_id == drawn_entry.place_id,
         current_entry.removed_at.is_(None),
     )
-    return EvaluationAsked.declined_at.is_(None) & ~answered & listed
+    return EvaluationInvitation.declined_at.is_(None) & ~answered & listed
 
 
-def heard(evaluation_id: int) -> dict[str, int]:
+def count_by_channel(evaluation_id: int) -> dict[str, int]:
     """Count an evaluation's respondents by channel."""
     query = select(EvaluationMark.channel, func.count()).where(EvaluationMark.evaluation_id == evaluation_id)
     return {row[0]: row[1] for row in db.session.execute(query.group_by(EvaluationMark.channel))}
@@ -249,7 +255,7 @@ def heard(evaluation_id: int) -> dict[str, int]:
 # Results
 
 
-def counted(evaluation_id: int) -> dict[bool, Tally]:
+def load_tallies(evaluation_id: int) -> dict[bool, Tally]:
     """Return an evaluation's tallies for invited residents (key True) and volunteers (key False)."""
     query = (
         select(
@@ -267,31 +273,31 @@ def counted(evaluation_id: int) -> dict[bool, Tally]:
     return {True: Tally(), False: Tally()} | tallies
 
 
-class Course(NamedTuple):
+class EvaluationRound(NamedTuple):
     """One evaluation round: its draw and, once it has started, the evaluation.
 
     Evaluations from before draws were used asked the whole roll and have no draw.
     """
 
     draw: EvaluationDraw | None
-    lot: Lot | None
+    lot: RandomDraw | None
     evaluation: Evaluation | None
 
 
-def courses(project_id: int) -> list[Course]:
+def list_rounds(project_id: int) -> list[EvaluationRound]:
     """Return a project's evaluation rounds, newest first."""
-    drawn = _drawn_courses(project_id)
+    drawn = _list_drawn_rounds(project_id)
     drawn_ids = [round_.evaluation.id for round_ in drawn if round_.evaluation]
     query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.id.not_in(drawn_ids))
     undrawn = db.session.scalars(query.order_by(Evaluation.number.desc()))
-    return drawn + [Course(None, None, evaluation) for evaluation in undrawn]
+    return drawn + [EvaluationRound(None, None, evaluation) for evaluation in undrawn]
 
 
-def _drawn_courses(project_id: int) -> list[Course]:
+def _list_drawn_rounds(project_id: int) -> list[EvaluationRound]:
     """Return those of a project's evaluation rounds that have a draw, newest first."""
     query = (
-        select(EvaluationDraw, Lot, Evaluation)
-        .join(Lot, Lot.id == EvaluationDraw.lot_id)
+        select(EvaluationDraw, RandomDraw, Evaluation)
+        .join(RandomDraw, RandomDraw.id == EvaluationDraw.lot_id)
         .outerjoin(
             Evaluation,
             (Evaluation.project_id == EvaluationDraw.project_id)
@@ -300,10 +306,10 @@ def _drawn_courses(project_id: int) -> list[Course]:
         .where(EvaluationDraw.project_id == project_id)
         .order_by(EvaluationDraw.number.desc())
     )
-    return [Course(*row) for row in db.session.execute(query)]
+    return [EvaluationRound(*row) for row in db.session.execute(query)]
 
 
-class Mine(NamedTuple):
+class ResidentStatus(NamedTuple):
     """A resident's own status in an evaluation round."""
 
     lot_code: str | None
@@ -312,17 +318,18 @@ class Mine(NamedTuple):
     answered: bool
 
 
-def mine(course: Course, person_id: int, entry_id: int) -> Mine:
+def get_resident_status(course: EvaluationRound, person_id: int, entry_id: int) -> ResidentStatus:
     """Return a resident's draw code and whether they were invited and have answered in an evaluation round."""
     evaluation_id = course.evaluation.id if course.evaluation else 0
     draw_id = course.lot.id if course.lot else 0
     draw_code = (
-        select(LotPlace.code)
-        .where(LotPlace.lot_id == draw_id, LotPlace.member_id == person_id)
+        select(DrawEntrant.code)
+        .where(DrawEntrant.lot_id == draw_id, DrawEntrant.member_id == person_id)
         .scalar_subquery()
     )
-    drawn = select(EvaluationAsked.rank).where(
-        EvaluationAsked.evaluation_id == evaluation_id, EvaluationAsked.entry_id.in_(entries_like(entry_id))
+    drawn = select(EvaluationInvitation.rank).where(
+        EvaluationInvitation.evaluation_id == evaluation_id,
+        EvaluationInvitation.entry_id.in_(entries_like(entry_id)),
     )
     answered = select(EvaluationMark.entry_id).where(
         EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
@@ -330,10 +337,10 @@ def mine(course: Course, person_id: int, entry_id: int) -> Mine:
     row = db.session.execute(select(draw_code, drawn.exists(), answered.exists())).one()
     undrawn = course.lot is not None and course.lot.drawn_at is None
     code = waiting_code(draw_id, person_id) if undrawn and row[0] is None else row[0]
-    return Mine(code, bool(row[1]), bool(row[2]))
+    return ResidentStatus(code, bool(row[1]), bool(row[2]))
 
 
-def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None:
+def next_to_call(evaluation_id: int, before: datetime) -> EvaluationInvitation | None:
     """Return the least-called outstanding invitee who has a phone number and was not called since `before`, or
     None.
     """
@@ -341,32 +348,34 @@ def next_to_call(evaluation_id: int, before: datetime) -> EvaluationAsked | None
         select(PersonSecret.id)
         .join(RollEntry, RollEntry.person_id == PersonSecret.person_id)
         .where(
-            RollEntry.id == EvaluationAsked.entry_id,
+            RollEntry.id == EvaluationInvitation.entry_id,
             PersonSecret.kind == "phone",
             PersonSecret.ciphertext.is_not(None),
         )
         .exists()
     )
-    query = _silent(evaluation_id).where(
-        has_phone, or_(EvaluationAsked.called_at.is_(None), EvaluationAsked.called_at < before)
+    query = _select_pending_invitees(evaluation_id).where(
+        has_phone, or_(EvaluationInvitation.called_at.is_(None), EvaluationInvitation.called_at < before)
     )
-    return db.session.scalar(query.order_by(EvaluationAsked.calls, EvaluationAsked.rank).limit(1))
+    return db.session.scalar(query.order_by(EvaluationInvitation.calls, EvaluationInvitation.rank).limit(1))
 
 
-def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationAsked | None:
+def being_called(evaluation_id: int, by_id: int, since: datetime) -> EvaluationInvitation | None:
     """Return the invitee assigned to staff member `by_id` since `since` whose call has no outcome yet, or None."""
     return db.session.scalar(*_select_being_called(evaluation_id, by_id, since))
 
 
 @built_once
-def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Select[EvaluationAsked]:
+def _select_being_called(evaluation_id: int, by_id: int, since: datetime) -> Select[EvaluationInvitation]:
     """Build the query for the outstanding invitee most recently assigned to a staff member."""
-    query = _silent(evaluation_id).where(
-        EvaluationAsked.caller_id == by_id, EvaluationAsked.called_at >= since
+    query = _select_pending_invitees(evaluation_id).where(
+        EvaluationInvitation.caller_id == by_id, EvaluationInvitation.called_at >= since
     )
-    return query.order_by(EvaluationAsked.called_at.desc()).limit(1)
+    return query.order_by(EvaluationInvitation.called_at.desc()).limit(1)
 
 
-def _silent(evaluation_id: int) -> Select[EvaluationAsked]:
+def _select_pending_invitees(evaluation_id: int) -> Select[EvaluationInvitation]:
     """Build the query for an evaluation's invitees whose answer is still awaited."""
-    return select(EvaluationAsked).where(EvaluationAsked.evaluation_id == evaluation_id, is_silent())
+    return select(EvaluationInvitation).where(
+        EvaluationInvitation.evaluation_id == evaluation_id, is_silent()
+    )

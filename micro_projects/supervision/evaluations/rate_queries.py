@@ -63,30 +63,30 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
     key, name = GROUPS[by]
     first, second = Evaluation.number == FIRST, Evaluation.number == AGAIN
     judged = Evaluation.solved.is_not(None)
-    judged_count = _count(first & judged)
-    query = _joined(
+    judged_count = _count_matching(first & judged)
+    query = _join_closed_evaluations(
         select(
             key,
             name,
             judged_count,
-            _count(first & Evaluation.solved),
+            _count_matching(first & Evaluation.solved),
             func.coalesce(func.sum(case((first & judged, Evaluation.answers), else_=0)), 0),
             func.coalesce(func.sum(case((first & judged, Evaluation.yes), else_=0)), 0),
-            _count(second & judged),
-            _count(second & Evaluation.solved),
-            _count(first & Evaluation.solved.is_(None)),
+            _count_matching(second & judged),
+            _count_matching(second & Evaluation.solved),
+            _count_matching(first & Evaluation.solved.is_(None)),
         )
     )
     rows = db.session.execute(query.group_by(key, name).order_by(judged_count.desc(), key).limit(limit))
     return [Rate(str(row[0]), str(row[1]), *(int(count) for count in row[2:])) for row in rows]
 
 
-def _count(condition: Any) -> Any:
+def _count_matching(condition: Any) -> Any:
     """Return the SQL expression counting the rows that meet condition `condition`."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
-def _joined(query: Any) -> Any:
+def _join_closed_evaluations(query: Any) -> Any:
     """Make a query select from closed evaluations, joined to project, area, cycle and current contractor."""
     return (
         query.select_from(Evaluation)
@@ -115,7 +115,7 @@ class Figure(NamedTuple):
 
 def figures() -> Sequence[Figure]:
     """Return all closed evaluations with their projects' details."""
-    query = _joined(
+    query = _join_closed_evaluations(
         select(
             SubjectRow.code,
             Project.title,
@@ -130,9 +130,9 @@ def figures() -> Sequence[Figure]:
     return [Figure(*row) for row in db.session.execute(query.order_by(Evaluation.id))]
 
 
-def of_firm(contractor_id: int) -> tuple[int, int]:
+def count_for_contractor(contractor_id: int) -> tuple[int, int]:
     """Return how many of a contractor's projects got a verdict in their first evaluation, and how many were solved."""
-    query = _joined(select(func.count(), _count(Evaluation.solved)))
+    query = _join_closed_evaluations(select(func.count(), _count_matching(Evaluation.solved)))
     query = query.where(
         Contractor.id == contractor_id, Evaluation.number == FIRST, Evaluation.solved.is_not(None)
     )

@@ -13,7 +13,7 @@ from micro_projects.cycles.pack import KINDS
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.evaluations.blueprint import bp
-from micro_projects.tables.rows import quoted
+from micro_projects.tables.rows import escape_formula
 from micro_projects.web.access import allow
 from micro_projects.web.downloads import save_as
 from micro_projects.web.formatting import ZONE
@@ -79,14 +79,16 @@ def rates_file() -> Any:
             evaluation.own_yes,
         )
         closed = evaluation.closed_at.astimezone(ZONE).date().isoformat() if evaluation.closed_at else ""
-        writer.writerow(_cell(value) for value in (*project_cells, evaluation.number, closed, *result_cells))
+        writer.writerow(
+            _format_cell(value) for value in (*project_cells, evaluation.number, closed, *result_cells)
+        )
     response = Response("\ufeff" + output.getvalue(), mimetype="text/csv")
     save_as(response, "solved.csv")
     return response
 
 
-def _cell(value: Any) -> str:
+def _format_cell(value: Any) -> str:
     """Format a CSV cell: lower-case booleans, empty for None, and text escaped against formula injection."""
     if isinstance(value, bool):
         return "true" if value else "false"
-    return "" if value is None else quoted(str(value))
+    return "" if value is None else escape_formula(str(value))

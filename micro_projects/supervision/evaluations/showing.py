@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.project.evaluation_models import Evaluation
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.evaluations import rules
-from micro_projects.supervision.evaluations.queries import Course
+from micro_projects.supervision.evaluations.queries import EvaluationRound
 
 VERDICTS = {
     True: (N_("已解决"), "done"),
@@ -20,10 +20,10 @@ VERDICTS = {
 """Verdict -> (label, colour tone)."""
 
 
-class Shown(NamedTuple):
+class RoundDisplay(NamedTuple):
     """An evaluation round prepared for display."""
 
-    course: Course
+    course: EvaluationRound
     title: str
     sentence: str
     tone: str
@@ -31,7 +31,7 @@ class Shown(NamedTuple):
     open: bool
 
 
-def course(one: Course, now: datetime) -> Shown:
+def describe_round(one: EvaluationRound, now: datetime) -> RoundDisplay:
     """Prepare an evaluation round for display, with its title, status and summary sentence."""
     evaluation, number = one.evaluation, (one.draw or one.evaluation).number  # type: ignore[union-attr]
     title = _("启用后第二次问") if number == 2 else _("启用后第一次问")
@@ -41,19 +41,24 @@ def course(one: Course, now: datetime) -> Shown:
             if one.lot and one.lot.drawn_at
             else _("等公开号码产生后抽签，再请抽到的居民回答。")
         )
-        return Shown(one, title, str(waiting_text), "waiting", _("还没有开始"), open=False)
+        return RoundDisplay(one, title, str(waiting_text), "waiting", _("还没有开始"), open=False)
     if evaluation.closed_at is None:
         text = _("正在问：抽签请了%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
         if one.draw is None:
             text = _("正在问全社区名册上的%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
-        return Shown(one, title, str(text), "running", _("正在评价"), open=now < evaluation.closes_at)
+        return RoundDisplay(one, title, str(text), "running", _("正在评价"), open=now < evaluation.closes_at)
     state, tone = VERDICTS[evaluation.solved]
-    return Shown(
-        one, title, result(evaluation) if one.draw else _of_everybody(evaluation), tone, _(state), open=False
+    return RoundDisplay(
+        one,
+        title,
+        result(evaluation) if one.draw else _describe_result_without_draw(evaluation),
+        tone,
+        _(state),
+        open=False,
     )
 
 
-def _of_everybody(evaluation: Evaluation) -> str:
+def _describe_result_without_draw(evaluation: Evaluation) -> str:
     """Return the result sentence for an evaluation without a draw.
 
     Respondents chose themselves, so it gives no estimate.

@@ -29,13 +29,13 @@ from micro_projects.web.form_handling import handle_form
 def evaluation(code: str) -> Any:
     """Show a project's evaluation rounds and results, with the visitor's own status."""
     project, by = projects.project(code), get_actor_or_none()
-    rounds = queries.courses(project.id) if project.state != "terminated" else []
+    rounds = queries.list_rounds(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
-    own_status = queries.mine(rounds[0], by.id, entry) if by and entry and rounds else None
+    own_status = queries.get_resident_status(rounds[0], by.id, entry) if by and entry and rounds else None
     return render_template(
         "supervision/evaluations/evaluation.html",
         project=project,
-        courses=[showing.course(round_, now()) for round_ in rounds],
+        courses=[showing.describe_round(round_, now()) for round_ in rounds],
         mine=own_status,
         helps=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
@@ -46,7 +46,7 @@ def evaluation(code: str) -> Any:
 @allow("evaluation.answer")
 def evaluate(code: str) -> Any:
     """Show the two-question evaluation form to a resident."""
-    return _questions(projects.project(code), Answer(formdata=None))
+    return _render_answer_form(projects.project(code), Answer(formdata=None))
 
 
 @bp.post("/projects/<code>/evaluate")
@@ -57,12 +57,12 @@ def answer(code: str) -> Any:
     return handle_form(
         form,
         lambda at: answer_actions.answer(get_actor(), project, form.said(), at),
-        lambda refused: _questions(project, form, refused),
+        lambda refused: _render_answer_form(project, form, refused),
         url_for("evaluations.evaluation", code=code),
     )
 
 
-def _questions(project: Project, form: Answer, refused: Refused | None = None) -> str:
+def _render_answer_form(project: Project, form: Answer, refused: Refused | None = None) -> str:
     """Render the evaluation form with any error. Raises `Refused` if the project has no evaluation."""
     latest = require_found(queries.newest(project.id), rules.NOT_ASKING)
     entry = get_actor().roll_entry(project.place_id)

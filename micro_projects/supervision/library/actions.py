@@ -67,7 +67,7 @@ def enter(project_id: int, now: datetime) -> None:
         db.session.execute(insert(PastTerm), rows)
 
 
-def judge(made: Evaluation) -> None:
+def record_verdict(made: Evaluation) -> None:
     """Copy an evaluation's verdict to the project's library entry. An inconclusive one leaves the earlier verdict."""
     row = db.session.get(PastProject, made.project_id)
     if row is not None:
@@ -86,7 +86,7 @@ def enter_missing(now: datetime) -> int:
         enter(project_id, now)
         evaluation = queries.evaluated(project_id)
         if evaluation is not None:
-            judge(evaluation)
+            record_verdict(evaluation)
     return len(missing)
 
 

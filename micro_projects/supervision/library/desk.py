@@ -5,19 +5,19 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.library import queries
 
 LESSON = N_("项目“%(project)s”办完了：写一两句经验，给别的社区参考")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a community worker's tasks to write lessons for evaluated projects that have none."""
     paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
     if not paths:
         return []
     return [
-        DeskItem(LESSON, "library.lesson", {"code": code}, None, {"project": title})
+        TaskItem(LESSON, "library.lesson", {"code": code}, None, {"project": title})
         for code, title in queries.without_lesson(paths)
     ]

@@ -11,7 +11,7 @@ from micro_projects.supervision.library import queries, rules
 
 def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
     """Render the cost range of past projects similar to a proposal being written in the community at `path`."""
-    similar = queries.alike(title, wish, kind, path)
+    similar = queries.find_similar_projects(title, wish, kind, path)
     guidance = rules.guidance(similar, f"{title}\n{wish}")
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template("supervision/library/_guidance.html", told=guidance, path=path, quantity=quantity)

@@ -16,7 +16,7 @@ from micro_projects.kernel.subject import Subject
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.supervision.evaluations import queries as evaluations
 from micro_projects.supervision.library import actions
-from micro_projects.supervision.library.desk import desk
+from micro_projects.supervision.library.desk import list_tasks
 from micro_projects.supervision.library.guiding import price_guidance
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.i18n.messages import Sentence
@@ -31,7 +31,7 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
     elif kind == "notice.E5":
         evaluation = evaluations.newest(ref.id)
         if evaluation is not None:
-            actions.judge(evaluation)
+            actions.record_verdict(evaluation)
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
@@ -43,7 +43,7 @@ def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]
 
 BINDINGS = (
     proposal_hooks.render_price_guidance.bind(price_guidance),
-    web_hooks.list_desk_items.bind("library", desk),
+    web_hooks.list_desk_items.bind("library", list_tasks),
     disclosure_hooks.entry_disclosed.bind("project", disclosed),
     project_hooks.collect_project_links.bind(project_links),
 )

@@ -11,7 +11,7 @@ from sqlalchemy import Select, case, select
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.extensions import db
 from micro_projects.proposals.similar import rules as similar_rules
-from micro_projects.supervision.library.rules import Past
+from micro_projects.supervision.library.rules import PastPrice
 
 MOST = 60
 
@@ -43,10 +43,10 @@ def search(terms: Mapping[str, float], kind: str, place_id: int | None = None) -
     return db.session.scalars(query.order_by(score.desc(), ImportedProject.id.desc()).limit(MOST)).all()
 
 
-def list_prices(terms: Mapping[str, float], kind: str) -> list[Past]:
+def list_prices(terms: Mapping[str, float], kind: str) -> list[PastPrice]:
     """Return candidates for price guidance. A budget alone is not a price."""
     return [
-        Past(row.code, row.title, "", None, row.cost, row.path, row.year)
+        PastPrice(row.code, row.title, "", None, row.cost, row.path, row.year)
         for row in search(terms, kind)
         if row.cost
     ]

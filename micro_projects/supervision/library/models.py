@@ -7,7 +7,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.redactions import telling
-from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.models import PaymentRequest
 from micro_projects.execution.settlement.models import Settlement
@@ -25,11 +25,11 @@ _REVERSED = (
 )
 """The part of an advance recovered by reversal between the demand for repayment and the final account."""
 _SAID_BACK = (
-    select(Strike.id)
-    .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
-    .where(Strike.contract_id == AdvanceOwed.contract_id, Strike.confirmed.is_(True))
-    .where(Posting.at <= Settlement.at, Strike.decided_at > Settlement.at)
-    .correlate_except(Strike, Posting)
+    select(IncomeReversal.id)
+    .join(Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number))
+    .where(IncomeReversal.contract_id == AdvanceOwed.contract_id, IncomeReversal.confirmed.is_(True))
+    .where(Posting.at <= Settlement.at, IncomeReversal.decided_at > Settlement.at)
+    .correlate_except(IncomeReversal, Posting)
     .exists()
 )
 """Whether the final account counted an advance as repaid and that posting was cancelled later."""

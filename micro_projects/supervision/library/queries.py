@@ -13,7 +13,7 @@ from micro_projects.community.files.models import File
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.queries import asking
+from micro_projects.cycles.queries import find_for_new_proposal
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -30,13 +30,13 @@ from micro_projects.proposals.similar import queries as similar_queries
 from micro_projects.proposals.similar import rules as similar_rules
 from micro_projects.supervision.library import imported_queries, rules
 from micro_projects.supervision.library.models import PastProject, PastTerm
-from micro_projects.supervision.library.rules import Past
+from micro_projects.supervision.library.rules import PastPrice
 
 MOST = 60
 """The maximum results of a substring search."""
 
 
-class Listed(NamedTuple):
+class LibraryEntry(NamedTuple):
     """A past project with its code and community."""
 
     past: PastProject
@@ -44,7 +44,7 @@ class Listed(NamedTuple):
     place: Place
 
 
-def _listed() -> Select[PastProject, str, Place]:
+def _select_entries() -> Select[PastProject, str, Place]:
     """Build the base query for past projects with their code and community."""
     return (
         select(PastProject, SubjectRow.code, Place)
@@ -53,25 +53,25 @@ def _listed() -> Select[PastProject, str, Place]:
     )
 
 
-def past(code: str) -> Listed:
+def past(code: str) -> LibraryEntry:
     """Return the library entry for a project code. Raises `Refused` (404) if there is none."""
-    query = _listed().where(SubjectRow.kind == "project", SubjectRow.code == code)
+    query = _select_entries().where(SubjectRow.kind == "project", SubjectRow.code == code)
     query = query.options(undefer(PastProject.any_withheld))
-    return Listed(*require_found(db.session.execute(query).first(), rules.NOT_LISTED))
+    return LibraryEntry(*require_found(db.session.execute(query).first(), rules.NOT_LISTED))
 
 
-def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[Listed]:
+def newest(kind: str, place_id: int | None, before: int, limit: int) -> list[LibraryEntry]:
     """Return a page of past projects, newest first, with ids below `before`, optionally filtered by kind and
     community.
     """
-    query = _narrowed(_listed(), kind, place_id)
+    query = _apply_filters(_select_entries(), kind, place_id)
     if before:
         query = query.where(PastProject.project_id < before)
     rows = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(limit))
-    return [Listed(*row) for row in rows]
+    return [LibraryEntry(*row) for row in rows]
 
 
-class Done(NamedTuple):
+class CompletedProject(NamedTuple):
     """A recently completed project with its code and a photo of the result."""
 
     past: PastProject
@@ -79,13 +79,15 @@ class Done(NamedTuple):
     photo: File | None
 
 
-def newly_done(place_id: int, limit: int) -> list[Done]:
+def newly_done(place_id: int, limit: int) -> list[CompletedProject]:
     """Return a community's newest past projects with their photos."""
-    return [Done(*row) for row in db.session.execute(*_newly_done(place_id, limit))]
+    return [
+        CompletedProject(*row) for row in db.session.execute(*_select_recently_completed(place_id, limit))
+    ]
 
 
 @built_once
-def _newly_done(place_id: int, limit: int) -> Select[PastProject, str, File]:
+def _select_recently_completed(place_id: int, limit: int) -> Select[PastProject, str, File]:
     """Build the query for a community's newest past projects with their acceptance photos."""
     photo = select(func.max(Acceptance.after_file_id)).where(Acceptance.project_id == PastProject.project_id)
     return (
@@ -98,33 +100,35 @@ def _newly_done(place_id: int, limit: int) -> Select[PastProject, str, File]:
     )
 
 
-def search(words: str, kind: str = "", place_id: int | None = None) -> list[Listed]:
+def search(words: str, kind: str = "", place_id: int | None = None) -> list[LibraryEntry]:
     """Return past projects matching the search text, most similar first.
 
     Text without indexable terms is matched against titles.
     """
     weights = similar_rules.weights(words, "")
     if weights:
-        rows = _candidates(weights, kind, place_id)
+        rows = _find_candidates(weights, kind, place_id)
         texts = [
             similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
             for entry in rows.values()
         ]
         return [rows[key] for _likeness, key in similar_rules.ranked(weights, texts)]
-    query = _narrowed(_listed(), kind, place_id).where(PastProject.title.icontains(words, autoescape=True))
+    query = _apply_filters(_select_entries(), kind, place_id).where(
+        PastProject.title.icontains(words, autoescape=True)
+    )
     rows_found = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST))
-    return [Listed(*row) for row in rows_found]
+    return [LibraryEntry(*row) for row in rows_found]
 
 
-def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
+def find_similar_projects(title: str, wish: str, kind: str, path: str) -> list[PastPrice]:
     """Return the past projects of this kind most similar to a proposal's text, those in the area `path` first."""
     weights = similar_rules.weights(title, wish)
-    rows = _candidates(weights, kind, None) if weights else {}
+    rows = _find_candidates(weights, kind, None) if weights else {}
     texts = [
         similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
         for entry in rows.values()
     ]
-    prices = {key: _past(row) for key, row in rows.items()}
+    prices = {key: _to_past_price(row) for key, row in rows.items()}
     # Negative keys cannot clash with project ids, and lose ties against projects that were verified here.
     for number, price in enumerate(imported_queries.list_prices(weights, kind) if weights else (), 1):
         prices[-number] = price
@@ -133,13 +137,13 @@ def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
     return sorted((prices[key] for key in best), key=lambda price: not price.path.startswith(path))
 
 
-def _past(entry: Listed) -> Past:
+def _to_past_price(entry: LibraryEntry) -> PastPrice:
     """Convert a library entry to the form used for price guidance."""
     row = entry.past
-    return Past(entry.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
+    return PastPrice(entry.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
 
 
-def _candidates(weights: dict[str, float], kind: str, place_id: int | None) -> dict[int, Listed]:
+def _find_candidates(weights: dict[str, float], kind: str, place_id: int | None) -> dict[int, LibraryEntry]:
     """Return, by id, the past projects that share the rarest of the weighted search terms `weights`."""
 
     def select_by_term(term: str) -> Select[int]:
@@ -152,11 +156,11 @@ def _candidates(weights: dict[str, float], kind: str, place_id: int | None) -> d
 
     term_counts = similar_queries.frequencies(select_by_term, list(weights)[: similar_rules.MOST_TERMS])
     ids = similar_queries.candidates(select_by_term, similar_rules.rarest(term_counts))
-    rows = db.session.execute(_listed().where(PastProject.project_id.in_(ids))) if ids else ()
-    return {row[0].project_id: Listed(*row) for row in rows}
+    rows = db.session.execute(_select_entries().where(PastProject.project_id.in_(ids))) if ids else ()
+    return {row[0].project_id: LibraryEntry(*row) for row in rows}
 
 
-def _narrowed(query: Any, kind: str, place_id: int | None) -> Any:
+def _apply_filters(query: Any, kind: str, place_id: int | None) -> Any:
     """Filter a past-project query by kind and community, where given."""
     if kind:
         query = query.where(PastProject.kind == kind)
@@ -168,7 +172,7 @@ def _narrowed(query: Any, kind: str, place_id: int | None) -> Any:
 
 def cycle_for(place_id: int, now: datetime) -> Cycle | None:
     """Return the cycle in which a copied proposal is drafted, or None before the community's first one opens."""
-    cycle = asking(place_id, now)
+    cycle = find_for_new_proposal(place_id, now)
     return cycle if cycle is not None and cycle.pack_hash is not None else None
 
 
@@ -231,11 +235,11 @@ def evaluated(project_id: int) -> Evaluation | None:
 
 def without_lesson(paths: Sequence[str]) -> list[tuple[str, str]]:
     """Return (code, title) of evaluated projects in the areas that have no lesson yet."""
-    return [(row[0], row[1]) for row in db.session.execute(*_without_lesson(paths))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_without_lesson(paths))]
 
 
 @built_once
-def _without_lesson(below: Sequence[str]) -> Select[str, str]:
+def _select_without_lesson(below: Sequence[str]) -> Select[str, str]:
     """Build the query for (code, title) of evaluated projects that have no lesson yet."""
     query = select(SubjectRow.code, PastProject.title).join(
         SubjectRow, SubjectRow.id == PastProject.project_id

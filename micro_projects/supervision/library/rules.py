@@ -62,12 +62,12 @@ def measure(items: Iterable[Item]) -> Measure | None:
     return Measure(main.item, main.unit, main.quantity)
 
 
-def each(cost: Money, quantity: int | None) -> Money | None:
+def compute_unit_price(cost: Money, quantity: int | None) -> Money | None:
     """Return the unit price for a quantity in thousandths, rounding half a fen up; None without a quantity."""
     return Money((2000 * cost.fen + quantity) // (2 * quantity)) if quantity else None
 
 
-class Past(NamedTuple):
+class PastPrice(NamedTuple):
     """The data of a past project used for price guidance."""
 
     code: str
@@ -87,7 +87,7 @@ class Past(NamedTuple):
 class Guidance(NamedTuple):
     """Price guidance: similar past projects with their total and unit price ranges."""
 
-    past: Sequence[Past]
+    past: Sequence[PastPrice]
     low: Money
     high: Money
     unit: str
@@ -101,15 +101,15 @@ class Guidance(NamedTuple):
         """The (low, high) cost of the proposal's quantity at past unit prices, or None if either is unknown."""
         if self.typed is None or self.each_low is None or self.each_high is None:
             return None
-        return _times(self.each_low, self.typed), _times(self.each_high, self.typed)
+        return _multiply_price(self.each_low, self.typed), _multiply_price(self.each_high, self.typed)
 
 
-def _times(price: Money, thousandths: int) -> Money:
+def _multiply_price(price: Money, thousandths: int) -> Money:
     """Multiply a unit price by a quantity in thousandths, rounding to the nearest fen."""
     return Money((price.fen * thousandths + 500) // 1000)
 
 
-def guidance(found: Sequence[Past], text: str) -> Guidance | None:
+def guidance(found: Sequence[PastPrice], text: str) -> Guidance | None:
     """Compute price guidance for a proposal's `text` from similar projects, most similar first; None if there are
     none.
     """
@@ -122,7 +122,7 @@ def guidance(found: Sequence[Past], text: str) -> Guidance | None:
     prices = [
         price.fen
         for project in past
-        if project.unit == unit and (price := each(project.cost, project.quantity)) is not None
+        if project.unit == unit and (price := compute_unit_price(project.cost, project.quantity)) is not None
     ]
     has_common_unit = shared >= min(ENOUGH, len(past))
     return Guidance(
@@ -150,10 +150,10 @@ def number_of(text: str, unit: str) -> int | None:
     if numeral[0].isdigit():
         integer_part, _, decimals = numeral.partition(".")
         return int(integer_part[:9]) * 1000 + int(decimals.ljust(3, "0") or 0) or None
-    return _chinese(numeral) * 1000 or None
+    return _parse_chinese_numeral(numeral) * 1000 or None
 
 
-def _chinese(numeral: str) -> int:
+def _parse_chinese_numeral(numeral: str) -> int:
     """Parse a Chinese numeral up to 9,999, such as 四, 十二 or 一百零五."""
     total = digit = 0
     for char in numeral:

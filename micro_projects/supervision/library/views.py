@@ -66,7 +66,7 @@ def search(words: str = "") -> Any:
         places=places.choices(list(communities.values()), get_place_name),
         next_url=next_url,
         quantity=quantity,
-        each=rules.each,
+        each=rules.compute_unit_price,
         verdicts=VERDICTS,
     )
 
@@ -99,10 +99,10 @@ def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str
 @allow("library.read")
 def past(code: str) -> Any:
     """Show a past project with its cost, verdict and lesson."""
-    return _past(code)
+    return _render_entry_page(code)
 
 
-def _past(code: str, refused: Refused | None = None) -> Any:
+def _render_entry_page(code: str, refused: Refused | None = None) -> Any:
     """Return a past project's page with any error, and the HTTP status."""
     entry, by = queries.past(code), get_actor_or_none()
     text = queries.source(entry.past.project_id).text if entry.past.any_withheld else None
@@ -116,7 +116,7 @@ def _past(code: str, refused: Refused | None = None) -> Any:
         kinds=KINDS,
         verdicts=VERDICTS,
         quantity=quantity(entry.past.quantity) if entry.past.quantity else "",
-        each=rules.each(entry.past.spent, entry.past.quantity),
+        each=rules.compute_unit_price(entry.past.spent, entry.past.quantity),
         writes=may(by, "library.write_lesson", entry.past.place_id, entry.past.path),
         signed_in=by is not None,
         copies=by is not None and bool(by.rolls),
@@ -133,14 +133,14 @@ def lesson(code: str) -> Any:
     number = quantity(row.quantity) if row.quantity else None
     form = Lesson(formdata=None, lesson=row.lesson, what=row.what, unit=row.unit)
     form.quantity.raw_data = [number] if number else None
-    return _lesson(code, form)
+    return _render_lesson_form(code, form)
 
 
-def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
+def _render_lesson_form(code: str, form: Lesson, refused: Refused | None = None) -> str:
     """Check permission and render the lesson form with any error."""
     entry = queries.past(code)
     permit(get_actor(), "library.write_lesson", entry.past.place_id, entry.past.path)
-    record_version(_written(entry.past))
+    record_version(_get_lesson_version(entry.past))
     return render_template(
         "supervision/library/lesson.html",
         past=entry.past,
@@ -150,7 +150,7 @@ def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
     )
 
 
-def _written(row: PastProject) -> str:
+def _get_lesson_version(row: PastProject) -> str:
     """Return a project library entry's lesson and quantity fields as a string, for use as an optimistic-locking
     version.
     """
@@ -165,13 +165,13 @@ def write_lesson(code: str) -> Any:
 
     def save_lesson(at: datetime) -> None:
         """Save the lesson, unless it has changed since the form was shown."""
-        require_unchanged(_written(queries.past(code).past))
+        require_unchanged(_get_lesson_version(queries.past(code).past))
         actions.write_lesson(get_actor(), projects.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(
         form,
         save_lesson,
-        lambda refused: _lesson(code, form, refused),
+        lambda refused: _render_lesson_form(code, form, refused),
         url_for("library.past", code=code),
         within=publish,
     )
@@ -187,7 +187,7 @@ def copy(code: str) -> Any:
         lambda at: actions.copy(
             by, row, require_found(queries.cycle_for(by.rolls[0].place_id, at), rules.NO_CYCLE), at
         ),
-        lambda refused: _past(code, refused),
+        lambda refused: _render_entry_page(code, refused),
         lambda proposal: url_for("proposals.edit", code=proposal.code),
         within=begin_create,
     )

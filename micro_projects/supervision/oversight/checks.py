@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from sqlalchemy import and_, exists, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import Posting
 from micro_projects.execution.funds.strikes.queries import of_cycle
@@ -31,12 +31,12 @@ def seats() -> Iterator[Finding]:
         Supervisor.state == "serving",
     )
     drawn = exists().where(
-        Lot.id == Supervisor.lot_id,
-        Lot.drawn_at.is_not(None),
-        Lot.purpose == "supervisors",
-        Lot.subject_id == Supervisor.project_id,
-        LotPlace.lot_id == Lot.id,
-        LotPlace.member_id == Supervisor.person_id,
+        RandomDraw.id == Supervisor.lot_id,
+        RandomDraw.drawn_at.is_not(None),
+        RandomDraw.purpose == "supervisors",
+        RandomDraw.subject_id == Supervisor.project_id,
+        DrawEntrant.lot_id == RandomDraw.id,
+        DrawEntrant.member_id == Supervisor.person_id,
     )
     query = (
         select(SubjectRow.code, Supervisor.person_id)

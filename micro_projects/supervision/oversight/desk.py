@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.supervision.oversight import desk_queries, rules
 from micro_projects.supervision.oversight.models import Finding
@@ -19,27 +19,27 @@ TAKEN_OVER = N_("复查发现事项%(code)s：提出人已经卸任")
 CHASE = N_("督办逾期的发现事项%(code)s")
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return the actor's supervision tasks: draws to prepare, projects to supervise or volunteer for, and findings
     to answer, review or chase.
     """
     items = []
     if actor.roles & {"worker", "moderator"}:
         items += [
-            DeskItem(
+            TaskItem(
                 LOT,
                 "oversight.lot",
                 {"code": project.code},
                 project.call.lot_due_at,
                 {"title": project.title},
             )
-            for project in desk_queries.lots_to_prepare(actor, now)
+            for project in desk_queries.list_draws_to_prepare(actor, now)
         ]
     if "supervisor" in actor.roles or (actor.rolls and not actor.is_bound_by(rules.NOT_FREE)):
-        items += [_own(project) for project in desk_queries.own_projects(actor, now)]
+        items += [_build_project_task(project) for project in desk_queries.own_projects(actor, now)]
     if actor.roles:
         items += [
-            DeskItem(
+            TaskItem(
                 _name_task(finding, actor) if is_own else CHASE,
                 "oversight.finding",
                 {"code": finding.code},
@@ -58,10 +58,10 @@ def _name_task(finding: Finding, actor: Actor) -> str:
     return REVIEW if finding.raised_by == actor.id else TAKEN_OVER
 
 
-def _own(project: desk_queries.OfProject) -> DeskItem:
+def _build_project_task(project: desk_queries.ProjectSupervision) -> TaskItem:
     """Build the task to visit a project the user supervises, or to volunteer for its open call."""
     if project.serves:
-        return DeskItem(SERVE, "oversight.tasks_page", {}, None, {"title": project.title})
-    return DeskItem(
+        return TaskItem(SERVE, "oversight.tasks_page", {}, None, {"title": project.title})
+    return TaskItem(
         CALL, "oversight.call", {"code": project.code}, project.call.consent_until, {"title": project.title}
     )

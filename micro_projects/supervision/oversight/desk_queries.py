@@ -20,7 +20,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.desk import MOST
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.page_queries import apart_from
+from micro_projects.proposals.proposal.page_queries import is_impartial
 from micro_projects.supervision.oversight.findings import review_queries
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, HANDLERS, OFFICES, SUPERIORS
 from micro_projects.supervision.oversight.models import Consent, Finding, Supervision, Supervisor
@@ -28,7 +28,7 @@ from micro_projects.supervision.oversight.rules import RAISED_AS
 from micro_projects.web import context
 
 
-class OfProject(NamedTuple):
+class ProjectSupervision(NamedTuple):
     """A project with its call for supervisors, and whether the user serves on it."""
 
     code: str
@@ -37,17 +37,18 @@ class OfProject(NamedTuple):
     serves: bool
 
 
-def lots_to_prepare(actor: Actor, now: datetime) -> Sequence[OfProject]:
+def list_draws_to_prepare(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
     """Return the projects in the actor's areas whose call for volunteer supervisors has closed and whose random
     draw must be prepared.
     """
     return [
-        OfProject(row[0], row[1], row[2], False) for row in db.session.execute(*_lots_to_prepare(actor, now))
+        ProjectSupervision(row[0], row[1], row[2], False)
+        for row in db.session.execute(*_select_draws_to_prepare(actor, now))
     ]
 
 
 @built_once
-def _lots_to_prepare(actor: Actor, now: datetime) -> Executable:
+def _select_draws_to_prepare(actor: Actor, now: datetime) -> Executable:
     """Build the query for projects in the actor's areas whose supervisor draw must be prepared."""
     return (
         select(SubjectRow.code, Project.title, Supervision)
@@ -64,13 +65,13 @@ def _lots_to_prepare(actor: Actor, now: datetime) -> Executable:
     )
 
 
-def own_projects(actor: Actor, now: datetime) -> Sequence[OfProject]:
+def own_projects(actor: Actor, now: datetime) -> Sequence[ProjectSupervision]:
     """Return the projects that the actor supervises, and open calls in their community that they could still join."""
-    return [OfProject(*row) for row in db.session.execute(*_own_projects(actor, now))]
+    return [ProjectSupervision(*row) for row in db.session.execute(*_select_own_projects(actor, now))]
 
 
 @built_once
-def _own_projects(actor: Actor, now: datetime) -> Executable:
+def _select_own_projects(actor: Actor, now: datetime) -> Executable:
     """Build the query for projects that the actor supervises or can still volunteer to supervise.
 
     Selects code, title, the call for supervisors and whether they serve.
@@ -88,10 +89,10 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
         SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
         ~answered.exists(),
         Project.proposal_id.is_(None)
-        | select(Proposal.id).where(Proposal.id == Project.proposal_id, apart_from(actor.id)).exists(),
+        | select(Proposal.id).where(Proposal.id == Project.proposal_id, is_impartial(actor.id)).exists(),
     )
     if "supervisor" in actor.roles:
-        can_volunteer &= _seats_of(actor.id) < Supervision.load
+        can_volunteer &= _select_supervised_count(actor.id) < Supervision.load
     return (
         select(SubjectRow.code, Project.title, Supervision, serves.exists())
         .join(Project, Project.id == Supervision.project_id)
@@ -102,7 +103,7 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
     )
 
 
-def _seats_of(person_id: int) -> ScalarSelect[int]:
+def _select_supervised_count(person_id: int) -> ScalarSelect[int]:
     """Return a subquery counting the unfinished projects that a person supervises."""
     seat, project = get_alias(Supervisor, "seat"), get_alias(Project, "its")
     query = select(func.count()).select_from(seat).join(project, project.id == seat.project_id)
@@ -119,12 +120,12 @@ def findings(actor: Actor, now: datetime | None = None) -> Sequence[Finding]:
 
 def list_finding_tasks(actor: Actor, now: datetime) -> list[tuple[Finding, bool]]:
     """Return the findings that the actor must answer or review (True), then overdue ones to chase (False)."""
-    rows = db.session.execute(*_findings(actor, review_queries.day(now), now))
+    rows = db.session.execute(*_select_finding_tasks(actor, review_queries.day(now), now))
     return [(finding, bool(own)) for finding, own in rows]
 
 
 @built_once
-def _findings(actor: Actor, today: date, now: datetime) -> Executable:
+def _select_finding_tasks(actor: Actor, today: date, now: datetime) -> Executable:
     """Build the query for `list_finding_tasks`."""
     to_review = review_queries.waits_for(actor.id, today) if actor.roles & RAISED_AS.keys() else false()
     awaits_actor = or_(_awaits_answer(actor), to_review)

@@ -22,7 +22,7 @@ from wtforms.validators import NumberRange, Optional, Regexp
 from wtforms.widgets import CheckboxInput, ListWidget
 
 from micro_projects.community.files.forms import AltField, PhotoField, TableField
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.findings.rules import ANY_HANDLER, OFFICES
 from micro_projects.web.forms import (
@@ -104,7 +104,7 @@ for _item, _text in rules.ALL_CHECKS.items():
     )
 
 
-class Sent(Form):
+class OfflineSubmissionForm(Form):
     """The metadata of an offline submission: its idempotency key and when it was written."""
 
     key = StringField(validators=[Regexp(r"[0-9a-f]{32}\Z")])
@@ -141,7 +141,7 @@ class AttachmentForm(Form):
         """The upload fields."""
         return [self.document1, self.document2, self.document3]
 
-    def list_documents(self) -> list[Prepared]:
+    def list_documents(self) -> list[StoredUpload]:
         """Return the documents stored during validation."""
         return [upload.prepared for upload in self.uploads if upload.prepared]
 

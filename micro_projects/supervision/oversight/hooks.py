@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, exists, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.disclosure import hookspecs as disclosure_hooks
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.hookspecs import Defect
@@ -25,9 +25,9 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import queries, rules
-from micro_projects.supervision.oversight.desk import desk
+from micro_projects.supervision.oversight.desk import list_tasks
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.supervision.oversight.findings import queries as finding_queries
 from micro_projects.supervision.oversight.findings import review_queries
@@ -56,11 +56,11 @@ def supervisors(project_id: int) -> set[int]:
     return queries.serving(project_id)
 
 
-def describe(ids: Sequence[int]) -> dict[int, Described]:
+def describe(ids: Sequence[int]) -> dict[int, SubjectLink]:
     """Return the title and URL of each finding, by id."""
     rows = db.session.scalars(select(Finding).where(Finding.id.in_(ids)))
     return {
-        finding.id: Described(_("发现事项%(code)s", code=finding.code), f"/findings/{finding.code}")
+        finding.id: SubjectLink(_("发现事项%(code)s", code=finding.code), f"/findings/{finding.code}")
         for finding in rows
     }
 
@@ -73,7 +73,7 @@ def payment_holds(project_id: int) -> list[str]:
             finding=finding.code,
             text=finding.told if len(finding.told) <= SHORT else f"{finding.told[:SHORT]}…",
             due=last_minute(finding.due_at),
-            holder=_(rules.REVIEWERS[review_queries.turn(finding, now())])
+            holder=_(rules.REVIEWERS[review_queries.get_reviewer_role(finding, now())])
             if finding.state == "answered"
             else "",
         )
@@ -112,7 +112,9 @@ def project_defects(project_id: int) -> list[Defect]:
     rows = finding_queries.open_rows(project_id)
     contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
     last = finding_queries.last_chances(rows)
-    since = {finding.id: _to_mend_since(finding, contract, last.get(finding.id)) for finding in rows}
+    since = {
+        finding.id: _get_rectification_start(finding, contract, last.get(finding.id)) for finding in rows
+    }
     return [
         Defect(
             finding.id,
@@ -125,7 +127,9 @@ def project_defects(project_id: int) -> list[Defect]:
     ]
 
 
-def _to_mend_since(finding: Finding, contract: Contract | None, last: datetime | None) -> datetime | None:
+def _get_rectification_start(
+    finding: Finding, contract: Contract | None, last: datetime | None
+) -> datetime | None:
     """Return when the contractor's period to rectify a finding began, or None if none is running.
 
     Only an unanswered defect raised under `contract` counts. From `last`, the final rejection, answers no longer
@@ -161,16 +165,16 @@ def funded(project: Project, by: Actor, now: datetime) -> None:
     supervision_actions.open_call(project, by, now)
 
 
-def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Seat a project's supervisors once their random draw is complete."""
-    seat_actions.drawn(lot, members, by, now)
+    seat_actions.seat_drawn_supervisors(lot, members, by, now)
 
 
 def silent(project_id: int, what: str, by: Actor, now: datetime) -> None:
     """Replace supervisors who missed the deadline for task `what`, as far as reserves allow, and any who are
     recused (X8).
     """
-    began = [wait.since for wait in projects.late(project_id, now) if wait.what == what]
+    began = [wait.since for wait in projects.list_overdue_tasks(project_id, now) if wait.what == what]
     seat_actions.replace_silent(by, projects.by_id(project_id), max(began, default=now), now)
 
 
@@ -181,7 +185,7 @@ def marks_denied(round_: SubjectRow, text: str, by: Actor, now: datetime) -> Non
 
 def lot_wanted() -> ColumnElement[bool]:
     """Return the SQL condition that a supervisor draw is still needed, meaning its project is not final."""
-    return exists().where(Project.id == Lot.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
+    return exists().where(Project.id == RandomDraw.subject_id, Project.state.not_in(sorted(PROJECT.finals)))
 
 
 BINDINGS = (
@@ -190,7 +194,7 @@ BINDINGS = (
     project_hooks.find_supervised_projects.bind(queries.supervised_by),
     letter_hooks.describe_subjects.bind("finding", describe),
     project_hooks.select_defect_count.bind(finding_queries.count_about),
-    web_hooks.list_desk_items.bind("oversight", desk),
+    web_hooks.list_desk_items.bind("oversight", list_tasks),
     voting_hooks.vote_denied.bind(marks_denied),
     project_hooks.project_funded.bind(funded),
     disclosure_hooks.lot_drawn.bind(queries.PURPOSE, drawn),

@@ -67,7 +67,7 @@ def escalate_finding(due: Due, now: datetime) -> None:
         escalation_actions.escalate_finding(CLOCK_ACTOR, finding, now)
 
 
-def over(now: datetime) -> Iterator[Due]:
+def list_due_discharges(now: datetime) -> Iterator[Due]:
     """Yield a due job for each supervisor whose project is final or who can no longer serve."""
     for seat, since in queries.to_discharge(now):
         yield Due(str(seat.id), since)
@@ -82,7 +82,7 @@ def discharge(due: Due, now: datetime) -> None:
         seat_actions.discharge(CLOCK_ACTOR, seat, now)
     else:
         require_due(queries.cannot_serve(seat, now))
-        seat_actions.give_way(CLOCK_ACTOR, seat, now)
+        seat_actions.replace_ineligible(CLOCK_ACTOR, seat, now)
 
 
 def reports(now: datetime) -> Iterator[Due]:
@@ -123,7 +123,13 @@ JOBS = (
         escalate_finding,
         among=any_of(finding_queries.select_to_escalate(NOW)),
     ),
-    Job("oversight.discharge", over, discharge, among=Supervisor.state == "serving", turns_on=newest_act),
+    Job(
+        "oversight.discharge",
+        list_due_discharges,
+        discharge,
+        among=Supervisor.state == "serving",
+        turns_on=newest_act,
+    ),
     Job(
         "oversight.report",
         reports,

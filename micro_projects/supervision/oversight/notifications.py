@@ -27,6 +27,6 @@ SENT_BACK = N_("发现事项%(finding)s复查没有通过，请在%(due)s前再�
 CLOSED = N_("发现事项%(finding)s已经了结。")
 
 
-def carried_by(proposal_id: int, author_id: int) -> set[int]:
+def list_initial_followers(proposal_id: int, author_id: int) -> set[int]:
     """Return the ids of a proposal's author, supporters and followers, who become the project's followers."""
     return {author_id, *seconders(proposal_id), *followers(proposal_id)}

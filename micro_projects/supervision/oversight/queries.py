@@ -16,7 +16,7 @@ from micro_projects.community.people.queries import in_force, list_ancestor_path
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.project.asked_queries import has_interest
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
@@ -82,7 +82,7 @@ def consents(project_id: int) -> int:
 
 def council(path: str, now: datetime) -> set[int]:
     """Return the ids of the current council members of the community at `path`."""
-    return _members([path], now)
+    return _list_council_members([path], now)
 
 
 def neighbouring_council(path: str, now: datetime) -> set[int]:
@@ -95,10 +95,10 @@ def neighbouring_council(path: str, now: datetime) -> set[int]:
             Place.path != path,
         )
     ).all()
-    return _members(paths, now)
+    return _list_council_members(paths, now)
 
 
-def _members(paths: Sequence[str], now: datetime) -> set[int]:
+def _list_council_members(paths: Sequence[str], now: datetime) -> set[int]:
     """Return the ids of the current council members of these communities."""
     query = (
         select(RoleHolding.person_id)
@@ -112,7 +112,7 @@ def _members(paths: Sequence[str], now: datetime) -> set[int]:
     return set(db.session.scalars(query))
 
 
-def busy(path: str, now: datetime) -> set[int]:
+def list_barred_by_role(path: str, now: datetime) -> set[int]:
     """Return the ids of people whose role in or above the area bars them from supervising."""
     query = (
         select(RoleHolding.person_id)
@@ -134,16 +134,16 @@ def candidates(lot_id: int) -> dict[int, str]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def lots(project_id: int) -> Sequence[Lot]:
+def lots(project_id: int) -> Sequence[RandomDraw]:
     """Return a project's supervisor draws, oldest first."""
     return db.session.scalars(*_select_lots(project_id)).all()
 
 
 @built_once
-def _select_lots(project_id: int) -> Select[Lot]:
+def _select_lots(project_id: int) -> Select[RandomDraw]:
     """Build the query for a project's supervisor draws, oldest first."""
-    query = select(Lot).where(Lot.subject_id == project_id, Lot.purpose == PURPOSE)
-    return query.order_by(Lot.id)
+    query = select(RandomDraw).where(RandomDraw.subject_id == project_id, RandomDraw.purpose == PURPOSE)
+    return query.order_by(RandomDraw.id)
 
 
 def seats(project_id: int) -> Sequence[Supervisor]:
@@ -170,11 +170,11 @@ def may_supervise(project_id: int, person_id: int) -> bool:
 
     Used to decide which buttons to show.
     """
-    return db.session.scalar(*_free_seat(project_id, person_id)) is not None
+    return db.session.scalar(*_select_unrecused_seat(project_id, person_id)) is not None
 
 
 @built_once
-def _free_seat(project_id: int, person_id: int) -> Select[int]:
+def _select_unrecused_seat(project_id: int, person_id: int) -> Select[int]:
     """Build the query for the person's serving seat on a project, provided they have no conflict of interest."""
     seat = select(Supervisor.id).join(Project, Project.id == Supervisor.project_id)
     seat = seat.where(
@@ -219,11 +219,11 @@ class Seat(NamedTuple):
 
 def seats_shown(project_id: int) -> Sequence[Seat]:
     """Return a project's supervisor seats with public names, in rank order."""
-    return [Seat(*row) for row in db.session.execute(*_seats_shown(project_id))]
+    return [Seat(*row) for row in db.session.execute(*_select_named_seats(project_id))]
 
 
 @built_once
-def _seats_shown(project_id: int) -> Executable:
+def _select_named_seats(project_id: int) -> Executable:
     """Build the query for a project's supervisor seats in rank order: person id, name, state, tier, rank, since
     when, reason for leaving, when they read the guide and whether they served.
     """
@@ -259,12 +259,12 @@ def overdue_lots(now: datetime) -> Sequence[Supervision]:
 def to_discharge(now: datetime | None = None) -> Sequence[tuple[Supervisor, datetime]]:
     """Return (seat, due time) for serving supervisors whose project is final or who can no longer serve."""
     now = now or context.now()
-    rows = db.session.execute(*_to_discharge(now.astimezone(ZONE).date()))
+    rows = db.session.execute(*_select_to_discharge(now.astimezone(ZONE).date()))
     return [(seat, since if state in PROJECT.finals else now) for seat, state, since in rows]
 
 
 @built_once
-def _to_discharge(today: date) -> Executable:
+def _select_to_discharge(today: date) -> Executable:
     """Build the query for serving supervisors whose project is final or who can no longer serve."""
     return (
         select(Supervisor, Project.state, Project.state_since)
@@ -311,12 +311,13 @@ class Visit(NamedTuple):
 def visits(project_id: int, limit: int = 50, before: int = 0) -> Sequence[Visit]:
     """Return a page of a project's site visits, newest first, with ids below `before` (0 for the start)."""
     return [
-        Visit(*row) for row in db.session.execute(*_visits(project_id, limit, before, paged=bool(before)))
+        Visit(*row)
+        for row in db.session.execute(*_select_visits(project_id, limit, before, paged=bool(before)))
     ]
 
 
 @built_once
-def _visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
+def _select_visits(project_id: int, limit: int, before: int, *, paged: bool) -> Executable:
     """Build the query for a page of a project's site visits, newest first, each with its author's name and its
     numbers of failed checklist items and photos.
     """

@@ -17,7 +17,7 @@ from micro_projects.disclosure.signing import handovers
 from micro_projects.kernel import canonical
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.evidence import queries, reading
-from micro_projects.verification.evidence.queries import Head, Scope
+from micro_projects.verification.evidence.queries import LogHead, Scope
 from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying import shipping
 from micro_projects.web.i18n.locale import force_chinese
@@ -36,21 +36,21 @@ def make(code: str, size: int | None = None) -> Iterator[bytes]:
     return stream(scope, queries.heads(scope, size))
 
 
-def stream(about: Scope, heads: list[Head]) -> Iterator[bytes]:
+def stream(about: Scope, heads: list[LogHead]) -> Iterator[bytes]:
     """Yield the evidence bundle's ZIP archive in chunks."""
     with force_chinese():
-        yield from zipped(_listed(about, heads))
+        yield from zipped(_iter_all_files(about, heads))
 
 
-def tag(about: Scope, heads: list[Head]) -> str:
+def compute_etag(about: Scope, heads: list[LogHead]) -> str:
     """Return a bundle's ETag from its scope, checkpoints, last redaction and verifier source, without building it."""
-    parts = [about.of, str(queries.last_redaction()), _program()]
+    parts = [about.of, str(queries.last_redaction()), _hash_shipped_code()]
     parts += [f"{head.log.code} {head.checkpoint.size} {head.checkpoint.root.hex()}" for head in heads]
     return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:32]
 
 
 @cache
-def _program() -> str:
+def _hash_shipped_code() -> str:
     """Return a hash of the code shipped in bundles: `check.html` and the verifier."""
     digest = hashlib.sha256(checking.page_bytes())
     for path, body in shipping.source_files().items():
@@ -58,23 +58,23 @@ def _program() -> str:
     return digest.hexdigest()
 
 
-def _listed(scope: Scope, heads: list[Head]) -> Files:
+def _iter_all_files(scope: Scope, heads: list[LogHead]) -> Files:
     """Yield (path, content) for every file in the bundle.
 
     The manifest follows the files it lists, except for the verifier's, which are hashed in advance.
     """
     hashes: dict[str, str] = {}
     verifier = {f"verifier/{path}": body for path, body in sorted(shipping.source_files().items())}
-    for path, body in _files(scope, heads):
+    for path, body in _iter_content_files(scope, heads):
         hashes[path] = hashlib.sha256(body).hexdigest()
         yield path, body
-    queries.still_covered(heads[-1])
+    queries.require_no_later_redaction(heads[-1])
     hashes |= {path: hashlib.sha256(body).hexdigest() for path, body in verifier.items()}
-    yield "manifest.json", canonical.dump(_manifest(scope, heads, hashes))
+    yield "manifest.json", canonical.dump(_build_manifest(scope, heads, hashes))
     yield from verifier.items()
 
 
-def _manifest(scope: Scope, heads: list[Head], hashes: dict[str, str]) -> canonical.Value:
+def _build_manifest(scope: Scope, heads: list[LogHead], hashes: dict[str, str]) -> canonical.Value:
     """Return the content of `manifest.json`: file hashes, checkpoints, scope and format version."""
     return {
         "files": {path: hashes[path] for path in sorted(hashes)},
@@ -87,39 +87,42 @@ def _manifest(scope: Scope, heads: list[Head], hashes: dict[str, str]) -> canoni
     }
 
 
-def _files(scope: Scope, heads: list[Head]) -> Files:
+def _iter_content_files(scope: Scope, heads: list[LogHead]) -> Files:
     """Yield (path, content) for the bundle's files other than the manifest and verifier, in path order."""
     yield "check.html", checking.page_bytes()
-    for name, body in sorted(_data(scope, heads).items()):
+    for name, body in sorted(_build_open_data_files(scope, heads).items()):
         yield f"data/{name}", body
     yield "index.html", reading.page(scope, heads)
     for head in sorted(heads, key=lambda head: head.log.code):
-        for path, body in _log(scope, head):
+        for path, body in _iter_log_files(scope, head):
             yield f"logs/{head.log.code}/{path}", body
 
 
-def _data(scope: Scope, heads: list[Head]) -> dict[str, bytes]:
+def _build_open_data_files(scope: Scope, heads: list[LogHead]) -> dict[str, bytes]:
     """Return the open data files for the bundle's entries by name, exactly as the verifier regenerates them."""
-    sizes, session_conditions = queries.sizes(heads), [queries.guests(scope, head) for head in heads]
+    sizes, session_conditions = (
+        queries.sizes(heads),
+        [queries.match_related_sessions(scope, head) for head in heads],
+    )
     if scope.project is None:
         return producing.files(scope.place.code, scope.year, sizes, session_conditions)
     return producing.files_of_project(scope.project, sizes, session_conditions) if scope.born else {}
 
 
-def _log(scope: Scope, head: Head) -> Files:
+def _iter_log_files(scope: Scope, head: LogHead) -> Files:
     """Yield (path, content) for one log's files in an evidence bundle: checkpoint, entries, keys, attachments,
     proofs and tiles.
     """
-    code, in_scope = head.log.code, queries.upto(scope, head)
+    code, in_scope = head.log.code, queries.match_bundle_entries(scope, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()
     for entry, parts in machine_form.read(head.log.id, in_scope, as_text=True):
         yield (
             f"disclosures/{entry.index}.json",
-            machine_form.form(code, entry, parts, f"parts/{entry.index}"),
+            machine_form.serialise_entry(code, entry, parts, f"parts/{entry.index}"),
         )
     if key_rotations := handovers.within(head.log, head.checkpoint.size):
-        yield "handovers.json", handovers.written(key_rotations)
+        yield "handovers.json", handovers.serialise(key_rotations)
     if keys := [note.Verifier(head.log.origin, public_key) for public_key in head.keys]:
         yield "key", "".join(f"{key.line}\n" for key in keys).encode()
     for part in queries.files(scope, head, sorted(machine_form.TEXTS)):
@@ -128,11 +131,11 @@ def _log(scope: Scope, head: Head) -> Files:
     root = tree.root.hex()
     for index in queries.indices(scope, head):
         if index < tree.size:  # unsigned entries are listed by the successor log instead
-            yield f"proofs/{index}.json", _proof(code, index, tree, root)
+            yield f"proofs/{index}.json", _build_inclusion_proof(code, index, tree, root)
     yield from tree.tiles()
 
 
-def _proof(code: str, index: int, tree: Tree, root: str) -> bytes:
+def _build_inclusion_proof(code: str, index: int, tree: Tree, root: str) -> bytes:
     """Return an entry's inclusion proof as JSON, in the format of `/log/<log>/proof/inclusion`."""
     payload = {
         "index": index,

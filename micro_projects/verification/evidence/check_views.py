@@ -41,5 +41,5 @@ def check_bundle() -> str:
     english = language() == "en"
     bundle_messages = {key: in_english(text) if english else text for key, text in MESSAGES.items()}
     return render_template(
-        "disclosure/check_bundle.html", messages=printed.words(language()) | bundle_messages
+        "disclosure/check_bundle.html", messages=printed.get_messages(language()) | bundle_messages
     )

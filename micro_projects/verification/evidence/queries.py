@@ -30,7 +30,7 @@ from micro_projects.verification.evidence.refusals import (
     NOTHING_YET,
     WITHHELD_MEANWHILE,
 )
-from micro_projects.web.converters import as_typed, within_reach
+from micro_projects.web.converters import discard_if_too_large, parse_typed_integer
 
 ALWAYS = ("calendar.%", "log.%", "uptime.%")
 """LIKE patterns for the entry kinds without a subject that verification depends on."""
@@ -63,7 +63,9 @@ def scope(code: str) -> Scope:
     )
     place, slash, year = code.partition("/")
     if slash:
-        matches_code = and_(Place.code == place, SubjectRow.code == f"{place}-{as_typed(year) or year}")
+        matches_code = and_(
+            Place.code == place, SubjectRow.code == f"{place}-{parse_typed_integer(year) or year}"
+        )
         rows = db.session.execute(query.where(SubjectRow.kind == "cycle", matches_code)).all()
     else:
         require(not POOL_CODE.fullmatch(code), NO_SUCH)  # it enters the log only with its batch
@@ -76,7 +78,7 @@ def scope(code: str) -> Scope:
     return Scope(code, row[1], make_slug(row[2], row[4]), row[3], None if slash else code, is_project)
 
 
-class Head(NamedTuple):
+class LogHead(NamedTuple):
     """A log as included in a bundle, up to one checkpoint."""
 
     log: Log
@@ -90,7 +92,7 @@ class Head(NamedTuple):
         return self.checkpoint.size
 
 
-class _Named(Head):
+class _SucceededHead(LogHead):
     """A log whose unsigned entries can be proven because its successor lists their leaves."""
 
     @property
@@ -99,7 +101,7 @@ class _Named(Head):
         return self.log.size
 
 
-def heads(about: Scope, size: int | None = None) -> list[Head]:
+def heads(about: Scope, size: int | None = None) -> list[LogHead]:
     """Return each log with entries in the scope at its newest checkpoint; `size` picks the last log's checkpoint.
 
     Takes four queries, plus two for a log that ended unsigned; a never-signed log has size 0. Raises `Refused` if
@@ -109,14 +111,14 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     newest_size = (
         select(func.max(any_checkpoint.size)).where(any_checkpoint.log_id == Log.id).scalar_subquery()
     )
-    has_entries = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
+    has_entries = select(LogEntry.index).where(LogEntry.log_id == Log.id, match_scope(about)).exists()
     query = (
         select(Log, LogCheckpoint)
         .outerjoin(LogCheckpoint, and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest_size))
         .where(has_entries)
         .order_by(Log.id)
     )
-    rows = [(row[0], _or_empty(row[0], row[1])) for row in db.session.execute(query)]
+    rows = [(row[0], _get_checkpoint_or_empty(row[0], row[1])) for row in db.session.execute(query)]
     while rows and not rows[-1][1].size:
         rows.pop()  # nothing signed vouches for their entries yet
     require(rows, NOT_SIGNED)
@@ -124,27 +126,27 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
         log = rows[-1][0]
         rows[-1] = (
             log,
-            require_found(db.session.get(LogCheckpoint, (log.id, within_reach(size) or -1)), NO_SIZE),
+            require_found(db.session.get(LogCheckpoint, (log.id, discard_if_too_large(size) or -1)), NO_SIZE),
         )
-    log_id, redaction_index = _last_redaction()
+    log_id, redaction_index = _find_last_redaction()
     covered = (log_id, redaction_index) < (rows[-1][0].id, rows[-1][1].size)
     require(covered or size is not None, NOT_SIGNED)
     require(covered, BEFORE_REDACTION, least=redaction_index + 1)
-    require(_begun(about, rows[-1][1]), NOTHING_YET)
+    require(_has_cycle_entries(about, rows[-1][1]), NOTHING_YET)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
     all_heads = [
-        Head(log, checkpoint, [key.public for key in keys if _signs(key, checkpoint)])
+        LogHead(log, checkpoint, [key.public for key in keys if _is_active_key(key, checkpoint)])
         for log, checkpoint in rows
     ]
     proven = all_heads[-1:]
     for head in reversed(all_heads[:-1]):
-        provable_head = _Named(*head) if _is_named(head, proven[0].log) else head
+        provable_head = _SucceededHead(*head) if _is_listed_by_successor(head, proven[0].log) else head
         if provable_head.size:
             proven.insert(0, provable_head)
     return proven
 
 
-def _begun(bundle_scope: Scope, head: LogCheckpoint) -> bool:
+def _has_cycle_entries(bundle_scope: Scope, head: LogCheckpoint) -> bool:
     """Return whether the cycle has any log entry at or before this checkpoint."""
     on_subject = and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
     query = select(LogEntry.index).join(SubjectRow, on_subject)
@@ -159,12 +161,12 @@ def _begun(bundle_scope: Scope, head: LogCheckpoint) -> bool:
     )
 
 
-def _or_empty(log: Log, checkpoint: LogCheckpoint | None) -> LogCheckpoint:
+def _get_checkpoint_or_empty(log: Log, checkpoint: LogCheckpoint | None) -> LogCheckpoint:
     """Return the checkpoint `checkpoint`, or an unsaved one of size 0 if it is None."""
     return checkpoint or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
 
 
-def _is_named(head: Head, successor: Log) -> bool:
+def _is_listed_by_successor(head: LogHead, successor: Log) -> bool:
     """Return whether the log in `head` has entries beyond its last checkpoint whose hashes its direct successor,
     `successor`, lists.
     """
@@ -174,7 +176,7 @@ def _is_named(head: Head, successor: Log) -> bool:
     return next_log_id == successor.id and db.session.get(ContentPart, (successor.id, 0, LEAVES)) is not None
 
 
-def _signs(key: LogKey, head: LogCheckpoint) -> bool:
+def _is_active_key(key: LogKey, head: LogCheckpoint) -> bool:
     """Return whether a key was active for this checkpoint's log and size."""
     until = key.until_size
     return key.log_id == head.log_id and key.from_size < head.size and (until is None or head.size <= until)
@@ -182,17 +184,17 @@ def _signs(key: LogKey, head: LogCheckpoint) -> bool:
 
 def last_redaction() -> int:
     """Return the log index of the latest redaction or redaction appeal decision, or -1 if there is none."""
-    return _last_redaction()[1]
+    return _find_last_redaction()[1]
 
 
-def still_covered(newest: Head) -> None:
+def require_no_later_redaction(newest: LogHead) -> None:
     """Raise `Refused` if a redaction followed `newest`, since the bundle could then lack a part without
     explanation.
     """
-    require(_last_redaction() < (newest.log.id, newest.checkpoint.size), WITHHELD_MEANWHILE)
+    require(_find_last_redaction() < (newest.log.id, newest.checkpoint.size), WITHHELD_MEANWHILE)
 
 
-def _last_redaction() -> tuple[int, int]:
+def _find_last_redaction() -> tuple[int, int]:
     """Return (log id, index) of the latest redaction or appeal decision, or (0, -1) if there is none."""
     query = select(LogEntry.log_id, LogEntry.index).where(
         LogEntry.kind.in_(("redaction", "redaction.appeal_decided"))
@@ -201,7 +203,7 @@ def _last_redaction() -> tuple[int, int]:
     return max(((row[0], row[1]) for row in db.session.execute(query)), default=(0, -1))
 
 
-def within(about: Scope) -> ColumnElement[bool]:
+def match_scope(about: Scope) -> ColumnElement[bool]:
     """Return the SQL condition for the log entries in a bundle's scope and those its checks depend on.
 
     A project's bundle includes the cycle's own entries and all its money entries, because the ledger is shared.
@@ -227,14 +229,14 @@ def within(about: Scope) -> ColumnElement[bool]:
     return or_(subjects, money, general)
 
 
-def upto(about: Scope, head: Head) -> ColumnElement[bool]:
+def match_bundle_entries(about: Scope, head: LogHead) -> ColumnElement[bool]:
     """Return the SQL condition for one log's entries in an evidence bundle: those in its scope or from related
     council sessions, up to the provable size.
     """
-    return and_(or_(within(about), guests(about, head)), LogEntry.index < head.size)
+    return and_(or_(match_scope(about), match_related_sessions(about, head)), LogEntry.index < head.size)
 
 
-def guests(about: Scope, head: Head) -> ColumnElement[bool]:
+def match_related_sessions(about: Scope, head: LogHead) -> ColumnElement[bool]:
     """Return the SQL condition for the extra log entries that an evidence bundle needs: those of council sessions,
     of any cycle, with an item of this cycle on the agenda.
 
@@ -256,7 +258,7 @@ def guests(about: Scope, head: Head) -> ColumnElement[bool]:
     )
 
 
-def leaves(head: Head) -> Iterator[bytes]:
+def leaves(head: LogHead) -> Iterator[bytes]:
     """Yield a log's leaf hashes up to its checkpoint, in order."""
     query = select(LogNode.hash).where(
         LogNode.log_id == head.log.id, LogNode.level == 0, LogNode.index < head.checkpoint.size
@@ -264,13 +266,13 @@ def leaves(head: Head) -> Iterator[bytes]:
     yield from db.session.scalars(query.order_by(LogNode.index).execution_options(yield_per=2000))
 
 
-def indices(about: Scope, head: Head) -> list[int]:
+def indices(about: Scope, head: LogHead) -> list[int]:
     """Return the indexes of a log's entries in the bundle, sorted as file names."""
-    query = select(LogEntry.index).where(LogEntry.log_id == head.log.id, upto(about, head))
+    query = select(LogEntry.index).where(LogEntry.log_id == head.log.id, match_bundle_entries(about, head))
     return list(db.session.scalars(query.order_by(cast(LogEntry.index, String))))
 
 
-def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPart]:
+def files(about: Scope, head: LogHead, texts: Sequence[str]) -> Iterator[ContentPart]:
     """Yield the unredacted attachments of a log's entries in an evidence bundle, in path order: the content parts
     whose media type is not in `texts`.
     """
@@ -278,13 +280,13 @@ def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPar
     query = (
         select(ContentPart)
         .join(LogEntry, on_entry)
-        .where(LogEntry.log_id == head.log.id, upto(about, head))
+        .where(LogEntry.log_id == head.log.id, match_bundle_entries(about, head))
         .where(ContentPart.media.not_in(texts), ContentPart.body.is_not(None))
         .order_by(cast(ContentPart.index, String), ContentPart.name)
     )
     yield from db.session.scalars(query.execution_options(yield_per=8))
 
 
-def sizes(every: Sequence[Head]) -> Mapping[str, int]:
+def sizes(every: Sequence[LogHead]) -> Mapping[str, int]:
     """Return each log's provable size, by log code."""
     return {head.log.code: head.size for head in every}

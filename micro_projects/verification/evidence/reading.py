@@ -9,12 +9,12 @@ from typing import Any
 from micro_projects.disclosure.log import machine_form
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.evidence import queries
-from micro_projects.verification.evidence.queries import Head, Scope
+from micro_projects.verification.evidence.queries import LogHead, Scope
 from micro_projects.verification.verifying.readable.page import SignedLog, render_page
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions
 
 
-def page(about: Scope, heads: list[Head]) -> bytes:
+def page(about: Scope, heads: list[LogHead]) -> bytes:
     """Render `index.html`, the human-readable page of the evidence bundle for `about` at these log checkpoints."""
     logs = [
         SignedLog(
@@ -29,7 +29,7 @@ def page(about: Scope, heads: list[Head]) -> bytes:
     return render_page(about.of, logs, len(load_revisions()))
 
 
-def _list_signing_keys(head: Head) -> list[bytes]:
+def _list_signing_keys(head: LogHead) -> list[bytes]:
     """Return the public keys that signed the checkpoint.
 
     Others are ignored: anyone can add to a bundle's key file.
@@ -41,7 +41,7 @@ def _list_signing_keys(head: Head) -> list[bytes]:
     return [key.public for key in signers if isinstance(key, note.Verifier)]
 
 
-def _read_forms(scope: Scope, head: Head) -> Iterator[dict[str, Any]]:
+def _read_forms(scope: Scope, head: LogHead) -> Iterator[dict[str, Any]]:
     """Yield the parsed JSON form of each of a log's entries in the bundle."""
-    for entry, parts in machine_form.read(head.log.id, queries.upto(scope, head)):
-        yield json.loads(machine_form.form(head.log.code, entry, parts))
+    for entry, parts in machine_form.read(head.log.id, queries.match_bundle_entries(scope, head)):
+        yield json.loads(machine_form.serialise_entry(head.log.code, entry, parts))

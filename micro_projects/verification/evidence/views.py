@@ -10,9 +10,9 @@ from flask import Flask, Response, current_app, request
 from micro_projects.kernel.batch import Slug
 from micro_projects.verification.evidence import bundle, queries
 from micro_projects.verification.evidence.blueprint import bp
-from micro_projects.verification.evidence.queries import Head, Scope
+from micro_projects.verification.evidence.queries import LogHead, Scope
 from micro_projects.web.access import allow
-from micro_projects.web.concurrency_limit import Seated
+from micro_projects.web.concurrency_limit import SlotHoldingStream
 from micro_projects.web.converters import parse_integer
 from micro_projects.web.downloads import save_as
 
@@ -21,34 +21,34 @@ from micro_projects.web.downloads import save_as
 @allow("evidence.read")
 def of_project(code: str) -> Any:
     """Stream the evidence bundle of a project or proposal."""
-    return _sent(code, code)
+    return _send_bundle(code, code)
 
 
 @bp.get("/evidence/<place>/<cycle:year>.zip")
 @allow("evidence.read")
 def of_cycle(place: str, year: Slug) -> Any:
     """Stream the evidence bundle of a community's cycle."""
-    return _sent(f"{place}/{year}", f"{place}-{year}")
+    return _send_bundle(f"{place}/{year}", f"{place}-{year}")
 
 
-def _sent(code: str, name: str) -> Response:
+def _send_bundle(code: str, name: str) -> Response:
     """Return a streamed download of the bundle for `code` at `?size=`, or 304."""
     size = request.args.get("size")
     scope = queries.scope(code)
     heads = queries.heads(scope, None if size is None else parse_integer(size) or -1)
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    chunks = Seated(_made(app, scope, heads))
+    chunks = SlotHoldingStream(_stream_in_app_context(app, scope, heads))
     response = Response(chunks, mimetype="application/zip")
     response.implicit_sequence_conversion = False
     response.headers["Cache-Control"] = "public, no-cache"
     save_as(response, f"{name}-evidence.zip")
-    response.set_etag(bundle.tag(scope, heads))
+    response.set_etag(bundle.compute_etag(scope, heads))
     response.make_conditional(request)
     chunks.sit_for(response)
     return response
 
 
-def _made(app: Flask, scope: Scope, heads: list[Head]) -> Generator[bytes, None, None]:
+def _stream_in_app_context(app: Flask, scope: Scope, heads: list[LogHead]) -> Generator[bytes, None, None]:
     """Yield the bundle's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
         yield from bundle.stream(scope, heads)

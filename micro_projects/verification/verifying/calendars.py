@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
 from micro_projects.disclosure.periods.rules import (
-    Lengthened,
+    ExtendedPeriod,
     after_holidays,
     after_outage,
     by_days,
@@ -37,12 +37,12 @@ def calendar_of(facts: dict[str, Any]) -> Calendar:
     except (KeyError, OSError, ValueError):
         raise NoZone(zone) from None
     table = shape.mapping(facts, "days")
-    days = {_day(iso_date): shape.flag(table, iso_date) for iso_date in table}
-    years, provisional = (frozenset(_years(facts, key)) for key in ("years", "provisional"))
+    days = {_parse_date(iso_date): shape.flag(table, iso_date) for iso_date in table}
+    years, provisional = (frozenset(_parse_years(facts, key)) for key in ("years", "provisional"))
     return Calendar(days, years, provisional, zone_info, shape.text(facts, "version"))
 
 
-def stated(entry: Entry) -> Stated | None:
+def parse_stated_period(entry: Entry) -> Stated | None:
     """Return the period stated in a notice entry, or None if it has none. Raises `Malformed` for invalid facts."""
     period = shape.mapping(entry.facts, "period")
     if period.get("days") is None:
@@ -50,17 +50,17 @@ def stated(entry: Entry) -> Stated | None:
     return Stated(
         entry.issued_at,
         shape.text(period, "calendar"),
-        _days(period),
+        _parse_day_count(period),
         shape.instant(period, "ends_at"),
-        _maybe(period, "gate_confirmed_at"),
-        _maybe(period, "gate_unconfirmed_at"),
+        _parse_optional_instant(period, "gate_confirmed_at"),
+        _parse_optional_instant(period, "gate_unconfirmed_at"),
         shape.flag(period, "provisional") if "provisional" in period else None,
     )
 
 
-def extended(
+def recompute_extension(
     entry: Entry, before: Stated, calendar: Calendar, counted_by: Calendar | None = None
-) -> Lengthened:
+) -> ExtendedPeriod:
     """Recompute the period that a `notice.extended` entry should produce from the period `before`.
 
     `counted_by` is the calendar that `before` used. Raises `Malformed` for an unknown reason or invalid facts.
@@ -93,7 +93,7 @@ def extended(
         raise shape.Malformed("extended_for") from None
 
 
-def counted(posted: datetime, days: int, calendar: Calendar) -> Period:
+def recompute_period(posted: datetime, days: int, calendar: Calendar) -> Period:
     """Recompute a notice period of `days` working days. Raises `Malformed` if the dates are out of range."""
     try:
         return notice_period(posted, days, calendar)
@@ -101,7 +101,7 @@ def counted(posted: datetime, days: int, calendar: Calendar) -> Period:
         raise shape.Malformed("days") from None
 
 
-def _days(facts: dict[str, Any]) -> int:
+def _parse_day_count(facts: dict[str, Any]) -> int:
     """Return a period's `days`. Raises `Malformed` unless it is between 1 and `MOST_DAYS`."""
     days = shape.number(facts, "days", 1)
     if days > MOST_DAYS:
@@ -109,12 +109,12 @@ def _days(facts: dict[str, Any]) -> int:
     return days
 
 
-def _maybe(facts: dict[str, Any], key: str) -> datetime | None:
+def _parse_optional_instant(facts: dict[str, Any], key: str) -> datetime | None:
     """Return `facts[key]` as a datetime, or None if it is absent."""
     return shape.instant(facts, key) if facts.get(key) is not None else None
 
 
-def _day(iso_date: str) -> date:
+def _parse_date(iso_date: str) -> date:
     """Parse an ISO date. Raises `Malformed` if it is invalid."""
     try:
         return date.fromisoformat(iso_date)
@@ -122,7 +122,7 @@ def _day(iso_date: str) -> date:
         raise shape.Malformed("days") from None
 
 
-def _years(facts: dict[str, Any], key: str) -> list[int]:
+def _parse_years(facts: dict[str, Any], key: str) -> list[int]:
     """Return `facts[key]`. Raises `Malformed` unless it is a list of integers."""
     years = shape.get_list(facts, key)
     if not all(isinstance(year, int) and not isinstance(year, bool) for year in years):

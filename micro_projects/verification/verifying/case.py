@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Any
 
 from micro_projects.verification.verifying.heads import Head
-from micro_projects.verification.verifying.known import Known
-from micro_projects.verification.verifying.reading.record import Record
+from micro_projects.verification.verifying.known import TrustedCheckpoint
+from micro_projects.verification.verifying.reading.record import LogSource
 from micro_projects.verification.verifying.tree import Tree
 
 KEPT = (
@@ -28,7 +28,7 @@ KEPT = (
     "supervision.",
 )
 """Prefixes of the entry kinds whose facts the checks need. For others only kind and subject are retained."""
-Place = tuple[int, int]
+LogPosition = tuple[int, int]
 """An entry's position, as (log number, index), which sorts chronologically."""
 RECORDS = "records.csv"
 """The name of the part that holds cast-vote records."""
@@ -110,11 +110,11 @@ class Log:
 
 
 @dataclass(slots=True)
-class Case:
+class VerificationRun:
     """One verification run: the source being checked, the user's trusted inputs and the data read so far."""
 
-    record: Record
-    known: tuple[Known, ...] = ()
+    record: LogSource
+    known: tuple[TrustedCheckpoint, ...] = ()
     """Checkpoints that the user obtained independently."""
     witnesses: tuple[str, ...] = ()
     """Witness key lines supplied by the user."""
@@ -123,10 +123,10 @@ class Case:
     logs: dict[str, Log] = field(default_factory=dict)
     doubted: set[str] = field(default_factory=set, kw_only=True)
     """The paths of files with faults. Nothing is regenerated from them."""
-    periods: dict[str, list[tuple[Place, Stated]]] = field(default_factory=dict)
+    periods: dict[str, list[tuple[LogPosition, Stated]]] = field(default_factory=dict)
     """Each notice's successive periods and the entries that set them, by code. Filled by the `period` check."""
 
-    def place(self, entry: Entry) -> Place:
+    def place(self, entry: Entry) -> LogPosition:
         """Return an entry's sortable position across all logs, as (log number, index)."""
         return list(self.logs).index(entry.log), entry.index
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TextIO
 
 from micro_projects.verification.verifying import known, words
-from micro_projects.verification.verifying.case import Case
+from micro_projects.verification.verifying.case import VerificationRun
 from micro_projects.verification.verifying.examining import NAMES, examine
 from micro_projects.verification.verifying.limits import MOST_KEYS, MOST_NOTE
 from micro_projects.verification.verifying.progress import Progress
@@ -25,8 +25,8 @@ CLEAN, FAULTS, UNREADABLE = 0, 1, 2
 def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = None) -> int:
     """Run the verifier with the arguments `argv`, print the report and return the exit status."""
     out, err = out or sys.stdout, err or sys.stderr
-    args = _parser().parse_args(argv)
-    language = words.chosen(args.lang)
+    args = _build_parser().parse_args(argv)
+    language = words.choose_language(args.lang)
     if isinstance(out, io.TextIOWrapper):  # redirected output on Windows accepts only its code page
         out.reconfigure(encoding="utf-8" if args.json else None, errors="backslashreplace")
     try:
@@ -67,10 +67,10 @@ def verify(
     `at_least` lists known checkpoints and `witness` lists key lines or files. Progress is drawn on `to`.
     """
     checkpoints = tuple(known.read(argument) for argument in at_least)
-    keys = tuple(line for argument in witness for line in _key_lines(argument))
+    keys = tuple(line for argument in witness for line in _read_key_lines(argument))
     record = open_record(what)
     try:
-        case = Case(record, checkpoints, keys, _cosignatures(what))
+        case = VerificationRun(record, checkpoints, keys, _read_cosignatures(what))
         return examine(case, Progress(to or sys.stderr))
     finally:
         record.close()
@@ -80,22 +80,22 @@ def lines(report: Report, language: str) -> list[str]:
     """Format the report as text lines: faults, unchecked items, counts and the verdict."""
     colon = "：" if language == "zh" else ": "
     output = [
-        f"{check}: {words.printable(fault.where)}: {words.say(words.WORDS, fault.code, language, fault.facts)}"
+        f"{check}: {words.printable(fault.where)}: {words.format_message(words.WORDS, fault.code, language, fault.facts)}"
         for check, fault in report.faults
     ]
-    prefix = words.say(words.FRAME, "cannot", language, {})
+    prefix = words.format_message(words.FRAME, "cannot", language, {})
     output += [
-        f"? {check}: {words.printable(unchecked.where)}: {prefix}{colon}{words.say(words.WORDS, unchecked.code, language, unchecked.facts)}"
+        f"? {check}: {words.printable(unchecked.where)}: {prefix}{colon}{words.format_message(words.WORDS, unchecked.code, language, unchecked.facts)}"
         for check, unchecked in report.cannots
     ]
     output += [
-        words.say(words.FRAME, "log", language, {"log": log, **log_facts})
+        words.format_message(words.FRAME, "log", language, {"log": log, **log_facts})
         for log, log_facts in report.logs.items()
     ]
     counts = ", ".join(
-        f"{words.say(words.CHECKS, name, language, {})} {report.checked[name]}" for name in NAMES
+        f"{words.format_message(words.CHECKS, name, language, {})} {report.checked[name]}" for name in NAMES
     )
-    output.append(f"{words.say(words.FRAME, 'checked', language, {})}{colon}{counts}")
+    output.append(f"{words.format_message(words.FRAME, 'checked', language, {})}{colon}{counts}")
     codes = {unchecked.code for _check, unchecked in report.cannots}
     qualified_verdict = "clean_unproved" if "key_unproved" in codes else "clean_but"
     verdict = "faults" if report.faults else qualified_verdict if report.cannots else "clean"
@@ -104,7 +104,7 @@ def lines(report: Report, language: str) -> list[str]:
         "unsigned_missing" if report.faults else "only_hashes"
     )  # a caveat that may explain the verdict
     closing = [
-        words.say(words.FRAME, code, language, {"count": count})
+        words.format_message(words.FRAME, code, language, {"count": count})
         for code in (verdict, *codes & {coverage_code})
     ]
     output.append(("" if language == "zh" else " ").join(closing))
@@ -118,7 +118,7 @@ def as_json(report: Report, language: str) -> dict[str, object]:
         """Return one verifier fault or unchecked item as a JSON object with its check, location, translated message
         and code.
         """
-        message = words.say(words.WORDS, code, language, facts)
+        message = words.format_message(words.WORDS, code, language, facts)
         return {"check": check, "where": where, "what": message, "code": code}
 
     return {
@@ -132,17 +132,17 @@ def as_json(report: Report, language: str) -> dict[str, object]:
 
 def _print_unreadable(error: Unreadable, language: str, json_output: bool, out: TextIO, err: TextIO) -> None:
     """Print why the input is unreadable: as JSON on `out` if `json_output`, otherwise as one line on `err`."""
-    message = words.say(words.WORDS, error.code, language, error.facts)
+    message = words.format_message(words.WORDS, error.code, language, error.facts)
     if json_output:
         payload = {"where": error.where, "what": message, "code": error.code}
         json.dump({"ok": False, "unreadable": payload}, out, ensure_ascii=False, indent=1)
         out.write("\n")
     else:
-        prefix = words.say(words.FRAME, "unreadable", language, {})
+        prefix = words.format_message(words.FRAME, "unreadable", language, {})
         err.write(f"{prefix}: {words.printable(error.where)}: {message}\n")
 
 
-def _key_lines(key_or_path: str) -> list[str]:
+def _read_key_lines(key_or_path: str) -> list[str]:
     """Return the witness key lines in `key_or_path`, which is one key line or a file of them. Raises `Unreadable`."""
     try:
         path = Path(key_or_path)
@@ -154,7 +154,7 @@ def _key_lines(key_or_path: str) -> list[str]:
         raise Unreadable(key_or_path, "cannot_open") from None
 
 
-def _cosignatures(source: str) -> bytes | None:
+def _read_cosignatures(source: str) -> bytes | None:
     """Return the content of the `.cosignatures` file next to a bundle, or None if there is none."""
     sidecar_path = Path(source.rstrip("/") + ".cosignatures")
     try:
@@ -166,7 +166,7 @@ def _cosignatures(source: str) -> bytes | None:
         raise Unreadable(str(sidecar_path), "cannot_open") from None
 
 
-def _parser() -> argparse.ArgumentParser:
+def _build_parser() -> argparse.ArgumentParser:
     """Build the argument parser for the `verify` command."""
     parser = argparse.ArgumentParser(
         prog="micro-projects verify",

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-from micro_projects.verification.verifying.case import Case, Log
+from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.checks.consistency import consistency
 from micro_projects.verification.verifying.checks.content import withheld
 from micro_projects.verification.verifying.checks.corrections import corrections
 from micro_projects.verification.verifying.checks.draw import draw
 from micro_projects.verification.verifying.checks.evaluation import evaluation
-from micro_projects.verification.verifying.checks.files import agreed, complete, files
+from micro_projects.verification.verifying.checks.files import (
+    check_manifest_against_logs,
+    check_proofs_present,
+    files,
+)
 from micro_projects.verification.verifying.checks.gate import gate
 from micro_projects.verification.verifying.checks.ledger import ledger
 from micro_projects.verification.verifying.checks.lot import lot
@@ -26,12 +30,12 @@ from micro_projects.verification.verifying.checks.tables import tables
 from micro_projects.verification.verifying.checks.tally import tally
 from micro_projects.verification.verifying.loading import load
 from micro_projects.verification.verifying.progress import Progress
-from micro_projects.verification.verifying.reading.record import turn
+from micro_projects.verification.verifying.reading.record import succession_sort_key
 from micro_projects.verification.verifying.report import Report, ReportLine
 
-CHECKS: tuple[tuple[str, Callable[[Case], Iterator[ReportLine]]], ...] = (
-    ("files", agreed),
-    ("files", complete),
+CHECKS: tuple[tuple[str, Callable[[VerificationRun], Iterator[ReportLine]]], ...] = (
+    ("files", check_manifest_against_logs),
+    ("files", check_proofs_present),
     ("root", proofs),
     ("content", withheld),
     ("consistency", consistency),
@@ -54,11 +58,11 @@ CHECKS: tuple[tuple[str, Callable[[Case], Iterator[ReportLine]]], ...] = (
 NAMES = tuple(dict.fromkeys(["files", "signature", "root", "leaf", "content", *(name for name, _ in CHECKS)]))
 
 
-def examine(case: Case, progress: Progress) -> Report:
+def examine(case: VerificationRun, progress: Progress) -> Report:
     """Run every check and return the report. Raises `Unreadable` if the source cannot be checked at all."""
     report = Report()
     report.add("files", files(case, progress))
-    case.logs = {log: Log(log) for log in sorted(case.record.logs(), key=turn)}
+    case.logs = {log: Log(log) for log in sorted(case.record.logs(), key=succession_sort_key)}
     report.add("signature", read_heads(case))
     report.add("signature", signature(case))
     report.add("root", root(case, progress))

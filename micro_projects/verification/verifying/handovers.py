@@ -15,7 +15,7 @@ from micro_projects.kernel.tlog import checkpoint, merkle, note
 from micro_projects.verification.verifying import shape
 
 
-def listed(raw: bytes) -> list[Any]:
+def parse_handovers(raw: bytes) -> list[Any]:
     """Parse the unverified key rotation proofs from `/log/<log>/handovers`; return an empty list if malformed."""
     try:
         return shape.get_list(shape.load(raw), "handovers")
@@ -23,7 +23,7 @@ def listed(raw: bytes) -> list[Any]:
         return []
 
 
-def named(handovers: Sequence[Any]) -> list[note.Verifier]:
+def list_claimed_keys(handovers: Sequence[Any]) -> list[note.Verifier]:
     """Return the keys that a log's key rotation proofs claim as their signers, unverified."""
     keys: list[note.Verifier] = []
     for handover in handovers:
@@ -46,12 +46,12 @@ def follow(
                 shape.number(shape.mapping(handover, "disclosure"), "index"),
                 [*trusted, *added_keys],
             )
-            if index >= since and (key := _added(handover, index, keys)) and key not in keys:
+            if index >= since and (key := _verify_added_key(handover, index, keys)) and key not in keys:
                 added_keys[key] = index
     return added_keys
 
 
-def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
+def _verify_added_key(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
     """Return the new signing key that a log's key rotation proof establishes at entry `index`, or None if the proof
     is invalid.
 

@@ -11,15 +11,15 @@ from micro_projects.verification.verifying.heads import head_of
 from micro_projects.verification.verifying.limits import MOST_NOTE
 from micro_projects.verification.verifying.report import Unreadable
 
-_PAIR = re.compile(r"(0|[1-9][0-9]{0,15}):([0-9a-f]{64})", re.ASCII)
-_SHEET = re.compile(r"/v/([A-Za-z0-9][A-Za-z0-9-]{0,63})/(0|[1-9][0-9]{0,15})/?", re.ASCII)
+_SIZE_AND_ROOT = re.compile(r"(0|[1-9][0-9]{0,15}):([0-9a-f]{64})", re.ASCII)
+_QR_PATH = re.compile(r"/v/([A-Za-z0-9][A-Za-z0-9-]{0,63})/(0|[1-9][0-9]{0,15})/?", re.ASCII)
 _HASH = re.compile(r"[0-9a-f]{64}", re.ASCII)
-_SHORT = re.compile(r"[0-9a-f]{16,64}", re.ASCII)
+_FINGERPRINT = re.compile(r"[0-9a-f]{16,64}", re.ASCII)
 _SIZE = re.compile(r"0|[1-9][0-9]{0,15}", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class TrustedCheckpoint:
     """An independently known checkpoint. `log` and `origin` may be empty; a QR code also gives an entry and a key."""
 
     size: int
@@ -34,30 +34,30 @@ class Known:
     """The full signed note, if one was supplied."""
 
 
-def read(given: str) -> Known:
+def read(given: str) -> TrustedCheckpoint:
     """Parse `SIZE:ROOTHEX`, a printed notice's QR URL, or the path of a checkpoint file. Raises `Unreadable`."""
-    pair = _PAIR.fullmatch(given)
+    pair = _SIZE_AND_ROOT.fullmatch(given)
     if pair:
-        return Known(int(pair[1]), bytes.fromhex(pair[2]))
+        return TrustedCheckpoint(int(pair[1]), bytes.fromhex(pair[2]))
     if "://" in given or given.startswith("/v/"):
-        return _of_sheet(given)
-    return _of_note(Path(given))
+        return _parse_qr_url(given)
+    return _read_note_file(Path(given))
 
 
-def _of_sheet(url: str) -> Known:
+def _parse_qr_url(url: str) -> TrustedCheckpoint:
     """Parse the QR code URL of a printed notice. Raises `Unreadable` if it is invalid."""
     try:
         parts = urlsplit(url)
         params = dict(parse_qsl(parts.fragment, keep_blank_values=True, max_num_fields=8))
     except ValueError:
         raise Unreadable(url, "known_unreadable") from None
-    path = _SHEET.fullmatch(parts.path)
+    path = _QR_PATH.fullmatch(parts.path)
     size, root = params.get("s", ""), params.get("r", "")
     content, key = params.get("h", ""), params.get("k", "")
     is_valid = _SIZE.fullmatch(size) and _HASH.fullmatch(root) and _HASH.fullmatch(content)
-    if path is None or not is_valid or not _SHORT.fullmatch(key):
+    if path is None or not is_valid or not _FINGERPRINT.fullmatch(key):
         raise Unreadable(url, "known_unreadable")
-    return Known(
+    return TrustedCheckpoint(
         int(size),
         bytes.fromhex(root),
         log=path[1],
@@ -67,7 +67,7 @@ def _of_sheet(url: str) -> Known:
     )
 
 
-def _of_note(path: Path) -> Known:
+def _read_note_file(path: Path) -> TrustedCheckpoint:
     """Read a checkpoint from a signed note file. Raises `Unreadable` if it is missing or invalid."""
     try:
         if not path.is_file() or path.stat().st_size > MOST_NOTE:
@@ -76,4 +76,4 @@ def _of_note(path: Path) -> Known:
         head = head_of(raw)
     except (OSError, ValueError):
         raise Unreadable(str(path), "known_unreadable") from None
-    return Known(head.size, head.root, origin=head.origin, note=raw)
+    return TrustedCheckpoint(head.size, head.root, origin=head.origin, note=raw)

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from micro_projects.verification.verifying import shape, unsigned
-from micro_projects.verification.verifying.case import KEPT, Case, Log
+from micro_projects.verification.verifying.case import KEPT, Log, VerificationRun
 from micro_projects.verification.verifying.checks.content import content
 from micro_projects.verification.verifying.checks.leaf import entry_of
 from micro_projects.verification.verifying.limits import MOST_KEPT
 from micro_projects.verification.verifying.progress import Progress
-from micro_projects.verification.verifying.reading.record import Told
+from micro_projects.verification.verifying.reading.record import RawEntry
 from micro_projects.verification.verifying.report import Fault, Report, Unreadable, fault, report_unchecked
 
 
-def load(case: Case, report: Report, progress: Progress) -> None:
+def load(case: VerificationRun, report: Report, progress: Progress) -> None:
     """Read every log entry of the source being verified into `case`, adding the results of its hash checks to
     `report`.
 
@@ -21,7 +21,7 @@ def load(case: Case, report: Report, progress: Progress) -> None:
     """
     retained_bytes = 0
     for log in reversed(case.logs.values()):
-        unsigned.take_in(case, log)
+        unsigned.add_unsigned_leaves(case, log)
         size = log.size
         seen_indexes: set[int] = set()
         raw_entries = case.record.disclosures(log.id, size)
@@ -30,14 +30,14 @@ def load(case: Case, report: Report, progress: Progress) -> None:
                 report.add("leaf", [fault(raw_entry.where, "twice", index=raw_entry.at)])
                 continue
             seen_indexes.add(raw_entry.at)
-            retained_bytes += _take(case, log, report, raw_entry)
+            retained_bytes += _load_entry(case, log, report, raw_entry)
             if retained_bytes > MOST_KEPT:
                 raise Unreadable(case.record.name, "too_much", most=MOST_KEPT)
         log.whole = len(log.subjects) == size
-        _say_what_lacks(case, log, report, size)
+        _report_missing_entries(case, log, report, size)
 
 
-def _take(case: Case, log: Log, report: Report, raw_entry: Told) -> int:
+def _load_entry(case: VerificationRun, log: Log, report: Report, raw_entry: RawEntry) -> int:
     """Verify one log entry's leaf and content hashes, adding to `report`, and keep it on `log` if later checks need
     it. Return how many bytes are retained.
     """
@@ -63,7 +63,7 @@ def _take(case: Case, log: Log, report: Report, raw_entry: Told) -> int:
     return len(raw_entry.raw)
 
 
-def _say_what_lacks(case: Case, log: Log, report: Report, size: int) -> None:
+def _report_missing_entries(case: VerificationRun, log: Log, report: Report, size: int) -> None:
     """Report as unchecked a log's missing leaf hashes and any entries that the source omits."""
     where = case.record.where(log.id, "disclosures")
     if log.tree is None and log.subjects:

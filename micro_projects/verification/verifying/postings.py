@@ -9,14 +9,14 @@ from typing import Any, NamedTuple
 
 from micro_projects.execution.funds.rules import FLOWS
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry, Place
+from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import ReportLine, fault
 
 MONTH, YEAR = "money.month", "money.year"
 POSTING = tuple(sorted({f"money.{act}" for act, _, _ in FLOWS}))
 """The entry kinds that move money. Each holds only postings of the type it is named after."""
-_OF_CYCLE = re.compile(r"(.+)-R?[0-9]+$", re.ASCII)
+_CYCLE_PREFIX = re.compile(r"(.+)-R?[0-9]+$", re.ASCII)
 
 
 class Posting(NamedTuple):
@@ -49,24 +49,24 @@ class Ledger:
     """The highest posting number published so far."""
 
 
-class Unseen:
+class RedactedPostings:
     """An index of the money entries without facts, by subject. Their kinds remain public."""
 
-    def __init__(self, case: Case) -> None:
+    def __init__(self, case: VerificationRun) -> None:
         """Index, by subject and posting type, the first ledger entries without facts in the logs being verified
         (`case`).
         """
-        self._first: dict[str, dict[str, Place]] = {}
+        self._first: dict[str, dict[str, LogPosition]] = {}
         for entry in case.untold(*POSTING):
             acts = self._first.setdefault(entry.subject, {})
             acts.setdefault(entry.kind.removeprefix("money."), case.place(entry))
 
-    def before(self, subject: str, place: Place) -> set[str]:
+    def before(self, subject: str, place: LogPosition) -> set[str]:
         """Return the ledger posting types of a subject's redacted money entries that precede log position `place`."""
         return {act for act, position in self._first.get(subject, {}).items() if position < place}
 
 
-def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
+def ledgers(case: VerificationRun, found: dict[str, Ledger]) -> Iterator[ReportLine]:
     """Collect the postings into `found` by cycle, yielding faults for duplicate, mismatched or out-of-order ones."""
 
     def collect_postings(entry: Entry) -> Iterator[ReportLine]:
@@ -115,7 +115,7 @@ def cycle_of(entry: Entry) -> str:
     if "cycle" in entry.facts:
         return shape.text(entry.facts, "cycle")
     kind, _, code = entry.subject.partition(":")
-    match = _OF_CYCLE.fullmatch(code)
+    match = _CYCLE_PREFIX.fullmatch(code)
     return code if kind == "cycle" or match is None else match[1]
 
 

@@ -12,7 +12,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.verifying import shape
 from micro_projects.verification.verifying.limits import MOST_BALLOTS, MOST_PROJECTS
 from micro_projects.voting.counting import Ballot, Project, RoundData, Ties, count, distinct
-from micro_projects.voting.freezing.terms import COUNTED_AS, borda_top, counting_rule, least_of
+from micro_projects.voting.freezing.terms import COUNTED_AS, borda_top, compute_threshold, counting_rule
 from micro_projects.voting.rounds.ballot_rules import Terms, require_ballot
 
 _HEAD = ["record_id", "choices", "points"]
@@ -54,17 +54,17 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
     receipts = [row[3] for row in rows[1:] if len(row) > 3 and row[3]]
     if len(set(receipts)) != len(receipts):
         return [], "receipt_twice"
-    terms = _terms(frozen)
+    terms = _parse_terms(frozen)
     ballots = []
     for _, choices, points, *_ in rows[1:]:
-        ballot = Ballot(tuple(choices.split()), tuple(_points(value) for value in points.split()))
-        if not _may(terms, ballot):
+        ballot = Ballot(tuple(choices.split()), tuple(_parse_points(value) for value in points.split()))
+        if not _is_valid_ballot(terms, ballot):
             return [], "record_wrong"
         ballots.append(ballot)
     return ballots, ""
 
 
-def _terms(frozen: dict[str, Any]) -> Terms:
+def _parse_terms(frozen: dict[str, Any]) -> Terms:
     """Parse a round's ballot form, costs and limits from its frozen facts. Raises `Malformed`."""
     costs = {
         shape.text(line, "code"): shape.number(line, "cost") for line in shape.get_list(frozen, "projects")
@@ -73,11 +73,15 @@ def _terms(frozen: dict[str, Any]) -> Terms:
     if form not in COUNTED_AS:
         raise shape.Malformed("form")
     return Terms(
-        form, costs, shape.number(frozen, "most"), _optional(frozen, "points"), shape.number(frozen, "budget")
+        form,
+        costs,
+        shape.number(frozen, "most"),
+        _get_optional_int(frozen, "points"),
+        shape.number(frozen, "budget"),
     )
 
 
-def _may(terms: Terms, ballot: Ballot) -> bool:
+def _is_valid_ballot(terms: Terms, ballot: Ballot) -> bool:
     """Return whether a ballot is valid under `terms` and already in its normalised form."""
     try:
         return require_ballot(terms, ballot) == ballot
@@ -94,13 +98,13 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
     lines = shape.get_list(frozen, "projects")
     if len(lines) > MOST_PROJECTS:
         raise shape.Malformed("projects")
-    terms = _terms(frozen)
+    terms = _parse_terms(frozen)
     rule = counting_rule(
         shape.text(frozen, "rule"),
         least_score(frozen, len(ballots)),
         [(shape.text(line, "code"), shape.text(line, "group")) for line in lines],
-        _optional(frozen, "overshoot"),
-        _optional(frozen, "add_step"),
+        _get_optional_int(frozen, "overshoot"),
+        _get_optional_int(frozen, "add_step"),
     )
     data = RoundData(
         tuple(Project(code, cost) for code, cost in terms.costs.items()),
@@ -125,15 +129,17 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
 def least_score(frozen: dict[str, Any], ballots: int) -> int | None:
     """Return the minimum winning score under the frozen terms for this many ballots, or None if there is none."""
     floor = None if frozen.get("least_floor") is None else shape.number(frozen, "least_floor")
-    return least_of(shape.text(frozen, "rule"), floor, _optional(frozen, "least_share"), ballots)
+    return compute_threshold(
+        shape.text(frozen, "rule"), floor, _get_optional_int(frozen, "least_share"), ballots
+    )
 
 
-def _optional(frozen: dict[str, Any], name: str) -> int:
+def _get_optional_int(frozen: dict[str, Any], name: str) -> int:
     """Return the integer `name` from a voting round's frozen rules, or 0 if it is absent."""
     return shape.number(frozen, name) if frozen.get(name) is not None else 0
 
 
-def _points(text: str) -> int | Fraction:
+def _parse_points(text: str) -> int | Fraction:
     """Parse a ballot's points as an integer or fraction. Raises `Malformed` if invalid."""
     try:
         points = Fraction(text) if len(text) <= 20 else None

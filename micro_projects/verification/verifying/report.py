@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeVar
 
 from micro_projects.verification.verifying.limits import MOST_LINES
 
-Known = str | int
+FactValue = str | int
 T = TypeVar("T")
 
 
@@ -18,15 +18,15 @@ class Fault(NamedTuple):
 
     where: str
     code: str
-    facts: dict[str, Known]
+    facts: dict[str, FactValue]
 
 
-class Cannot(NamedTuple):
+class Unchecked(NamedTuple):
     """Something that cannot be checked with the available data. It is neither a pass nor a fault."""
 
     where: str
     code: str
-    facts: dict[str, Known]
+    facts: dict[str, FactValue]
 
 
 class Checked(NamedTuple):
@@ -35,23 +35,23 @@ class Checked(NamedTuple):
     things: int
 
 
-ReportLine = Fault | Cannot | Checked
+ReportLine = Fault | Unchecked | Checked
 
 
-def fault(where: str, code: str, **facts: Known) -> Fault:
+def fault(where: str, code: str, **facts: FactValue) -> Fault:
     """Return a report line for a fault at `where`, with the message `code` and its arguments."""
     return Fault(where, code, facts)
 
 
-def report_unchecked(where: str, code: str, **facts: Known) -> Cannot:
+def report_unchecked(where: str, code: str, **facts: FactValue) -> Unchecked:
     """Return a report line saying that something at `where` could not be checked."""
-    return Cannot(where, code, facts)
+    return Unchecked(where, code, facts)
 
 
 class Unreadable(Exception):  # noqa: N818 - reads as what it says
     """The input is invalid or malicious and cannot be verified at all. The command exits with status 2."""
 
-    def __init__(self, where: str, code: str, **facts: Known) -> None:
+    def __init__(self, where: str, code: str, **facts: FactValue) -> None:
         """Record why the input at `where` cannot be verified at all; `code` selects the message and `facts` fill
         it.
         """
@@ -59,10 +59,10 @@ class Unreadable(Exception):  # noqa: N818 - reads as what it says
         self.where, self.code, self.facts = where, code, facts
 
 
-class Broken(Exception):  # noqa: N818 - reads as what it says
+class BrokenFile(Exception):  # noqa: N818 - reads as what it says
     """One file is missing or damaged. It is reported as a fault and verification continues."""
 
-    def __init__(self, where: str, code: str, **facts: Known) -> None:
+    def __init__(self, where: str, code: str, **facts: FactValue) -> None:
         """Record a missing or damaged file at `where` as a verifier fault; `code` selects the message, `facts` fill
         it.
         """
@@ -75,9 +75,9 @@ class Report:
     """The results of all checks, in the order they ran."""
 
     faults: list[tuple[str, Fault]] = field(default_factory=list)
-    cannots: list[tuple[str, Cannot]] = field(default_factory=list)
+    cannots: list[tuple[str, Unchecked]] = field(default_factory=list)
     checked: Counter[str] = field(default_factory=Counter)
-    logs: dict[str, dict[str, Known]] = field(default_factory=dict)
+    logs: dict[str, dict[str, FactValue]] = field(default_factory=dict)
     said: Counter[tuple[str, type]] = field(default_factory=Counter)
 
     def add(self, check: str, lines: Iterable[ReportLine]) -> None:

@@ -29,10 +29,10 @@ def load(data: bytes) -> Any:
     try:
         value = json.loads(
             data.decode("utf-8"),
-            object_pairs_hook=_distinct,
-            parse_float=_no_float,
-            parse_constant=_no_float,
-            parse_int=_whole,
+            object_pairs_hook=_reject_duplicate_keys,
+            parse_float=_reject_float,
+            parse_constant=_reject_float,
+            parse_int=_parse_integer,
         )
         if rb"\u" in data:  # only an escape can produce a lone surrogate
             json.dumps(value, ensure_ascii=False).encode("utf-8")
@@ -47,7 +47,7 @@ def load(data: bytes) -> Any:
     return value
 
 
-def _distinct(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Build a dict from a JSON object's pairs. Raises `Malformed` for a duplicate key."""
     result = dict(pairs)
     if len(result) != len(pairs):
@@ -55,12 +55,12 @@ def _distinct(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     return result
 
 
-def _no_float(_literal: str) -> Any:
+def _reject_float(_literal: str) -> Any:
     """Raise `Malformed` for any non-integer JSON number."""
     raise Malformed("a number with a point")
 
 
-def _whole(literal: str) -> int:
+def _parse_integer(literal: str) -> int:
     """Parse a JSON integer. Raises `Malformed` beyond 2^53-1."""
     if len(literal) > _LONGEST_INT or abs(int(literal)) > LARGEST_INT:
         raise Malformed("a number past 2^53-1")
@@ -69,7 +69,7 @@ def _whole(literal: str) -> int:
 
 def mapping(value: Any, key: str = "") -> dict[str, Any]:
     """Return `value[key]`, or `value` itself if no key is given. Raises `Malformed` unless it is a dict."""
-    field = _get(value, key)
+    field = _get_field(value, key)
     if not isinstance(field, dict):
         raise Malformed(key or "object")
     return field
@@ -77,7 +77,7 @@ def mapping(value: Any, key: str = "") -> dict[str, Any]:
 
 def get_list(value: Any, key: str) -> list[Any]:
     """Return `value[key]`. Raises `Malformed` unless it is a list."""
-    field = _get(value, key)
+    field = _get_field(value, key)
     if not isinstance(field, list):
         raise Malformed(key)
     return field
@@ -85,7 +85,7 @@ def get_list(value: Any, key: str) -> list[Any]:
 
 def text(value: Any, key: str) -> str:
     """Return `value[key]`. Raises `Malformed` unless it is a string."""
-    field = _get(value, key)
+    field = _get_field(value, key)
     if not isinstance(field, str):
         raise Malformed(key)
     return field
@@ -93,7 +93,7 @@ def text(value: Any, key: str) -> str:
 
 def number(value: Any, key: str, least: int = 0) -> int:
     """Return `value[key]`. Raises `Malformed` unless it is an integer of at least `least`."""
-    field = _get(value, key)
+    field = _get_field(value, key)
     if not isinstance(field, int) or isinstance(field, bool) or not least <= field <= LARGEST_INT:
         raise Malformed(key)
     return field
@@ -101,7 +101,7 @@ def number(value: Any, key: str, least: int = 0) -> int:
 
 def flag(value: Any, key: str) -> bool:
     """Return `value[key]`. Raises `Malformed` unless it is a boolean."""
-    field = _get(value, key)
+    field = _get_field(value, key)
     if not isinstance(field, bool):
         raise Malformed(key)
     return field
@@ -152,7 +152,7 @@ def time_of(written: str, key: str) -> datetime:
     return parsed
 
 
-def _get(value: Any, key: str) -> Any:
+def _get_field(value: Any, key: str) -> Any:
     """Return `value[key]`, or `value` itself if `key` is empty. Raises `Malformed` if the key is missing."""
     if not key:
         return value

@@ -15,7 +15,7 @@ from micro_projects.kernel.thread_safety import made_once, parsing
 
 ROOT = "micro_projects"
 PACKAGE = Path(__file__).resolve().parents[2]
-_BESIDE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
+_SIBLING_FILE = re.compile(rb"""Path\(__file__\)\.with_name\("([a-z_]+\.(?:toml|json|html))"\)""")
 """Matches a module's reference to a data file in its own folder."""
 FIRST = (f"{ROOT}.verification.verifying", f"{ROOT}.verification.verifying.__main__")
 MAIN = '''"""The verifier, out of an evidence bundle: ``python -I verifier FILE.zip`` (python 3.11 or later)."""
@@ -40,31 +40,31 @@ sys.exit(run(sys.argv[1:]))
 
 def source_files() -> dict[str, bytes]:
     """Return the verifier's files, keyed and sorted by their path under `verifier/`."""
-    return dict(_sources())
+    return dict(_collect_sources())
 
 
 @made_once
-def _sources() -> dict[str, bytes]:
+def _collect_sources() -> dict[str, bytes]:
     """Follow the verifier's imports and return its source and data files by path, computed once."""
     sources: dict[str, bytes] = {"__main__.py": MAIN.encode()}
     todo = list(FIRST)
     while todo:
         name = todo.pop()
-        path = _file(name)
+        path = _find_module_file(name)
         if path is None:
             continue  # an imported attribute, not a module
         bundle_path = name.replace(".", "/") + ("/__init__.py" if path.name == "__init__.py" else ".py")
         if bundle_path not in sources:
             sources[bundle_path] = path.read_bytes()
-            todo += [*_parents(name), *_imported(sources[bundle_path], name)]
-            for sibling_name in _BESIDE.findall(sources[bundle_path]):
+            todo += [*_iter_parent_packages(name), *_iter_imports(sources[bundle_path], name)]
+            for sibling_name in _SIBLING_FILE.findall(sources[bundle_path]):
                 sources[f"{bundle_path.rpartition('/')[0]}/{sibling_name.decode()}"] = path.with_name(
                     sibling_name.decode()
                 ).read_bytes()
     return dict(sorted(sources.items()))
 
 
-def _file(name: str) -> Path | None:
+def _find_module_file(name: str) -> Path | None:
     """Return the source file of one of our modules or packages, or None if `name` is not one."""
     base_path = PACKAGE.joinpath(*name.split(".")[1:])
     for path in (base_path / "__init__.py", base_path.with_name(f"{base_path.name}.py")):
@@ -73,14 +73,14 @@ def _file(name: str) -> Path | None:
     return None
 
 
-def _parents(name: str) -> Iterator[str]:
+def _iter_parent_packages(name: str) -> Iterator[str]:
     """Yield the parent packages of a dotted module name, nearest first."""
     while "." in name:
         name = name.rpartition(".")[0]
         yield name
 
 
-def _imported(source: bytes, name: str) -> Iterator[str]:
+def _iter_imports(source: bytes, name: str) -> Iterator[str]:
     """Yield the dotted names that `source` imports from this application, including inside functions."""
     with parsing():
         tree = ast.parse(source, name)

@@ -19,7 +19,7 @@ class Tree:
         self.size = len(leaves) // HASH
         self.levels = [leaves]
         while len(self.levels[-1]) >= 2 * HASH:
-            self.levels.append(_parents(self.levels[-1]))
+            self.levels.append(_hash_parent_level(self.levels[-1]))
 
     def node(self, level: int, index: int) -> bytes:
         """Return the hash of the complete node at this level and index."""
@@ -40,7 +40,7 @@ class Tree:
         return row[start : start + HASH * width]
 
 
-def _parents(row: bytes) -> bytes:
+def _hash_parent_level(row: bytes) -> bytes:
     """Return the concatenated parent hashes of a level's complete pairs."""
     # Hash both children as one slice, which is half the work of splitting them first.
     last = len(row) // (2 * HASH) * 2 * HASH

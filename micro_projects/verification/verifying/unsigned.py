@@ -10,23 +10,23 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import LEAVES, Case, Entry, Log
+from micro_projects.verification.verifying.case import LEAVES, Entry, Log, VerificationRun
 from micro_projects.verification.verifying.limits import MOST_LEAVES
 from micro_projects.verification.verifying.report import ReportLine, fault, report_unchecked
 from micro_projects.verification.verifying.tree import HASH, Tree
 
 
-def take_in(case: Case, log: Log) -> None:
+def add_unsigned_leaves(case: VerificationRun, log: Log) -> None:
     """Extend a log's tree with the unsigned leaves listed by its successor, which must already be loaded."""
     for first_entry in case.of("log.begun"):
-        with suppress(shape.Malformed):  # reported by `told`
+        with suppress(shape.Malformed):  # reported by `check_unsigned_entries`
             if first_entry.leaves and log.tree and shape.text(first_entry.facts, "predecessor") == log.id:
-                first, held_size = _named(first_entry)
+                first, held_size = _get_unsigned_range(first_entry)
                 if first <= log.size < held_size:
                     log.tree = Tree(log.tree.levels[0] + first_entry.leaves[HASH * (log.size - first) :])
 
 
-def _named(first_entry: Entry) -> tuple[int, int]:
+def _get_unsigned_range(first_entry: Entry) -> tuple[int, int]:
     """Return the index range (first, end) of the previous log's unsigned entries whose hashes a successor's
     `log.begun` entry lists. Raises `Malformed` if the list is invalid.
     """
@@ -39,7 +39,7 @@ def _named(first_entry: Entry) -> tuple[int, int]:
     return held_size - count, held_size
 
 
-def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
+def check_unsigned_entries(case: VerificationRun, begun: Entry) -> Iterator[ReportLine]:
     """Yield the verifier's report lines about entries that a log left unsigned, given its successor's first entry
     `begun`.
 
@@ -47,7 +47,7 @@ def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
     """
     if "held_size" not in shape.mapping(begun.facts):
         return
-    name, (first, held_size) = shape.text(begun.facts, "predecessor"), _named(begun)
+    name, (first, held_size) = shape.text(begun.facts, "predecessor"), _get_unsigned_range(begun)
     predecessor = case.logs.get(name)
     signed_size = (
         predecessor.head.size

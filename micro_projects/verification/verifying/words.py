@@ -308,7 +308,7 @@ FRAME: Mapping[str, tuple[str, str]] = {
 }
 
 
-def chosen(asked: str | None) -> str:
+def choose_language(asked: str | None) -> str:
     """Return the language `asked` if supported; otherwise `en` for an English locale and `zh` for any other."""
     if asked in LANGUAGES:
         return asked
@@ -317,7 +317,7 @@ def chosen(asked: str | None) -> str:
     return "en" if locale.lower().startswith("en") else "zh"
 
 
-def say(
+def format_message(
     table: Mapping[str, tuple[str, str]], code: str, language: str, facts: Mapping[str, str | int]
 ) -> str:
     """Return the message `code` from `table` in `language`, filled with terminal-safe `facts`."""

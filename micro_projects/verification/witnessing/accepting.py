@@ -9,7 +9,7 @@ from collections.abc import Sequence
 
 from micro_projects.kernel.tlog import checkpoint, cosignature, merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.verification.witnessing.memory import Log, Memory
+from micro_projects.verification.witnessing.memory import LogState, WitnessState
 
 
 class NotSigned(Exception):  # noqa: N818 - an answer, not an error
@@ -28,7 +28,7 @@ class NotSigned(Exception):  # noqa: N818 - an answer, not an error
         return self.code in ("fork", "shrunk", "inconsistent")
 
 
-def opened(raw: str, log: Log) -> tuple[Checkpoint, str, note.Note]:
+def verify_note(raw: str, log: LogState) -> tuple[Checkpoint, str, note.Note]:
     """Verify a signed note against the log's trusted keys; return its checkpoint, signed text and parsed note.
 
     Raises `NotSigned` if no trusted key signed it or its origin differs.
@@ -43,22 +43,22 @@ def opened(raw: str, log: Log) -> tuple[Checkpoint, str, note.Note]:
     return head, signed_note.text, signed_note
 
 
-def accept(memory: Memory, log: Log, raw: str, proof: Sequence[bytes], seconds: int) -> str:
+def accept(memory: WitnessState, log: LogState, raw: str, proof: Sequence[bytes], seconds: int) -> str:
     """Check that a checkpoint extends the last one, save it to disk and return its cosignature line.
 
     `proof` is the consistency proof (RFC 9162 §2.1.4), not needed for the first checkpoint or an equal size.
     `seconds` is the Unix time to sign. Raises `NotSigned` if the check fails.
     """
-    head, text, _signed_note = opened(raw, log)
+    head, text, _signed_note = verify_note(raw, log)
     last = log.last
     if last is not None:
-        _compare(memory, log, last, head, raw, proof)
+        _require_consistent(memory, log, last, head, raw, proof)
     memory.remember(log, raw)
     return cosignature.sign(text, memory.name, memory.private, seconds)
 
 
-def _compare(
-    memory: Memory, log: Log, last: Checkpoint, head: Checkpoint, raw: str, proof: Sequence[bytes]
+def _require_consistent(
+    memory: WitnessState, log: LogState, last: Checkpoint, head: Checkpoint, raw: str, proof: Sequence[bytes]
 ) -> None:
     """Save evidence and raise `NotSigned` unless the checkpoint `head` extends `last`."""
     reason = ""

@@ -10,8 +10,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import NamedTuple
 
 from micro_projects.kernel.tlog import checkpoint, note
-from micro_projects.verification.witnessing.accepting import NotSigned, accept, opened
-from micro_projects.verification.witnessing.memory import Memory
+from micro_projects.verification.witnessing.accepting import NotSigned, accept, verify_note
+from micro_projects.verification.witnessing.memory import WitnessState
 
 MOST_BYTES = note.MOST_BYTES + 64 * 64
 MOST_NODES = 63
@@ -21,7 +21,7 @@ PLAIN = "text/plain; charset=utf-8"
 STATUS = {"unsigned": 403, "origin": 404, "shrunk": 409, "fork": 422, "inconsistent": 422}
 
 
-class Answer(NamedTuple):
+class HttpResponse(NamedTuple):
     """An HTTP response's status, media type and body."""
 
     status: int
@@ -29,7 +29,7 @@ class Answer(NamedTuple):
     body: str
 
 
-class Asked(NamedTuple):
+class CosignRequest(NamedTuple):
     """A parsed request: the old size, the consistency proof and the signed note."""
 
     old: int
@@ -37,7 +37,7 @@ class Asked(NamedTuple):
     raw: str
 
 
-def parse(body: bytes) -> Asked:
+def parse(body: bytes) -> CosignRequest:
     """Parse an `add-checkpoint` request body. Raises `BadNote` if it is malformed."""
     try:
         text = body.decode()
@@ -50,35 +50,35 @@ def parse(body: bytes) -> Asked:
     proof = [note.strict_base64(line) for line in lines[1:]]
     if any(len(node) != 32 for node in proof):
         raise note.BadNote("a hash has 32 bytes")
-    return Asked(checkpoint.number(lines[0].removeprefix("old ")), proof, raw)
+    return CosignRequest(checkpoint.number(lines[0].removeprefix("old ")), proof, raw)
 
 
-def answer(memory: Memory, body: bytes, seconds: Callable[[], int]) -> Answer:
+def handle_add_checkpoint(memory: WitnessState, body: bytes, seconds: Callable[[], int]) -> HttpResponse:
     """Handle an `add-checkpoint` body and return the response: a cosignature or an error. Unknown logs get 404."""
     try:
         request = parse(body)
         origin = checkpoint.parse(note.split(request.raw)[0]).origin
     except note.BadNote as error:
-        return Answer(400, PLAIN, f"{error}\n")
+        return HttpResponse(400, PLAIN, f"{error}\n")
     with memory.alone():
         log = memory.log(origin)
         if log is None:
-            return Answer(404, PLAIN, "unknown log\n")
+            return HttpResponse(404, PLAIN, "unknown log\n")
         try:
-            head, _text, signed_note = opened(request.raw, log)
+            head, _text, signed_note = verify_note(request.raw, log)
             last_size = log.last.size if log.last else 0
             if request.old > head.size:
-                return Answer(400, PLAIN, "old is larger than the checkpoint\n")
+                return HttpResponse(400, PLAIN, "old is larger than the checkpoint\n")
             if request.old != last_size:
-                return Answer(409, SIZE, f"{last_size}\n")
+                return HttpResponse(409, SIZE, f"{last_size}\n")
             line = accept(memory, log, request.raw, request.proof, seconds())
             memory.retire(log, signed_note)
-            return Answer(200, PLAIN, line)
+            return HttpResponse(200, PLAIN, line)
         except NotSigned as refused:
-            return Answer(STATUS[refused.code], PLAIN, f"{refused.code} {refused.detail}\n")
+            return HttpResponse(STATUS[refused.code], PLAIN, f"{refused.code} {refused.detail}\n")
 
 
-def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHTTPServer:
+def server(memory: WitnessState, port: int, seconds: Callable[[], int]) -> ThreadingHTTPServer:
     """Return a witness HTTP server bound to 127.0.0.1, for use behind a proxy. Call `serve_forever` to run it."""
 
     class Handler(BaseHTTPRequestHandler):
@@ -88,13 +88,13 @@ def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHT
             """Handle `POST /add-checkpoint`, rejecting other paths and oversized bodies."""
             length = self.headers.get("Content-Length", "")
             if self.path != "/add-checkpoint":
-                self._say(Answer(404, PLAIN, "there is only /add-checkpoint\n"))
+                self._say(HttpResponse(404, PLAIN, "there is only /add-checkpoint\n"))
             elif not (length.isascii() and length.isdigit()) or int(length) > MOST_BYTES:
-                self._say(Answer(400, PLAIN, "no length, or too long\n"))
+                self._say(HttpResponse(400, PLAIN, "no length, or too long\n"))
             else:
-                self._say(answer(memory, self.rfile.read(int(length)), seconds))
+                self._say(handle_add_checkpoint(memory, self.rfile.read(int(length)), seconds))
 
-        def _say(self, response: Answer) -> None:
+        def _say(self, response: HttpResponse) -> None:
             """Send `response` as the HTTP response, with its status, content type and body."""
             body = response.body.encode()
             self.send_response(response.status)

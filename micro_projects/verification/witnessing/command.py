@@ -13,8 +13,8 @@ import click
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.witnessing import answering, words
 from micro_projects.verification.witnessing.accepting import NotSigned
-from micro_projects.verification.witnessing.memory import Memory
-from micro_projects.verification.witnessing.watching import leave, look
+from micro_projects.verification.witnessing.memory import WitnessState
+from micro_projects.verification.witnessing.watching import submit_cosignature, witness_log
 
 STATE = (
     Path(os.environ.get("XDG_STATE_HOME", "") or Path.home() / ".local" / "state") / "micro-projects-witness"
@@ -56,51 +56,51 @@ def witness(
         raise click.UsageError("give the address of a log, or --serve PORT")
     is_new = not (state / "witness.key").exists()
     try:
-        memory = Memory(state, name)
+        memory = WitnessState(state, name)
     except note.BadNote as error:
         raise click.BadParameter(str(error), param_hint="--name") from None
     if is_new:
-        click.echo(words.say(words.MINE, language), err=True)
+        click.echo(words.format_message(words.MINE, language), err=True)
         click.echo(memory.line, err=True)
     if port is not None:
-        _serve(memory, port, language)
+        _run_server(memory, port, language)
         return
     assert url is not None
     while True:
-        exit_status = _look(memory, url, key, only_print, language)
+        exit_status = _witness_once(memory, url, key, only_print, language)
         if every is None:
             sys.exit(exit_status)
         time.sleep(every)
 
 
-def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> int:
+def _witness_once(memory: WitnessState, url: str, key: str, only_print: bool, lang: str) -> int:
     """Check and cosign the log once; return the exit status: 0 signed, 1 refused, 2 unreachable or unreadable."""
     try:
-        result = look(memory, url, _seconds, key=key)
+        result = witness_log(memory, url, _get_unix_time, key=key)
         for fingerprint in result.trusted:
-            click.echo(words.say(words.TRUSTED, lang, result.log, fingerprint), err=True)
-        click.echo(words.say(words.SEEN, lang, result.log, result.size), err=True)
+            click.echo(words.format_message(words.TRUSTED, lang, result.log, fingerprint), err=True)
+        click.echo(words.format_message(words.SEEN, lang, result.log, result.size), err=True)
         if only_print:
             click.echo(result.line, nl=False)
         else:
-            leave(result, url)
-            click.echo(words.say(words.LEFT, lang), err=True)
+            submit_cosignature(result, url)
+            click.echo(words.format_message(words.LEFT, lang), err=True)
     except NotSigned as refused:
-        click.echo(words.say(words.WHY[refused.code], lang, refused.detail), err=True)
+        click.echo(words.format_message(words.WHY[refused.code], lang, refused.detail), err=True)
         return 2 if refused.code in ("unreachable", "unreadable", "no_log") else 1
     return 0
 
 
-def _serve(memory: Memory, port: int, lang: str) -> None:
+def _run_server(memory: WitnessState, port: int, lang: str) -> None:
     """Run the witness HTTP server on `port` until interrupted."""
     try:
-        server = answering.server(memory, port, _seconds)
+        server = answering.server(memory, port, _get_unix_time)
     except OSError as error:
         raise click.BadParameter(f"{port}: {error.strerror}; give another", param_hint="--serve") from None
-    click.echo(words.say(words.SERVING, lang, f"http://127.0.0.1:{server.server_port}"), err=True)
+    click.echo(words.format_message(words.SERVING, lang, f"http://127.0.0.1:{server.server_port}"), err=True)
     server.serve_forever()
 
 
-def _seconds() -> int:
+def _get_unix_time() -> int:
     """Return the current Unix time in seconds."""
     return int(time.time())

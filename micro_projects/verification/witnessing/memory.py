@@ -23,7 +23,7 @@ PRIVATE = "witness.key"
 
 
 @dataclass(slots=True)
-class Log:
+class LogState:
     """The witness's stored state for one log."""
 
     origin: str
@@ -34,7 +34,7 @@ class Log:
     """Keys announced before this index are already trusted or retired; 0 if unknown."""
 
 
-class Memory:
+class WitnessState:
     """A witness's state folder, created with a new key if needed. `name` names that key, typically after the host."""
 
     def __init__(self, folder: Path, name: str) -> None:
@@ -46,7 +46,7 @@ class Memory:
         path = folder / PRIVATE
         if not path.exists():
             note.check_name(name)
-            _write(path, f"{name}\n{os.urandom(note.KEY_BYTES).hex()}\n", mode=0o600)
+            _write_file(path, f"{name}\n{os.urandom(note.KEY_BYTES).hex()}\n", mode=0o600)
         self.name, seed = path.read_text(encoding="utf-8").split()
         self.private = bytes.fromhex(seed)
 
@@ -64,7 +64,7 @@ class Memory:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 
-    def log(self, origin: str) -> Log | None:
+    def log(self, origin: str) -> LogState | None:
         """Return the stored state for the log with this origin, or None if it is unknown."""
         folder = self._folder(origin)
         if not (folder / "keys").exists():
@@ -77,18 +77,20 @@ class Memory:
             else None
         )
         since_path = folder / "since"
-        return Log(origin, keys, last, folder, int(since_path.read_bytes()) if since_path.exists() else 0)
+        return LogState(
+            origin, keys, last, folder, int(since_path.read_bytes()) if since_path.exists() else 0
+        )
 
-    def begin(self, keys: Sequence[note.Verifier], origin: str) -> Log:
+    def begin(self, keys: Sequence[note.Verifier], origin: str) -> LogState:
         """Start tracking the log `origin`, trusting `keys`, and return its state."""
         folder = self._folder(origin)
         folder.mkdir(parents=True, exist_ok=True)
-        _write(folder / "origin", origin + "\n")
-        _write(folder / "keys", "".join(f"{key.line}\n" for key in keys))
-        return Log(origin, list(keys), None, folder)
+        _write_file(folder / "origin", origin + "\n")
+        _write_file(folder / "keys", "".join(f"{key.line}\n" for key in keys))
+        return LogState(origin, list(keys), None, folder)
 
     def learn(
-        self, log: Log, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
+        self, log: LogState, read: note.Note, told: Sequence[note.Verifier], shown: Sequence[Any] = ()
     ) -> None:
         """Make the witness trust a log's new signing keys: those in `told` that signed the checkpoint note `read`
         and that the key rotation proofs `shown` vouch for.
@@ -104,22 +106,22 @@ class Memory:
             and key.verify(read.text.encode(), signatures.get((key.name, key.key_hash), b""))
         ]
         if new_keys:
-            _trust(log, log.keys + new_keys)
+            _save_trusted_keys(log, log.keys + new_keys)
             self.knows_keys(log, 1 + max(proven_keys[key] for key in new_keys))
 
-    def knows_keys(self, log: Log, size: int) -> None:
+    def knows_keys(self, log: LogState, size: int) -> None:
         """Save that the witness has seen all signing keys announced in the log's first `size` entries, so that
         retired ones cannot be trusted again.
         """
         log.since = size
-        _write(log.folder / "since", str(size))
+        _write_file(log.folder / "since", str(size))
 
-    def retire(self, log: Log, read: note.Note) -> None:
+    def retire(self, log: LogState, read: note.Note) -> None:
         """Finish a log's key rotation for the witness: if the oldest trusted key did not sign the accepted
         checkpoint `read`, trust only the keys that did.
         """
         if log.keys[0] not in read.keys:
-            _trust(log, [key for key in log.keys if key in read.keys])
+            _save_trusted_keys(log, [key for key in log.keys if key in read.keys])
 
     def stays(self, address: str, origin: str) -> bool:
         """Return whether the log at `address` still has the origin first seen there, recording it on the first
@@ -127,20 +129,20 @@ class Memory:
         """
         path = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
         if not path.exists():
-            _write(path, origin)
+            _write_file(path, origin)
         return path.read_text(encoding="utf-8") == origin
 
-    def remember(self, log: Log, raw: str) -> None:
+    def remember(self, log: LogState, raw: str) -> None:
         """Save a log's latest checkpoint to disk. This must happen before it is cosigned."""
-        _write(log.folder / "checkpoint", raw)
+        _write_file(log.folder / "checkpoint", raw)
 
-    def keep_evidence(self, log: Log, why: str, raw: str, proof: Sequence[bytes]) -> Path:
+    def keep_evidence(self, log: LogState, why: str, raw: str, proof: Sequence[bytes]) -> Path:
         """Save two contradictory signed checkpoints and the proof offered as evidence; return their folder."""
         folder = log.folder / f"{why}-{sha256(raw.encode()).hexdigest()[:16]}"
         folder.mkdir(exist_ok=True)
-        _write(folder / "remembered", (log.folder / "checkpoint").read_text(encoding="utf-8"))
-        _write(folder / "offered", raw)
-        _write(folder / "proof", "".join(f"{node.hex()}\n" for node in proof))
+        _write_file(folder / "remembered", (log.folder / "checkpoint").read_text(encoding="utf-8"))
+        _write_file(folder / "offered", raw)
+        _write_file(folder / "proof", "".join(f"{node.hex()}\n" for node in proof))
         return folder
 
     def _folder(self, origin: str) -> Path:
@@ -148,12 +150,12 @@ class Memory:
         return self.folder / "logs" / sha256(origin.encode()).hexdigest()[:16]
 
 
-def _trust(log: Log, keys: list[note.Verifier]) -> None:
+def _save_trusted_keys(log: LogState, keys: list[note.Verifier]) -> None:
     """Replace a log's trusted keys, in memory and on disk."""
     log.keys = keys
-    _write(log.folder / "keys", "".join(f"{key.line}\n" for key in keys))
+    _write_file(log.folder / "keys", "".join(f"{key.line}\n" for key in keys))
 
 
-def _write(path: Path, text: str, mode: int = 0o644) -> None:
+def _write_file(path: Path, text: str, mode: int = 0o644) -> None:
     """Write a text file atomically and durably."""
     atomic_file.write_atomically(path, text.encode(), mode)

@@ -14,8 +14,8 @@ import httpx
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.verification.verifying import handovers
 from micro_projects.verification.verifying.reading import bounded
-from micro_projects.verification.witnessing.accepting import NotSigned, accept, opened
-from micro_projects.verification.witnessing.memory import Log, Memory
+from micro_projects.verification.witnessing.accepting import NotSigned, accept, verify_note
+from micro_projects.verification.witnessing.memory import LogState, WitnessState
 
 MOST_BYTES = 1 << 20
 MOST_NODES = 128
@@ -24,7 +24,7 @@ LONGEST = 60.0
 
 
 @dataclass(slots=True)
-class Seen:
+class WitnessResult:
     """The result of witnessing a log once."""
 
     log: str
@@ -57,7 +57,7 @@ class Fetcher:
         """Send one bounded request and return the body. Raises `NotSigned` on any failure."""
         url = urljoin(self.address + "/", path)
         try:
-            response = bounded.answer(
+            response = bounded.send_request(
                 self.client,
                 method,
                 url,
@@ -66,9 +66,9 @@ class Fetcher:
                 accept="application/json, text/plain",
                 content=body,
             )
-        except bounded.TooMuch:
+        except bounded.ResponseTooLarge:
             raise NotSigned("unreadable", f"{url}: more than {MOST_BYTES} bytes") from None
-        except bounded.TooLong:
+        except bounded.ResponseTooSlow:
             raise NotSigned("unreachable", f"{url}: more than {LONGEST:.0f} seconds") from None
         except httpx.HTTPError as error:
             raise NotSigned("unreachable", f"{url}: {type(error).__name__}") from None
@@ -77,7 +77,7 @@ class Fetcher:
         return response.body
 
 
-def place_of(address: str) -> tuple[str, str]:
+def split_log_url(address: str) -> tuple[str, str]:
     """Split a URL into (base URL, log code).
 
     The code is empty, meaning the current log, unless it is `/log/<code>`.
@@ -90,32 +90,34 @@ def place_of(address: str) -> tuple[str, str]:
     return base, ""
 
 
-def look(
-    memory: Memory,
+def witness_log(
+    memory: WitnessState,
     address: str,
     seconds: Callable[[], int],
     *,
     key: str = "",
     client: httpx.Client | None = None,
-) -> Seen:
+) -> WitnessResult:
     """Fetch the checkpoint of the log at `address`, check it against the last one, save it and cosign it.
 
     `key` is the key line to trust on first use; without it the log's own keys are trusted once. The cosignature is
-    returned, not submitted (see `leave`). Raises `NotSigned` on any failure.
+    returned, not submitted (see `submit_cosignature`). Raises `NotSigned` on any failure.
     """
-    base, code = place_of(address)
+    base, code = split_log_url(address)
     fetcher = Fetcher(base, client)
-    code = code or _current(fetcher)
-    raw = _text(fetcher.get(f"/log/{code}/checkpoint"))
+    code = code or _fetch_current_log(fetcher)
+    raw = _decode_text(fetcher.get(f"/log/{code}/checkpoint"))
     origin = raw.split("\n", 1)[0]
     with memory.alone():
         log = memory.log(origin)
         is_new = log is None
-        keys = log.keys if log else _keys(fetcher, code, key)
-        has_unknown_signers = _has_strangers(raw, keys)
-        rotations = _handovers(fetcher, code) if has_unknown_signers and (log or key) else []
+        keys = log.keys if log else _load_log_keys(fetcher, code, key)
+        has_unknown_signers = _has_unknown_signers(raw, keys)
+        rotations = _fetch_key_rotations(fetcher, code) if has_unknown_signers and (log or key) else []
         candidate_keys = [*keys, *handovers.follow(keys, rotations, log.since if log else 0)]
-        head, _text_signed, signed_note = opened(raw, Log(origin, candidate_keys, None, memory.folder))
+        head, _text_signed, signed_note = verify_note(
+            raw, LogState(origin, candidate_keys, None, memory.folder)
+        )
         if not origin.endswith(f"/log/{code}") or not memory.stays(f"{base}/log/{code}", origin):
             # under a new origin, a second history would look like a new log
             raise NotSigned("origin", origin)
@@ -123,19 +125,19 @@ def look(
         log = log or memory.begin(
             [verifier for verifier in keys if key or verifier in signed_note.keys], origin
         )
-        proof = _proof(fetcher, code, log, head.size)
+        proof = _fetch_consistency_proof(fetcher, code, log, head.size)
         line = accept(memory, replace(log, keys=candidate_keys), raw, proof, seconds())
         memory.learn(log, signed_note, candidate_keys, rotations)
         memory.retire(log, signed_note)
         if not log.since and not has_unknown_signers:
             memory.knows_keys(log, head.size)
     fingerprints = [note.fingerprint(verifier.public) for verifier in log.keys] if is_new else []
-    return Seen(code, head.size, line, fingerprints)
+    return WitnessResult(code, head.size, line, fingerprints)
 
 
-def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
+def submit_cosignature(seen: WitnessResult, address: str, client: httpx.Client | None = None) -> None:
     """Submit the cosignature to the log. Raises `NotSigned("not_taken")` if the log does not accept it."""
-    base, _code = place_of(address)
+    base, _code = split_log_url(address)
     try:
         path = f"/log/{seen.log}/cosignatures?size={seen.size}"
         Fetcher(base, client).post(path, seen.line.encode())
@@ -143,9 +145,9 @@ def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
         raise NotSigned("not_taken", refused.detail) from None
 
 
-def _current(fetcher: Fetcher) -> str:
+def _fetch_current_log(fetcher: Fetcher) -> str:
     """Fetch the code of the server's current log. Raises `NotSigned` unless there is exactly one."""
-    response = _json(fetcher.get("/log"))
+    response = _parse_json(fetcher.get("/log"))
     logs = response if isinstance(response, list) else []
     current = [log.get("id") for log in logs if isinstance(log, dict) and log.get("current")]
     if len(current) != 1 or not isinstance(current[0], str):
@@ -153,16 +155,16 @@ def _current(fetcher: Fetcher) -> str:
     return current[0]
 
 
-def _keys(fetcher: Fetcher, code: str, key_line: str) -> list[note.Verifier]:
+def _load_log_keys(fetcher: Fetcher, code: str, key_line: str) -> list[note.Verifier]:
     """Parse the key line `key_line`, or else fetch the log's own keys. Raises `NotSigned` if invalid."""
-    lines = [key_line] if key_line else _text(fetcher.get(f"/log/{code}/key")).splitlines()
+    lines = [key_line] if key_line else _decode_text(fetcher.get(f"/log/{code}/key")).splitlines()
     try:
         return [note.parse_key(line) for line in lines]
     except note.BadNote as error:
         raise NotSigned("unreadable", str(error)) from None
 
 
-def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
+def _has_unknown_signers(raw: str, keys: list[note.Verifier]) -> bool:
     """Return whether a signed checkpoint has a signature in the log's name from a key that is not in `keys`, which
     suggests a key rotation.
     """
@@ -174,18 +176,18 @@ def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
     return False
 
 
-def _handovers(fetcher: Fetcher, code: str) -> list[Any]:
+def _fetch_key_rotations(fetcher: Fetcher, code: str) -> list[Any]:
     """Fetch the log's key rotation proofs; return an empty list on failure, so that no new key is trusted."""
     with suppress(NotSigned):
-        return handovers.listed(fetcher.get(f"/log/{code}/handovers"))
+        return handovers.parse_handovers(fetcher.get(f"/log/{code}/handovers"))
     return []
 
 
-def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:
+def _fetch_consistency_proof(fetcher: Fetcher, code: str, log: LogState, size: int) -> list[bytes]:
     """Fetch the consistency proof from the last checkpoint seen to `size`; empty if none is needed."""
     if log.last is None or not 0 < log.last.size < size:
         return []
-    response = _json(fetcher.get(f"/log/{code}/proof/consistency?from={log.last.size}&to={size}"))
+    response = _parse_json(fetcher.get(f"/log/{code}/proof/consistency?from={log.last.size}&to={size}"))
     nodes = response.get("proof") if isinstance(response, dict) else None
     if not isinstance(nodes, list) or len(nodes) > MOST_NODES:
         raise NotSigned("unreadable", "proof")
@@ -198,7 +200,7 @@ def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:
     return proof
 
 
-def _text(data: bytes) -> str:
+def _decode_text(data: bytes) -> str:
     """Decode a response as UTF-8. Raises `NotSigned` if it is invalid."""
     try:
         return data.decode()
@@ -206,7 +208,7 @@ def _text(data: bytes) -> str:
         raise NotSigned("unreadable", "UTF-8") from None
 
 
-def _json(data: bytes) -> Any:
+def _parse_json(data: bytes) -> Any:
     """Parse a response as JSON. Raises `NotSigned` if it is invalid."""
     try:
         return json.loads(data)

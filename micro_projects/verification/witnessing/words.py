@@ -38,7 +38,7 @@ LEFT = ("签名已留在日志上。", "the cosignature was left with the log.")
 SERVING = ("在%s等日志来请求签名（add-checkpoint）。", "waiting at %s for logs to ask (add-checkpoint).")
 
 
-def say(words: tuple[str, str], lang: str, *facts: object) -> str:
+def format_message(words: tuple[str, str], lang: str, *facts: object) -> str:
     """Return the (Chinese, English) message pair `words` in `lang`, filled with `facts`."""
     text = words[0] if lang == "zh" else words[1]
     return text % facts if facts else text

@@ -33,7 +33,7 @@ WORD = 60
 
 
 @dataclass(frozen=True, slots=True)
-class Page:
+class BallotPageState:
     """The ballot page's fields other than the ticked choices: typed ranks or points, list order, filter,
     comparison.
     """
@@ -54,7 +54,7 @@ class Page:
     """Random token of the review page. Submitting the same page twice yields the same receipt."""
 
 
-def _page(form_data: Any) -> Page:
+def _parse_page_state(form_data: Any) -> BallotPageState:
     """Parse a submitted ballot's ranks or points, list order, filter and comparison fields.
 
     Project codes are validated later, by the ballot rules.
@@ -64,28 +64,33 @@ def _page(form_data: Any) -> Page:
         name: text.clean_line(form_data.get(name, ""))
         for name in ("do", "words", "grid", "kind", "cost", "sheet")
     }
-    return Page(
+    return BallotPageState(
         ranks_or_points, form_data.get("order", ""), compared=tuple(form_data.getlist("compared")), **fields
     )
 
 
 @dataclass(frozen=True, slots=True)
-class Sent:
+class SubmittedBallot:
     """A submitted ballot, parsed without WTForms because casting does not need to render the form."""
 
-    page: Page
+    page: BallotPageState
     choices: tuple[str, ...]
     word: str
     change: bool = False
     """Whether the voter asked to go back and change the choices."""
 
     @classmethod
-    def of(cls, sent: MultiDict[str, str]) -> Sent:
+    def of(cls, sent: MultiDict[str, str]) -> SubmittedBallot:
         """Parse a request's form data into a submitted ballot: choices, page state, check word and whether to go
         back.
         """
         change = sent.get("change", "") not in SubmitField.false_values
-        return cls(_page(sent), tuple(sent.getlist("choices")), text.clean_line(sent.get("word", "")), change)
+        return cls(
+            _parse_page_state(sent),
+            tuple(sent.getlist("choices")),
+            text.clean_line(sent.get("word", "")),
+            change,
+        )
 
     def ballot(self, form: str) -> Ballot:
         """Return the voter's input as a `Ballot` of the given form. Raises `Refused` for invalid ranks or points."""
@@ -109,7 +114,7 @@ class _PageField(Field):  # type: ignore[misc]  # the library has no types
         """Parse the ballot page's ranks or points, list order, filter and comparison fields into this field's
         `data`.
         """
-        self.data = Page() if formdata is None else _page(formdata)
+        self.data = BallotPageState() if formdata is None else _parse_page_state(formdata)
 
 
 class BallotForm(Form):
@@ -141,9 +146,9 @@ class BallotForm(Form):
         """
         return self._sent().own_word()
 
-    def _sent(self) -> Sent:
+    def _sent(self) -> SubmittedBallot:
         """Return the submitted page, choices and verification word."""
-        return Sent(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
+        return SubmittedBallot(self.page.data, tuple(self.choices.data or ()), str(self.word.data or ""))
 
     def named(self, form: str) -> list[str]:
         """Return the codes of the projects the voter ticked or typed something for, valid or not."""

@@ -13,7 +13,7 @@ from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.secret_flash import LIFE, read_secret, store_secret
 
 
-class Kept(NamedTuple):
+class StoredReceipt(NamedTuple):
     """The confirmation of a cast ballot. `code` is the receipt code, empty if the round gives no receipts."""
 
     round: str
@@ -22,21 +22,23 @@ class Kept(NamedTuple):
     seal: str = ""
 
 
-def of(round_code: str, receipt: Receipt | None, word: str) -> Kept:
+def build_receipt(round_code: str, receipt: Receipt | None, word: str) -> StoredReceipt:
     """Build the confirmation for a cast ballot; without a receipt it holds only the round code."""
-    return Kept(round_code, receipt.code, word, receipt.seal) if receipt else Kept(round_code)
+    return (
+        StoredReceipt(round_code, receipt.code, word, receipt.seal) if receipt else StoredReceipt(round_code)
+    )
 
 
-def keep(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
+def store_receipt(at: str, round_code: str, receipt: Receipt | None, word: str, now: datetime) -> str:
     """Store a cast ballot's receipt and check word in the session for the page at URL `at`, replacing any earlier
     one. Return the URL that shows them.
     """
-    return store_secret(at, of(round_code, receipt, word), now)
+    return store_secret(at, build_receipt(round_code, receipt, word), now)
 
 
-def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:
+def load_receipt(at: str, now: datetime, life: timedelta | None = LIFE) -> StoredReceipt | None:
     """Return the ballot receipt stored in the session for the page at URL `at`, or None if it was replaced or has
     expired.
     """
     stored = read_secret(at, now, life)
-    return Kept(*stored) if stored else None
+    return StoredReceipt(*stored) if stored else None

@@ -17,7 +17,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.voting.ballots.forms import BallotForm
-from micro_projects.voting.ballots.queries import BallotLine, Told
+from micro_projects.voting.ballots.queries import BallotLine, ProjectText
 
 SIDE_BY_SIDE = 3
 """Maximum number of projects compared; more do not fit side by side."""
@@ -27,12 +27,12 @@ ONE_OF = N_("只能办一个：它和%(titles)s互斥，最多入选一个")
 _EXCERPT = 220
 FULL_TEXTS = 40_000
 """The most characters of proposal text on a ballot, about 0.6 s on a slow phone. Beyond it, excerpts are shown."""
-_APART = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六七八九十])"  # zh only
+_NUMBER_BOUNDARY = r"(?!(?<=\d)\d|(?<=[一二三四五六七八九十])[一二三四五六七八九十])"  # zh only
 """Regex that matches anywhere except between two digits (Arabic or Chinese)."""
 
 
 @unpacks_until("grid")
-class Item(NamedTuple):
+class BallotItem(NamedTuple):
     """One project in the ballot's list.
 
     `typed`: the rank or points entered. `excludes`: a sentence naming the projects it is mutually exclusive with.
@@ -54,7 +54,7 @@ class Item(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Sought:
+class ProjectFilter:
     """A filter on the project list. Empty fields match everything; `cost` is a maximum in fen."""
 
     words: str = ""
@@ -67,24 +67,27 @@ class Sought:
         text = f"{line.title} {line.location} {line.code}".lower()
         return (
             all(word in text for word in self.words.lower().split())
-            and names(line.location, self.grid)
+            and mentions_grid(line.location, self.grid)
             and self.kind in ("", line.kind)
             and (not self.cost or line.cost.fen <= self.cost)
         )
 
 
-def names(location: str, grid: str) -> bool:
+def mentions_grid(location: str, grid: str) -> bool:
     """Return whether a location mentions the grid, as a whole number (网格12 is not 网格1)."""  # zh only
-    return grid in location and re.search(_APART + re.escape(grid) + _APART, location) is not None
+    return (
+        grid in location
+        and re.search(_NUMBER_BOUNDARY + re.escape(grid) + _NUMBER_BOUNDARY, location) is not None
+    )
 
 
-def sought(words: str, grid: str, kind: str, cost: str) -> Sought:
+def build_filter(words: str, grid: str, kind: str, cost: str) -> ProjectFilter:
     """Build a filter for the ballot's project list from the submitted fields, ignoring an invalid category or cost."""
     amount = int(cost) if cost.isdecimal() and len(cost) < 12 else 0
-    return Sought(words, grid, kind if kind in KINDS else "", amount)
+    return ProjectFilter(words, grid, kind if kind in KINDS else "", amount)
 
 
-class Offered(NamedTuple):
+class FilterOptions(NamedTuple):
     """The filter options: grids named in a location, categories present, and cost limits that split the list."""
 
     grids: list[str]
@@ -92,17 +95,19 @@ class Offered(NamedTuple):
     costs: list[Money]
 
 
-def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
+def build_filter_options(place_id: int, lines: Sequence[BallotLine]) -> FilterOptions:
     """Return the filter options for these projects, omitting categories and cost limits that would match them all."""
     if not lines:
-        return Offered([], [], [])
+        return FilterOptions([], [], [])
     grids = [
-        grid.name for grid in places.grids(place_id) if any(names(line.location, grid.name) for line in lines)
+        grid.name
+        for grid in places.grids(place_id)
+        if any(mentions_grid(line.location, grid.name) for line in lines)
     ]
     kinds = [(kind, _(label)) for kind, label in KINDS.items() if any(line.kind == kind for line in lines)]
     costs = [line.cost.fen for line in lines]
     cost_limits = [Money(fen) for fen in COSTS if min(costs) <= fen < max(costs)]
-    return Offered(grids, kinds if len(kinds) > 1 else [], cost_limits)
+    return FilterOptions(grids, kinds if len(kinds) > 1 else [], cost_limits)
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
@@ -118,41 +123,43 @@ def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[Ballot
     return shuffled
 
 
-def order_said(lines: Sequence[BallotLine]) -> str:
+def encode_order(lines: Sequence[BallotLine]) -> str:
     """Encode a project order for a hidden field, as positions in the frozen list. It reveals no choice."""
     return " ".join(str(line.place) for line in lines)
 
 
-class Listed(NamedTuple):
+class FilteredProjects(NamedTuple):
     """The projects matching the filter (`items`), and chosen ones that do not match but stay visible (`kept`)."""
 
-    items: list[Item]
-    kept: list[Item]
+    items: list[BallotItem]
+    kept: list[BallotItem]
 
 
-def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: Sought) -> Listed:
+def filter_projects(
+    lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, sought_: ProjectFilter
+) -> FilteredProjects:
     """Return the ballot's list items, with what the voter ticked or typed: those matching the filter, and chosen
     ones that do not match but stay visible.
     """
     chosen_codes, ranks_or_points = set(form.named(ballot_form)), form.page.data.beside
-    rivals = _against(lines)
-    matching: list[Item] = []
-    chosen_unmatched: list[Item] = []
-    is_unfiltered = sought_ == Sought()
+    rivals = _map_exclusive_rivals(lines)
+    matching: list[BallotItem] = []
+    chosen_unmatched: list[BallotItem] = []
+    is_unfiltered = sought_ == ProjectFilter()
     for line in lines:
         matches = is_unfiltered or sought_.finds(line)
         if matches or line.code in chosen_codes:
             (matching if matches else chosen_unmatched).append(
-                _item(line, line.code in chosen_codes, ranks_or_points, rivals)
+                _build_item(line, line.code in chosen_codes, ranks_or_points, rivals)
             )
-    return Listed(matching, chosen_unmatched)
+    return FilteredProjects(matching, chosen_unmatched)
 
 
-def _item(
+def _build_item(
     line: BallotLine, chosen: bool, ranks_or_points: Mapping[str, str], rivals: Mapping[str, str]
-) -> Item:
+) -> BallotItem:
     """Build the display item for one project on the ballot, naming any projects it excludes."""
-    return Item(
+    return BallotItem(
         line.code,
         line.title,
         line.cost,
@@ -166,7 +173,7 @@ def _item(
     )
 
 
-def _against(lines: Sequence[BallotLine]) -> dict[str, str]:
+def _map_exclusive_rivals(lines: Sequence[BallotLine]) -> dict[str, str]:
     """Map each project in an exclusive group to the joined titles of the group's other projects."""
     rivals = {}
     for line in lines:
@@ -176,7 +183,7 @@ def _against(lines: Sequence[BallotLine]) -> dict[str, str]:
     return {code: titles for code, titles in rivals.items() if titles}
 
 
-def clashing(chosen: Sequence[BallotLine]) -> list[str]:
+def list_exclusive_conflicts(chosen: Sequence[BallotLine]) -> list[str]:
     """Return one string of titles for each exclusive group from which several projects were chosen."""
     groups: dict[str, list[str]] = {}
     for line in chosen:
@@ -185,40 +192,40 @@ def clashing(chosen: Sequence[BallotLine]) -> list[str]:
     return [_("、").join(titles) for titles in groups.values() if len(titles) > 1]
 
 
-class Row(NamedTuple):
+class ComparisonRow(NamedTuple):
     """One row of the comparison table: a label and a value for each project."""
 
     label: str
     values: list[str]
 
 
-def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list[Row]:
+def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, ProjectText]) -> list[ComparisonRow]:
     """Build the comparison table for the projects, omitting rows that are empty for all of them."""
-    rivals, empty_text = _against(shown), Told("", "", "", "")
+    rivals, empty_text = _map_exclusive_rivals(shown), ProjectText("", "", "", "")
     project_texts = [texts.get(line.code, empty_text) for line in shown]
     rows = [
-        Row(_("费用"), [str(line.cost) for line in shown]),
-        Row(_("类别"), [_(KINDS[line.kind]) if line.kind else "" for line in shown]),
-        Row(_("地点"), [line.location for line in shown]),
-        Row(_("要解决的问题"), [_excerpt(text.problem) for text in project_texts]),
-        Row(_("解决方案"), [_excerpt(text.wish) for text in project_texts]),
-        Row(_("谁受益"), [_excerpt(text.beneficiaries) for text in project_texts]),
-        Row(_("互斥"), [rivals.get(line.code, "") for line in shown]),
+        ComparisonRow(_("费用"), [str(line.cost) for line in shown]),
+        ComparisonRow(_("类别"), [_(KINDS[line.kind]) if line.kind else "" for line in shown]),
+        ComparisonRow(_("地点"), [line.location for line in shown]),
+        ComparisonRow(_("要解决的问题"), [_make_excerpt(text.problem) for text in project_texts]),
+        ComparisonRow(_("解决方案"), [_make_excerpt(text.wish) for text in project_texts]),
+        ComparisonRow(_("谁受益"), [_make_excerpt(text.beneficiaries) for text in project_texts]),
+        ComparisonRow(_("互斥"), [rivals.get(line.code, "") for line in shown]),
     ]
     return [row for row in rows if any(row.values)]
 
 
-def shorten_texts(texts: Mapping[str, Told]) -> Mapping[str, Told]:
+def shorten_texts(texts: Mapping[str, ProjectText]) -> Mapping[str, ProjectText]:
     """Return the ballot's texts in full, or excerpts of all if together they would make the page slow."""
     if sum(len(text.problem) + len(text.wish) for text in texts.values()) <= FULL_TEXTS:
         return texts
     return {
-        code: text._replace(problem=_excerpt(text.problem), wish=_excerpt(text.wish))
+        code: text._replace(problem=_make_excerpt(text.problem), wish=_make_excerpt(text.wish))
         for code, text in texts.items()
     }
 
 
-def _excerpt(text: str) -> str:
+def _make_excerpt(text: str) -> str:
     """Collapse whitespace and truncate the text to `_EXCERPT` characters plus an ellipsis."""
     collapsed = " ".join(text.split())
     return collapsed if len(collapsed) <= _EXCERPT else f"{collapsed[:_EXCERPT]}…"

@@ -8,46 +8,55 @@ from flask import url_for
 
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.proposals.points import showing as point_showing
-from micro_projects.proposals.points.showing import Located, Row
-from micro_projects.voting.ballots.list import Item, Listed, names
+from micro_projects.proposals.points.showing import MapDisplay, Row
+from micro_projects.voting.ballots.list import BallotItem, FilteredProjects, mentions_grid
 from micro_projects.voting.rounds.models import RoundProject
 
 
-def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
+def on_ballot(listed: FilteredProjects) -> tuple[FilteredProjects, MapDisplay | None]:
     """Return the ballot's project list with map marker numbers and grid names added, and the map (None if there is
     none to show). One query.
     """
     items = [*listed.items, *listed.kept]
-    points = point_queries.of([item.code for item in items])
+    points = point_queries.by_codes([item.code for item in items])
     rows = [Row(number, item.code, item.title, f"#p-{item.code}") for number, item in enumerate(items, 1)]
-    project_map = point_showing.located(rows, points)
+    project_map = point_showing.build_map_display(rows, points)
     if project_map is None:
         return listed, None
     grids = point_showing.grid_names(points)
-    numbered = [_told(item, number, grids.get(item.code, "")) for number, item in enumerate(items, 1)]
-    return Listed(numbered[: len(listed.items)], numbered[len(listed.items) :]), project_map
+    numbered = [
+        _add_map_marker(item, number, grids.get(item.code, "")) for number, item in enumerate(items, 1)
+    ]
+    return FilteredProjects(numbered[: len(listed.items)], numbered[len(listed.items) :]), project_map
 
 
-def _told(item: Item, number: int, grid: str) -> Item:
+def _add_map_marker(item: BallotItem, number: int, grid: str) -> BallotItem:
     """Return a ballot list item with its map marker number, and with its grid's name unless the location text
     already has it.
     """
-    return item._replace(number=number, grid=grid if grid and not names(item.location, grid) else "")
+    return item._replace(number=number, grid=grid if grid and not mentions_grid(item.location, grid) else "")
 
 
-def on_page(projects: Sequence[RoundProject]) -> Located | None:
+def on_page(projects: Sequence[RoundProject]) -> MapDisplay | None:
     """Return the map of a round's projects, marked with proposal numbers, or None.
 
     Imported projects are omitted. One query.
     """
     with_proposals = [line for line in projects if line.proposal_id is not None]
     rows = [
-        Row(_number(line.code), line.code, line.title, url_for("proposals.proposal", code=line.code))
+        Row(
+            _parse_proposal_number(line.code),
+            line.code,
+            line.title,
+            url_for("proposals.proposal", code=line.code),
+        )
         for line in with_proposals
     ]
-    return point_showing.located(rows, point_queries.of([line.code for line in with_proposals]))
+    return point_showing.build_map_display(
+        rows, point_queries.by_codes([line.code for line in with_proposals])
+    )
 
 
-def _number(code: str) -> int:
+def _parse_proposal_number(code: str) -> int:
     """Return a proposal's number within its cycle: the last part of its code."""
     return int(code.rpartition("-")[2])

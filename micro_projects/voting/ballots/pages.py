@@ -1,7 +1,7 @@
 """Render the ballot pages for any channel: choose, filter, compare, review and confirmation.
 
-A channel's views describe their URLs and the voter in a `Way`, read a `BallotForm`, and respond with `choosing`
-(GET), `step` (POST to `Way.choose`), or `cast` / `not_cast` (POST to `Way.cast`). `cast` redirects to `was_cast`
+A channel's views describe their URLs and the voter in a `ChannelContext`, read a `BallotForm`, and respond with `render_ballot`
+(GET), `handle_ballot_step` (POST to `ChannelContext.choose`), or `cast` / `render_refused_ballot` (POST to `ChannelContext.cast`). `cast` redirects to `render_receipt`
 (GET of the same URL). Choices travel only in POST bodies: never in a URL, page title, log line or
 server-side store.
 """
@@ -24,13 +24,13 @@ from micro_projects.voting.ballots import list as ballot_list
 from micro_projects.voting.ballots import map as ballot_map
 from micro_projects.voting.ballots import queries as ballot_queries
 from micro_projects.voting.ballots.forms import WORD, BallotForm
-from micro_projects.voting.ballots.kept import Kept
+from micro_projects.voting.ballots.kept import StoredReceipt
 from micro_projects.voting.ballots.queries import BallotLine
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, pages, rules
 from micro_projects.voting.rounds.lost_days import require_in_time, seems_closed
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.queries import Mine
+from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.voting.rounds.receipts import Receipt
 from micro_projects.web.context import now
 from micro_projects.web.errors import translate_refusal
@@ -38,7 +38,7 @@ from micro_projects.web.secret_flash import by_browser
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class ChannelContext:
     """The URLs and context with which one channel leads a voter through the ballot pages.
 
     `choose`: URL of the ballot; POST filters, compares or reviews.
@@ -57,7 +57,7 @@ class Way:
     choose: str
     cast: str
     leave: str
-    mine: Mine
+    mine: VoterStatus
     again: str = ""
     crumbs: Sequence[tuple[str, str]] = ()
     carried: Mapping[str, str] = field(default_factory=dict)
@@ -67,7 +67,9 @@ class Way:
     voter_key: str = ""
 
 
-def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None = None) -> Response:
+def render_ballot(
+    round_: Round, form: BallotForm, way: ChannelContext, refused: Refused | None = None
+) -> Response:
     """Render the ballot with the choices so far, projects in this voter's random order, and any `refused` error."""
     in_time = round_.state == "open" and round_.opens_at <= now() < round_.closes_at
     barred = rules.barred(round_.channels, way.channel, way.mine.channel) if in_time else None
@@ -78,13 +80,15 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
     page_state = form.page.data
     key = continuity.derive_key(round_.code, way.voter_key)
     order = ballot_list.order(page_state.order, lines, continuity.make_shuffler(key))
-    project_filter = ballot_list.Sought()
+    project_filter = ballot_list.ProjectFilter()
     if page_state.do == "filter":
-        project_filter = ballot_list.sought(
+        project_filter = ballot_list.build_filter(
             page_state.words, page_state.grid, page_state.kind, page_state.cost
         )
-    projects, map_ = ballot_map.on_ballot(ballot_list.listed(order, form, round_.form, project_filter))
-    page = _page(
+    projects, map_ = ballot_map.on_ballot(
+        ballot_list.filter_projects(order, form, round_.form, project_filter)
+    )
+    page = _render_page(
         "voting/ballots/vote.html",
         round_,
         form,
@@ -98,43 +102,45 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         texts=ballot_list.shorten_texts(ballot_queries.load_texts(round_.id)) if lines else {},
         ballot_key=key,
         sought=project_filter,
-        offered=ballot_list.offered(round_.place_id, lines),
-        order=ballot_list.order_said(order),
+        offered=ballot_list.build_filter_options(round_.place_id, lines),
+        order=ballot_list.encode_order(order),
         terms=ballot_queries.terms_of(round_, lines),
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
     )
     return build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
-def step(round_: Round, form: BallotForm, way: Way) -> Response:
+def handle_ballot_step(round_: Round, form: BallotForm, way: ChannelContext) -> Response:
     """Dispatch on the button clicked on the ballot: compare, filter, continue choosing, or review before casting."""
     if form.page.data.do == "compare":
-        return comparing(round_, form, way)
+        return render_comparison(round_, form, way)
     if form.page.data.do in ("filter", "choose"):
-        return choosing(round_, form, way)
-    return reviewing(round_, form, way)
+        return render_ballot(round_, form, way)
+    return render_review(round_, form, way)
 
 
-def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None = None) -> Response:
+def render_review(
+    round_: Round, form: BallotForm, way: ChannelContext, wrong: Refused | None = None
+) -> Response:
     """Render the review page, or the ballot with an error if the choices cannot be cast. Writes nothing."""
     if barred := rules.barred(round_.channels, way.channel, way.mine.channel):
-        return choosing(round_, form, way, Refused(barred))
+        return render_ballot(round_, form, way, Refused(barred))
     lines = ballot_queries.lines(round_.id)
     terms = ballot_queries.terms_of(round_, lines)
     try:
         require_in_time(round_, now())
         ballot = ballot_rules.require_ballot(terms, form.ballot(round_.form))
     except Refused as refused:
-        return choosing(round_, form, way, refused)
-    chosen = _chosen(lines, ballot)
-    page = _page(
+        return render_ballot(round_, form, way, refused)
+    chosen = _list_chosen_projects(lines, ballot)
+    page = _render_page(
         "voting/ballots/review.html",
         round_,
         form,
         way,
         chosen=chosen,
         total=Money(sum(line.cost.fen for line, _points in chosen)),
-        clashing=ballot_list.clashing([line for line, _points in chosen]),
+        clashing=ballot_list.list_exclusive_conflicts([line for line, _points in chosen]),
         left=round_.points - sum(int(points) for points in ballot.points),
         word_limit=WORD,
         sheet=form.page.data.sheet or secrets.token_urlsafe(16),
@@ -143,21 +149,21 @@ def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None =
     return build_uncached_response(page, wrong.refusal.status if wrong else 200)
 
 
-def _chosen(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLine, int]]:
+def _list_chosen_projects(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLine, int]]:
     """Return the chosen projects in ballot order, each with its points (0 unless it is a points ballot)."""
     by_code = {line.code: line for line in lines}
     points = ballot.points or (0,) * len(ballot.projects)
     return [(by_code[code], int(amount)) for code, amount in zip(ballot.projects, points, strict=True)]
 
 
-def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
+def render_comparison(round_: Round, form: BallotForm, way: ChannelContext) -> Response:
     """Render two or three projects side by side, preserving the ballot's choices. More than three gives 422."""
     lines = ballot_queries.lines(round_.id)
     requested_codes = form.page.data.compared or form.named(round_.form)[: ballot_list.SIDE_BY_SIDE]
     compared = [line for line in lines if line.code in requested_codes]
     too_many = len(compared) > ballot_list.SIDE_BY_SIDE
     displayed_lines = [] if too_many or len(compared) < 2 else compared
-    page = _page(
+    page = _render_page(
         "voting/ballots/compare.html",
         round_,
         form,
@@ -167,43 +173,46 @@ def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
         too_many=too_many,
         most=ballot_list.SIDE_BY_SIDE,
         rows=ballot_list.side_by_side(
-            displayed_lines, ballot_queries.told(round_.id, [line.code for line in displayed_lines])
+            displayed_lines,
+            ballot_queries.load_redacted_texts(round_.id, [line.code for line in displayed_lines]),
         ),
         shown=displayed_lines,
     )
     return build_uncached_response(page, 422 if too_many else 200)
 
 
-def not_cast(round_: Round, form: BallotForm, way: Way, refused: Refused) -> Response:
+def render_refused_ballot(round_: Round, form: BallotForm, way: ChannelContext, refused: Refused) -> Response:
     """Render the page on which a refused ballot can be corrected, with all input preserved."""
     if refused.refusal is ballot_rules.LONG_WORD:
-        return reviewing(round_, form, way, refused)
-    return choosing(round_, form, way, refused)
+        return render_review(round_, form, way, refused)
+    return render_ballot(round_, form, way, refused)
 
 
-def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: datetime) -> Response:
+def cast(round_: Round, way: ChannelContext, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """Respond to a cast ballot: store the receipt in the session and redirect a browser to the confirmation page.
 
     Other clients get the page directly.
     """
-    receipt_url = kept.keep(way.cast, round_.code, receipt, word, at)
+    receipt_url = kept.store_receipt(way.cast, round_.code, receipt, word, at)
     if by_browser():
         return build_uncached_response(redirect(receipt_url, 303))
-    return was_cast(round_, way, kept.of(round_.code, receipt, word))
+    return render_receipt(round_, way, kept.build_receipt(round_.code, receipt, word))
 
 
-def lead_on(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
+def redirect_to_receipt(code: str, to: str, receipt: Receipt | None, word: str, at: datetime) -> Response:
     """Store the receipt in the session and redirect a signed-in voter's browser to `to`, without loading the round."""
-    kept.keep(to, code, receipt, word, at)
+    kept.store_receipt(to, code, receipt, word, at)
     return build_uncached_response(redirect(to, 303))
 
 
-def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:
+def render_receipt(round_: Round, way: ChannelContext, ballot: StoredReceipt) -> Response:
     """Render the confirmation that a ballot was recorded, with its receipt."""
-    return build_uncached_response(_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
+    return build_uncached_response(_render_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
 
-def _page(template: str, round_: Round, form: BallotForm | None, channel_context: Way, **context: Any) -> str:
+def _render_page(
+    template: str, round_: Round, form: BallotForm | None, channel_context: ChannelContext, **context: Any
+) -> str:
     """Render a ballot template with the round, form and the voting channel's navigation."""
     return render_template(
         template,

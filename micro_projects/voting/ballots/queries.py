@@ -33,7 +33,7 @@ class BallotLine(NamedTuple):
     """The file token of the proposal's first photo."""
 
 
-class Told(NamedTuple):
+class ProjectText(NamedTuple):
     """The parts of a proposal's text shown on the ballot and in the comparison."""
 
     code: str
@@ -50,12 +50,12 @@ _SAME_TEXT = and_(
 
 def lines(round_id: int) -> Sequence[BallotLine]:
     """Return the round's projects that are not withdrawn, in frozen order. One query."""
-    rows = db.session.connection().execute(*_lines(round_id)).all()
+    rows = db.session.connection().execute(*_select_ballot_lines(round_id)).all()
     return list({row[1]: BallotLine._make(row) for row in rows}.values())
 
 
 @built_once
-def _lines(round_id: int) -> Executable:
+def _select_ballot_lines(round_id: int) -> Executable:
     """Build the query for a round's non-withdrawn projects in ballot order, with kind, location and first photo."""
     return (
         select(
@@ -74,7 +74,7 @@ def _lines(round_id: int) -> Executable:
     )
 
 
-def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
+def load_redacted_texts(round_id: int, codes: Sequence[str]) -> dict[str, ProjectText]:
     """Return the frozen texts of the given projects by code, with redactions applied."""
     query = (
         select(RoundProject.code, ProposalVersion)
@@ -83,19 +83,19 @@ def told(round_id: int, codes: Sequence[str]) -> dict[str, Told]:
     )
     versions = {row[0]: row[1] for row in db.session.execute(query)}
     texts = zip(versions, redact_versions([*versions.values()]), strict=True)
-    return {code: Told(code, text.problem, text.wish, text.beneficiaries) for code, text in texts}
+    return {code: ProjectText(code, text.problem, text.wish, text.beneficiaries) for code, text in texts}
 
 
-def load_texts(round_id: int) -> dict[str, Told]:
-    """Return `told` for all of a round's projects, loading whole versions only if there are redactions."""
+def load_texts(round_id: int) -> dict[str, ProjectText]:
+    """Return `load_redacted_texts` for all of a round's projects, loading whole versions only if there are redactions."""
     version = ProposalVersion
     query = select(
         RoundProject.code, version.problem, version.wish, version.beneficiaries, version.any_withheld
     )
     rows = db.session.execute(query.join(version, _SAME_TEXT).where(RoundProject.round_id == round_id)).all()
     if any(row.any_withheld for row in rows):
-        return told(round_id, [row.code for row in rows])
-    return {row.code: Told(row.code, row.problem, row.wish, row.beneficiaries) for row in rows}
+        return load_redacted_texts(round_id, [row.code for row in rows])
+    return {row.code: ProjectText(row.code, row.problem, row.wish, row.beneficiaries) for row in rows}
 
 
 def terms_of(round_: Round, shown: Sequence[BallotLine]) -> Terms:

@@ -13,38 +13,38 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
-from micro_projects.voting.ballots.forms import BallotForm, Sent
-from micro_projects.voting.ballots.kept import Kept
-from micro_projects.voting.ballots.pages import Way
+from micro_projects.voting.ballots.forms import BallotForm, SubmittedBallot
+from micro_projects.voting.ballots.kept import StoredReceipt
+from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.rounds import actions, casting, pages, queries, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.queries import Mine
+from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
-from micro_projects.web.group_commit import together
+from micro_projects.web.group_commit import write_in_group
 from micro_projects.web.secret_flash import by_browser
 
 
-def _way(round_: Round) -> Way:
+def _build_channel_context(round_: Round) -> ChannelContext:
     """Return the ballot pages' URLs for a signed-in voter, with their voting status and breadcrumbs."""
-    voter_status = queries.mine_of(round_.id, get_actor().id)
+    voter_status = queries.get_voter_status(round_.id, get_actor().id)
     return replace(
-        _addresses(round_),
+        _build_ballot_urls(round_),
         mine=voter_status,
         crumbs=pages.breadcrumbs(round_),
         voter_key=f"person {get_actor().id}",
     )
 
 
-def _addresses(round_: Round) -> Way:
+def _build_ballot_urls(round_: Round) -> ChannelContext:
     """Return the ballot pages' URLs for a signed-in voter who has just cast, without querying their status."""
-    return Way(
+    return ChannelContext(
         choose=url_for("voting.review", code=round_.code),
         cast=url_for("voting.cast", code=round_.code),
         leave=url_for("voting.round", code=round_.code),
         again=url_for("voting.vote", code=round_.code),
-        mine=Mine(True, "web"),
+        mine=VoterStatus(True, "web"),
         channel="web",
     )
 
@@ -54,7 +54,7 @@ def _addresses(round_: Round) -> Way:
 def vote(code: str) -> Any:
     """Show an empty ballot."""
     round_ = queries.round_or_404(code)
-    return ballot_pages.choosing(round_, BallotForm(formdata=None), _way(round_))
+    return ballot_pages.render_ballot(round_, BallotForm(formdata=None), _build_channel_context(round_))
 
 
 @bp.post("/rounds/<code>/vote")
@@ -62,50 +62,53 @@ def vote(code: str) -> Any:
 def review(code: str) -> Any:
     """Filter, compare or review the submitted choices. Writes nothing."""
     round_ = queries.round_or_404(code)
-    return ballot_pages.step(round_, BallotForm(), _way(round_))
+    return ballot_pages.handle_ballot_step(round_, BallotForm(), _build_channel_context(round_))
 
 
-def _taken(code: str, submission: Sent, by: Actor, epoch: int | None = None) -> Response:
+def _cast_ballot(code: str, submission: SubmittedBallot, by: Actor, epoch: int | None = None) -> Response:
     """Cast the signed-in voter's ballot and respond with its receipt, by redirect for a browser."""
     word = submission.own_word()
-    receipt, at = together(
-        actions.Sent(by, code, submission.ballot, word, submission.page.sheet, epoch), actions.cast_all
+    receipt, at = write_in_group(
+        actions.BallotSubmission(by, code, submission.ballot, word, submission.page.sheet, epoch),
+        actions.cast_all,
     )
     if by_browser():
-        return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
+        return ballot_pages.redirect_to_receipt(code, url_for("voting.cast", code=code), receipt, word, at)
     round_ = queries.round_or_404(code)
-    return ballot_pages.cast(round_, _addresses(round_), receipt, word, at)
+    return ballot_pages.cast(round_, _build_ballot_urls(round_), receipt, word, at)
 
 
-def _taken_at_once(code: str) -> Response | None:
+def _try_fast_cast(code: str) -> Response | None:
     """Try to cast a signed-in voter's ballot on the fast path, where a batch of voters shares one transaction.
 
     Returns the receipt response, or None, leaving the request to the ordinary view, if the voter is not signed in,
     wants to change the ballot or is refused.
     """
-    submission, identity = Sent.of(request.form), sessions.named()
+    submission, identity = SubmittedBallot.of(request.form), sessions.read_unverified_user_id()
     if identity is None or submission.change:
         return None
     person_id, epoch = identity
     try:
-        return _taken(code, submission, Actor(person_id, "", (), ()), epoch)
+        return _cast_ballot(code, submission, Actor(person_id, "", (), ()), epoch)
     except Refused:
         return None
 
 
 @bp.post("/rounds/<code>/ballot")
-@allow("ballot.cast", first=_taken_at_once)
+@allow("ballot.cast", first=_try_fast_cast)
 def cast(code: str) -> Any:
     """Cast or replace the voter's ballot (until closing) and redirect to the receipt."""
-    submission = Sent.of(request.form)
+    submission = SubmittedBallot.of(request.form)
     if submission.change:
         round_ = queries.round_or_404(code)
-        return ballot_pages.choosing(round_, BallotForm(), _way(round_))
+        return ballot_pages.render_ballot(round_, BallotForm(), _build_channel_context(round_))
     try:
-        return _taken(code, submission, get_actor())
+        return _cast_ballot(code, submission, get_actor())
     except Refused as refused:
         round_ = queries.round_or_404(code)
-        return ballot_pages.not_cast(round_, BallotForm(), _way(round_), refused)
+        return ballot_pages.render_refused_ballot(
+            round_, BallotForm(), _build_channel_context(round_), refused
+        )
 
 
 @bp.get("/rounds/<code>/ballot")
@@ -115,14 +118,14 @@ def was_cast(code: str) -> Any:
     has closed.
     """
     round_ = queries.round_or_404(code)
-    context = _addresses(round_)
-    receipt = kept.kept(context.cast, now(), None)
-    if receipt is None or not _stands(round_, receipt):
+    context = _build_ballot_urls(round_)
+    receipt = kept.load_receipt(context.cast, now(), None)
+    if receipt is None or not _is_current_receipt(round_, receipt):
         return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
-    return ballot_pages.was_cast(round_, context, receipt)
+    return ballot_pages.render_receipt(round_, context, receipt)
 
 
-def _stands(round_: Round, receipt: Kept) -> bool:
+def _is_current_receipt(round_: Round, receipt: StoredReceipt) -> bool:
     """Return whether the receipt may still be shown: the round is open and this is the voter's current ballot.
 
     A receipt reveals nothing about the ballot until the count.
@@ -130,7 +133,9 @@ def _stands(round_: Round, receipt: Kept) -> bool:
     if round_.state != "open":
         return False
     entry = queries.voter_of(round_.id, get_actor().id)
-    return not receipt.code or (entry is not None and casting.stands(round_.id, entry, receipt.seal))
+    return not receipt.code or (
+        entry is not None and casting.is_current_ballot(round_.id, entry, receipt.seal)
+    )
 
 
 @bp.get("/rounds/<code>/recorded")
@@ -138,8 +143,8 @@ def _stands(round_: Round, receipt: Kept) -> bool:
 def recorded(code: str) -> Any:
     """Show whether a ballot is recorded in the voter's name, never its content."""
     round_ = queries.round_or_404(code)
-    voter_status = queries.mine_of(round_.id, get_actor().id)
-    receipt = kept.kept(_addresses(round_).cast, now(), None)
+    voter_status = queries.get_voter_status(round_.id, get_actor().id)
+    receipt = kept.load_receipt(_build_ballot_urls(round_).cast, now(), None)
     page = render_template(
         "voting/ballots/recorded.html",
         round=round_,
@@ -148,7 +153,7 @@ def recorded(code: str) -> Any:
         mine=voter_status,
         open=round_.state == "open" and now() < round_.closes_at,
         barred=rules.barred(round_.channels, "web", voter_status.channel) is not None,
-        receipt=bool(receipt and receipt.code and _stands(round_, receipt)),
+        receipt=bool(receipt and receipt.code and _is_current_receipt(round_, receipt)),
         channel=_(rules.CHANNELS[voter_status.channel]) if voter_status.channel else "",
     )
     return ballot_pages.build_uncached_response(page)

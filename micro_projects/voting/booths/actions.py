@@ -56,7 +56,7 @@ def open_shift(
     db.session.add(shift)
     db.session.flush()
     journal.write_audit_entry(by, "booth.open", round_.ref, now, shift=shift.number)
-    _disclose("round.booth_opened", OPENED, round_, shift, now)
+    _disclose_shift("round.booth_opened", OPENED, round_, shift, now)
     return shift
 
 
@@ -71,10 +71,10 @@ def close_shift(by: Actor, round_: Round, shift: BoothShift, now: datetime) -> N
     require(shift.closed_at is None and now < shift.ends_at, code_rules.BOOTH_NOT_OPEN, **hours(shift))
     shift.closed_at = now
     journal.write_audit_entry(by, "booth.close", round_.ref, now, shift=shift.number)
-    _disclose("round.booth_closed", TAKEN_BACK if shift.taken_back else CLOSED, round_, shift, now)
+    _disclose_shift("round.booth_closed", TAKEN_BACK if shift.taken_back else CLOSED, round_, shift, now)
 
 
-def _disclose(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:
+def _disclose_shift(kind: str, msgid: str, round_: Round, shift: BoothShift, now: datetime) -> None:
     """Append an entry with a booth shift's venue and hours to the public log."""
     ends = shift.starts_at if shift.taken_back else shift.until
     disclose_about(
@@ -115,7 +115,7 @@ def check_in(by: Actor, round_: Round, shift: BoothShift, entry_id: int, now: da
     require(not shift.taken_back, code_rules.BOOTH_TAKEN_BACK)
     staffed = shift.round_id == round_.id and code_rules.staffed(shift, now)
     require(staffed, code_rules.BOOTH_NOT_OPEN, **hours(shift))
-    require(queries.mine(round_.id, entry_id).channel != "paper", code_rules.HAS_PAPER)
+    require(queries.get_entry_status(round_.id, entry_id).channel != "paper", code_rules.HAS_PAPER)
     casting.require_voter(round_, entry_id, now)
     code_keys.make()
     db.session.execute(

@@ -35,7 +35,7 @@ def tablet_or_404(token: str) -> BoothShift:
     )
 
 
-class Busy(NamedTuple):
+class ShiftCounts(NamedTuple):
     """A shift's counts: check-ins, and codes used, lapsed or still waiting to be used."""
 
     checkins: int
@@ -44,7 +44,7 @@ class Busy(NamedTuple):
     waiting: int
 
 
-def busy(shift_id: int, now: datetime) -> Busy:
+def count_checkins(shift_id: int, now: datetime) -> ShiftCounts:
     """Count a shift's check-ins and their used, lapsed and waiting codes, in one query."""
     has_lapsed = or_(BoothCheckin.cancelled_at.is_not(None), BoothCheckin.expires_at <= now)
     query = select(
@@ -53,10 +53,10 @@ def busy(shift_id: int, now: datetime) -> Busy:
         code_queries.number_of(and_(~BoothCheckin.used, has_lapsed)),
     ).where(BoothCheckin.shift_id == shift_id)
     issued, used, lapsed = db.session.execute(query).one()
-    return Busy(issued, used, lapsed, issued - used - lapsed)
+    return ShiftCounts(issued, used, lapsed, issued - used - lapsed)
 
 
-def typed(shift: BoothShift, code: str) -> BoothCheckin | None:
+def find_checkin_by_code(shift: BoothShift, code: str) -> BoothCheckin | None:
     """Return the voter's check-in at this booth shift that a typed one-time code belongs to, or None."""
     mac = code_keys.booth(shift.token, code)
     query = select(BoothCheckin).where(BoothCheckin.mac == mac, BoothCheckin.shift_id == shift.id)

@@ -10,7 +10,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
-from micro_projects.voting.ballots.pages import Way
+from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.booths import queries as booth_queries
 from micro_projects.voting.codes import rules as code_rules
@@ -19,16 +19,16 @@ from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes import views as code_views
 from micro_projects.voting.codes.forms import BoothCode
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
-from micro_projects.voting.codes.pages import private, unkept
-from micro_projects.voting.codes.rules import Proof
-from micro_projects.voting.codes.views import Shown
+from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
+from micro_projects.voting.codes.rules import VerifiedCode
+from micro_projects.voting.codes.views import CodeBallotContext
 from micro_projects.voting.rounds import pages, queries
-from micro_projects.voting.rounds.queries import Mine
+from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
-from micro_projects.web.secret_flash import take_back
+from micro_projects.web.secret_flash import clear_secret
 
 FRAME = "voting/booths/booth_frame.html"
 
@@ -37,10 +37,10 @@ FRAME = "voting/booths/booth_frame.html"
 @allow("ballot.cast_by_code")
 def tablet(token: str) -> Any:
     """Show the tablet's start page and clear the previous voter's ticket and receipt."""
-    return _start(booth_queries.tablet_or_404(token), BoothCode(formdata=None))
+    return _render_start_page(booth_queries.tablet_or_404(token), BoothCode(formdata=None))
 
 
-def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
+def _render_start_page(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
     """Render the booth tablet's code entry page, clearing the previous voter's ticket and receipt."""
     round_ = queries.by_id(shift.round_id)
     page = render_template(
@@ -50,18 +50,18 @@ def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
         shift=shift,
         title=pages.title_of(round_),
         form=form,
-        open=code_rules.receives(round_.state, shift, now()),
+        open=code_rules.accepts_checkins(round_.state, shift, now()),
         void=round_.state == "void",
         over=bool(request.args.get("over")),
-        start=_home(shift),
+        start=_build_start_url(shift),
     )
-    take_back(_cast(shift), now())
-    response = unkept(Response(page, status))
-    code_ticket.end(response, _home(shift))
+    clear_secret(_build_cast_url(shift), now())
+    response = build_private_response(Response(page, status))
+    code_ticket.end(response, _build_start_url(shift))
     return response
 
 
-def _home(shift: BoothShift) -> str:
+def _build_start_url(shift: BoothShift) -> str:
     """Return the URL of the booth tablet's start page."""
     return url_for("voting.tablet", token=shift.token)
 
@@ -72,25 +72,25 @@ def tablet_typed(token: str) -> Any:
     """Check the one-time code typed on the tablet and, if it is valid, redirect to the ballot."""
     shift, form = booth_queries.tablet_or_404(token), BoothCode()
     if not form.validate():
-        return _start(shift, form, 422)
+        return _render_start_page(shift, form, 422)
     try:
         checkin = code_typing.booth(shift, form.code.data)
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
         form.code.data, form.code.raw_data = "", None  # Do not show the input to the next voter.
-        return _start(shift, form, refused.refusal.status)
-    take_back(_cast(shift), now())
-    response = unkept(redirect(url_for("voting.tablet_ballot", token=token), 303))
-    code_ticket.begin(response, Proof("booth", checkin.id), _home(shift), now())
+        return _render_start_page(shift, form, refused.refusal.status)
+    clear_secret(_build_cast_url(shift), now())
+    response = build_private_response(redirect(url_for("voting.tablet_ballot", token=token), 303))
+    code_ticket.begin(response, VerifiedCode("booth", checkin.id), _build_start_url(shift), now())
     return response
 
 
-def _shown(token: str) -> Shown | None:
+def _load_ballot_context(token: str) -> CodeBallotContext | None:
     """Return the ballot context for this tablet request, or None if no code was typed or it has expired or been
     used.
     """
     shift = booth_queries.tablet_or_404(token)
-    proof = code_ticket.current("booth", _home(shift), now())
+    proof = code_ticket.current("booth", _build_start_url(shift), now())
     checkin = db.session.get(BoothCheckin, proof.id) if proof else None
     if proof is None or checkin is None or checkin.used or checkin.shift_id != shift.id:
         return None
@@ -98,49 +98,51 @@ def _shown(token: str) -> Shown | None:
         return None
     record_version(proof.id)
     round_ = queries.by_id(shift.round_id)
-    return Shown(proof, round_, _way(shift, queries.mine(round_.id, checkin.entry_id)))
+    return CodeBallotContext(
+        proof, round_, _build_channel_context(shift, queries.get_entry_status(round_.id, checkin.entry_id))
+    )
 
 
-def _way(shift: BoothShift, voter_status: Mine) -> Way:
+def _build_channel_context(shift: BoothShift, voter_status: VoterStatus) -> ChannelContext:
     """Return the navigation URLs and base template for voting on the booth tablet."""
-    return Way(
+    return ChannelContext(
         choose=url_for("voting.tablet_step", token=shift.token),
-        cast=_cast(shift),
-        leave=_home(shift),
+        cast=_build_cast_url(shift),
+        leave=_build_start_url(shift),
         mine=voter_status,
         frame=FRAME,
     )
 
 
-def _cast(shift: BoothShift) -> str:
+def _build_cast_url(shift: BoothShift) -> str:
     """Return the URL at which the booth tablet casts a ballot."""
     return url_for("voting.tablet_cast", token=shift.token)
 
 
-def _over(token: str) -> Response:
+def _redirect_timed_out(token: str) -> Response:
     """Redirect to the start page with a time-out message; an error page would offer links out of the booth."""
-    return unkept(redirect(url_for("voting.tablet", token=token, over=1), 303))
+    return build_private_response(redirect(url_for("voting.tablet", token=token, over=1), 303))
 
 
 @bp.get("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_ballot(token: str) -> Any:
     """Show an empty ballot on the tablet."""
-    context = _shown(token)
+    context = _load_ballot_context(token)
     if context is None:
-        return _over(token)
-    return private(ballot_pages.choosing(context.round, BallotForm(formdata=None), context.way))
+        return _redirect_timed_out(token)
+    return set_no_referrer(ballot_pages.render_ballot(context.round, BallotForm(formdata=None), context.way))
 
 
 @bp.post("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_step(token: str) -> Any:
     """Filter, compare or review the choices on the tablet. Writes nothing."""
-    context = _shown(token)
+    context = _load_ballot_context(token)
     return (
-        _over(token)
+        _redirect_timed_out(token)
         if context is None
-        else private(ballot_pages.step(context.round, BallotForm(), context.way))
+        else set_no_referrer(ballot_pages.handle_ballot_step(context.round, BallotForm(), context.way))
     )
 
 
@@ -148,12 +150,14 @@ def tablet_step(token: str) -> Any:
 @allow("ballot.cast_by_code")
 def tablet_cast(token: str) -> Any:
     """Cast the tablet's ballot, using up the one-time code."""
-    context = _shown(token)
-    return _over(token) if context is None else code_views.cast(context, context.way.leave)
+    context = _load_ballot_context(token)
+    return _redirect_timed_out(token) if context is None else code_views.cast(context, context.way.leave)
 
 
 @bp.get("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
 def tablet_was_cast(token: str) -> Any:
     """Show the receipt on the tablet, to be printed or copied before the next voter."""
-    return code_views.was_cast(_way(booth_queries.tablet_or_404(token), Mine(True, "booth")))
+    return code_views.was_cast(
+        _build_channel_context(booth_queries.tablet_or_404(token), VoterStatus(True, "booth"))
+    )

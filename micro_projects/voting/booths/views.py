@@ -41,10 +41,10 @@ from micro_projects.web.transactions import begin_write
 @allow("booth.open")
 def booths(code: str) -> Any:
     """List a round's booth shifts, with the form to announce another."""
-    return _list(_mine(code), OpenShift(formdata=None))
+    return _render_shifts(_require_booth_round(code), OpenShift(formdata=None))
 
 
-def _mine(code: str) -> Round:
+def _require_booth_round(code: str) -> Round:
     """Return the round. Raises `Refused` unless it has booths and the current user may run them."""
     round_ = queries.round_or_404(code)
     permit(get_actor(), "booth.check_in", round_.place_id, round_.path)
@@ -52,7 +52,7 @@ def _mine(code: str) -> Round:
     return round_
 
 
-def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
+def _render_shifts(round_: Round, form: OpenShift, refused: Refused | None = None, status: int = 200) -> Any:
     """Render a round's booth shifts and the form for announcing one; return the page and HTTP status."""
     closes = get_closing_time(round_, now())
     page = render_template(
@@ -62,7 +62,7 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
         crumbs=pages.breadcrumbs(round_),
         at=now(),
         shifts=booth_queries.shifts(round_.id),
-        counts=code_queries.account(round_.id, now()),
+        counts=code_queries.count_codes(round_.id, now()),
         form=form,
         closes=closes,
         owed=seems_closed(round_, now()),
@@ -76,19 +76,19 @@ def _list(round_: Round, form: OpenShift, refused: Refused | None = None, status
 @allow("booth.open")
 def open_booth(code: str) -> Any:
     """Announce a booth shift from the submitted form."""
-    round_, form, by = _mine(code), OpenShift(), get_actor()
+    round_, form, by = _require_booth_round(code), OpenShift(), get_actor()
     return handle_form(
         form,
         lambda at: booth_actions.open_shift(
-            by, round_, form.venue.data, _local(form.starts.data), _local(form.ends.data), at
+            by, round_, form.venue.data, _to_local_time(form.starts.data), _to_local_time(form.ends.data), at
         ),
-        lambda refused: _list(round_, form, refused),
+        lambda refused: _render_shifts(round_, form, refused),
         lambda shift: url_for("voting.booth_shift", code=code, number=shift.number),
         within=publish,
     )
 
 
-def _local(naive: datetime) -> datetime:
+def _to_local_time(naive: datetime) -> datetime:
     """Interpret a naive date and time as local time."""
     return naive.replace(tzinfo=ZONE)
 
@@ -97,11 +97,13 @@ def _local(naive: datetime) -> datetime:
 @allow("booth.check_in")
 def booth_shift(code: str, number: int) -> Any:
     """Show a shift's page: the tablet URL and the forms to find and check in voters."""
-    round_ = _mine(code)
-    return _shift(round_, booth_queries.shift_or_404(round_.id, number), FindVoter(formdata=None), None)
+    round_ = _require_booth_round(code)
+    return _render_shift(
+        round_, booth_queries.shift_or_404(round_.id, number), FindVoter(formdata=None), None
+    )
 
 
-def _shift(
+def _render_shift(
     round_: Round,
     shift: BoothShift,
     form: FindVoter,
@@ -110,17 +112,17 @@ def _shift(
     refused: Refused | None = None,
 ) -> Response:
     """Render a booth shift's check-in page, with voter search, the tablet's QR code and any code just issued."""
-    tablet_url = code_printing.on_this_server(url_for("voting.tablet", token=shift.token))
-    return code_pages.finding(
+    tablet_url = code_printing.build_absolute_url(url_for("voting.tablet", token=shift.token))
+    return code_pages.render_voter_search(
         "voting/booths/booth_shift.html",
         round_,
         form,
         voters,
         refused,
         shift=shift,
-        open=code_rules.receives(round_.state, shift, now()),
+        open=code_rules.accepts_checkins(round_.state, shift, now()),
         over=shift.closed_at is not None or now() >= shift.ends_at or round_.state == "void",
-        busy=booth_queries.busy(shift.id, now()),
+        busy=booth_queries.count_checkins(shift.id, now()),
         tablet=readable(tablet_url),
         square=draw_qr_code(tablet_url),
         given=checked_in,
@@ -131,17 +133,17 @@ def _shift(
 @allow("booth.check_in")
 def find_at_booth(code: str, number: int) -> Any:
     """Search for a voter by ID number or household. Uses POST so that neither appears in a URL."""
-    round_, form = _mine(code), FindVoter()
+    round_, form = _require_booth_round(code), FindVoter()
     shift = booth_queries.shift_or_404(round_.id, number)
     enrolment.require_whole(round_)
-    return _shift(round_, shift, form, code_pages.found(round_.id, form))
+    return _render_shift(round_, shift, form, code_pages.search_voters(round_.id, form))
 
 
 @bp.post("/rounds/<code>/booths/<int:number>/check-in")
 @allow("booth.check_in")
 def check_in(code: str, number: int) -> Any:
     """Check a voter in and redirect to the page that shows the one-time code."""
-    round_, by = _mine(code), get_actor()
+    round_, by = _require_booth_round(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     code_url = url_for("voting.given_code", code=code, number=number)
 
@@ -155,12 +157,12 @@ def check_in(code: str, number: int) -> Any:
         redirect_url = store_secret(code_url, [checked_in.code, checked_in.expires_at.isoformat()], now())
         if by_browser():
             return ballot_pages.build_uncached_response(redirect(redirect_url, 303))
-        return _shift(round_, shift, FindVoter(formdata=None), None, checked_in)
+        return _render_shift(round_, shift, FindVoter(formdata=None), None, checked_in)
 
     return handle_form(
         None,
         check_in_voter,
-        lambda refused: _shift(round_, shift, FindVoter(formdata=None), None, refused=refused),
+        lambda refused: _render_shift(round_, shift, FindVoter(formdata=None), None, refused=refused),
         show_code,
         within=begin_write,
     )
@@ -170,20 +172,20 @@ def check_in(code: str, number: int) -> Any:
 @allow("booth.check_in")
 def given_code(code: str, number: int) -> Any:
     """Show the one-time code just issued; redirect to the shift's page once the session no longer holds it."""
-    round_ = _mine(code)
+    round_ = _require_booth_round(code)
     shift = booth_queries.shift_or_404(round_.id, number)
     stored = read_secret(url_for("voting.given_code", code=code, number=number), now())
     if stored is None:
         return redirect(url_for("voting.booth_shift", code=code, number=number), 303)
     checked_in = CheckedIn(stored[0], datetime.fromisoformat(stored[1]))
-    return _shift(round_, shift, FindVoter(formdata=None), None, checked_in)
+    return _render_shift(round_, shift, FindVoter(formdata=None), None, checked_in)
 
 
 @bp.post("/rounds/<code>/booths/<int:number>/close")
 @allow("booth.close")
 def close_booth(code: str, number: int) -> Any:
     """Close a booth shift early."""
-    round_, by = _mine(code), get_actor()
+    round_, by = _require_booth_round(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
     with publish() as at:
         booth_actions.close_shift(by, round_, shift, at)

@@ -21,7 +21,7 @@ from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
-from micro_projects.voting.codes.rules import Kind, Proof
+from micro_projects.voting.codes.rules import Kind, VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.keepers.queries import get_closing_time
 from micro_projects.voting.rounds import casting, households, receipts
@@ -47,8 +47,8 @@ def issue(
     require(not round_.without_vote, code_rules.NO_LETTERS)
     require_printable(round_, now)
     require(0 < len(codes) <= code_rules.MOST_LETTERS, code_rules.NOTHING_TO_PRINT)
-    require(_may_have(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)
-    cancelled = _cancel(round_.id, list(codes), now)
+    require(_count_eligible(round_.id, list(codes)) == len(codes), code_rules.HAS_PAPER)
+    cancelled = _cancel_codes(round_.id, list(codes), now)
     require(again or not cancelled, code_rules.LETTER_AGAIN)
     code_keys.make()
     macs = code_keys.letters(codes)
@@ -89,14 +89,14 @@ def require_printable(round_: Round, now: datetime) -> None:
     code_rules.require_letters(round_.channels, round_.state, get_closing_time(round_, now), now)
 
 
-def _may_have(round_id: int, entries: list[int]) -> int:
+def _count_eligible(round_id: int, entries: list[int]) -> int:
     """Count the given entries that are on the round's roll and have not handed in a paper ballot."""
     query = select(func.count()).select_from(RoundVoter)
     query = query.where(RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries))
     return db.session.scalar(query.where(~code_queries.ON_PAPER)) or 0
 
 
-def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
+def _cancel_codes(round_id: int, entries: list[int], now: datetime) -> int:
     """Cancel these voters' active letter codes and return how many were cancelled."""
     statement = (
         update(VotingCode)
@@ -120,7 +120,14 @@ def root_of(macs: list[bytes]) -> bytes:
 
 
 def cast_by_code(
-    by: Actor, proof: Proof, round_: Round, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
+    by: Actor,
+    proof: VerifiedCode,
+    round_: Round,
+    ballot: Ballot,
+    word: str,
+    now: datetime,
+    *,
+    sheet: str = "",
 ) -> receipts.Receipt | None:
     """Cast the ballot of the voter whose code `proof` identifies, and return the receipt if the round gives one.
 
@@ -129,13 +136,13 @@ def cast_by_code(
     """
     permit(by, "ballot.cast_by_code", round_.place_id, round_.path)
     require_in_time(round_, now)
-    entry_id = _USE[proof.kind](round_.id, proof.id)
+    entry_id = _USE_CODE_BY_KIND[proof.kind](round_.id, proof.id)
     receipt = casting.put_ballot(round_, entry_id, proof.kind, ballot, word, now, sheet=sheet)
     journal.write_at_once([(by, "ballot.cast_by_code", round_.ref)], now)
     return receipt
 
 
-def _use_letter(round_id: int, code_id: int) -> int:
+def _use_letter_code(round_id: int, code_id: int) -> int:
     """Mark a letter code as used and return its roll entry id. Raises `Refused` if it was cancelled.
 
     The code can be used again until closing.
@@ -169,13 +176,16 @@ def _use_checkin(round_id: int, checkin_id: int) -> int:
     return entry_id
 
 
-_USE: Mapping[Kind, Callable[[int, int], int]] = {"letter_code": _use_letter, "booth": _use_checkin}
+_USE_CODE_BY_KIND: Mapping[Kind, Callable[[int, int], int]] = {
+    "letter_code": _use_letter_code,
+    "booth": _use_checkin,
+}
 
 
 # Wrong codes
 
 
-def note_wrong(by: Actor, keys: list[bytes], now: datetime) -> None:
+def record_failed_attempt(by: Actor, keys: list[bytes], now: datetime) -> None:
     """Record a failed code attempt under the rate-limit `keys`. The code itself is not stored."""
     permit(by, "ballot.cast_by_code", 0, "")
     people_actions.record_attempts(keys, now)

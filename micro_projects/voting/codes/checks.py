@@ -28,7 +28,7 @@ def codes() -> Iterator[Finding]:
     macs: dict[int, list[bytes]] = defaultdict(list)
     for run_id, mac in db.session.execute(select(VotingCode.run_id, VotingCode.mac)):
         macs[run_id].append(mac)
-    published = dict(_said())
+    published = dict(_iter_published_runs())
     query = select(CodeRun, SubjectRow.code).join(SubjectRow, SubjectRow.id == CodeRun.round_id)
     for run, code in db.session.execute(query.order_by(CodeRun.id)):
         stored = macs[run.id]
@@ -47,7 +47,7 @@ def codes() -> Iterator[Finding]:
         yield Finding(ONE_BALLOT, "the key of voting codes is gone: no letter printed before can be used")
 
 
-def _said() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
+def _iter_published_runs() -> Iterator[tuple[tuple[int, int], tuple[int, str]]]:
     """Yield ((round id, run number), (letter count, Merkle root)) for each readable public log entry about a print
     run of voting letters.
     """

@@ -15,11 +15,11 @@ from flask import current_app
 
 from micro_projects.kernel import atomic_file
 
-_LETTER = b"letter\x00"
-_BYTES = 32
+_LETTER_PREFIX = b"letter\x00"
+_KEY_BYTES = 32
 
 
-def _path() -> Path:
+def _get_key_path() -> Path:
     """Return the path of the voting codes' HMAC key file."""
     folder: Path = current_app.extensions["settings"].keys
     return folder / "codes-1.key"
@@ -30,31 +30,33 @@ def make() -> None:
 
     Call within a write transaction, so that it is created only once.
     """
-    path = _path()
+    path = _get_key_path()
     if not path.exists():
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        atomic_file.write_atomically(path, os.urandom(_BYTES))
+        atomic_file.write_atomically(path, os.urandom(_KEY_BYTES))
 
 
 def letter(code: str) -> bytes | None:
     """Return the HMAC of a letter's plaintext code, or None if the key does not exist."""
-    return _mac(_LETTER + code.encode())
+    return _compute_mac(_LETTER_PREFIX + code.encode())
 
 
 def letters(codes: Mapping[int, str]) -> dict[int, bytes]:
     """Return the HMAC of each voting letter's plaintext code by roll entry id. The key file must already exist."""
-    key = _path().read_bytes()
-    return {entry: hmac.digest(key, _LETTER + code.encode(), "sha256") for entry, code in codes.items()}
+    key = _get_key_path().read_bytes()
+    return {
+        entry: hmac.digest(key, _LETTER_PREFIX + code.encode(), "sha256") for entry, code in codes.items()
+    }
 
 
 def booth(shift: str, code: str) -> bytes | None:
     """Return the HMAC of a booth code, bound to the shift with token `shift`, or None if the key does not exist."""
-    return _mac(b"booth\x00" + shift.encode() + b"\x00" + code.encode())
+    return _compute_mac(b"booth\x00" + shift.encode() + b"\x00" + code.encode())
 
 
-def _mac(message: bytes) -> bytes | None:
+def _compute_mac(message: bytes) -> bytes | None:
     """Return the HMAC-SHA256 of `message` under the voting code key, or None if the key file is missing."""
     try:
-        return hmac.digest(_path().read_bytes(), message, "sha256")
+        return hmac.digest(_get_key_path().read_bytes(), message, "sha256")
     except FileNotFoundError:
         return None

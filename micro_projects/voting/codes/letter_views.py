@@ -33,10 +33,10 @@ from micro_projects.web.transactions import begin_write
 @allow("code.issue")
 def letters(code: str) -> Any:
     """Show how many voting letters are printed and outstanding in each grid."""
-    return _page(_mine(code), FindVoter(formdata=None), None)
+    return _render_letters_page(_require_letter_round(code), FindVoter(formdata=None), None)
 
 
-def _mine(code: str) -> Round:
+def _require_letter_round(code: str) -> Round:
     """Return the round. Raises `Refused` unless it allows letters, its roll is complete and the user may print
     them.
     """
@@ -47,12 +47,12 @@ def _mine(code: str) -> Round:
     return round_
 
 
-def _page(
+def _render_letters_page(
     round_: Round, form: FindVoter, voters: Sequence[Voter] | None, refused: Refused | None = None
 ) -> Response:
     """Render the voting letters page: print runs, counts per grid and voter search."""
     runs = code_queries.runs(round_.id)
-    return code_pages.finding(
+    return code_pages.render_voter_search(
         "voting/code_letters.html",
         round_,
         form,
@@ -61,7 +61,7 @@ def _page(
         may_print=code_rules.before_closing(round_.state, get_closing_time(round_, now()), now()),
         owed=seems_closed(round_, now()),
         areas=code_queries.areas(round_.id),
-        counts=code_queries.account(round_.id),
+        counts=code_queries.count_codes(round_.id),
         runs=runs,
         seen=runs[0].run.number if runs else 0,
         most=MOST_LETTERS,
@@ -73,14 +73,14 @@ def _page(
 @allow("code.issue")
 def print_letters(code: str) -> Any:
     """Issue codes for a grid's next batch of voting letters and return the PDF, which is never stored."""
-    round_, form = _mine(code), Letters()
+    round_, form = _require_letter_round(code), Letters()
     grid = parse_integer(form.grid.data or "")
     try:
-        _require_seen(round_, form)
+        _require_no_newer_run(round_, form)
         recipients = code_queries.to_print(round_.id, grid, MOST_LETTERS)
-        return _printed(round_, recipients, is_reprint=False)
+        return _issue_and_print(round_, recipients, is_reprint=False)
     except Refused as refused:
-        return _page(round_, FindVoter(formdata=None), None, refused)
+        return _render_letters_page(round_, FindVoter(formdata=None), None, refused)
 
 
 @bp.post("/rounds/<code>/letters/<int:number>/again")
@@ -89,37 +89,39 @@ def print_again(code: str, number: int) -> Any:
     """Reprint a batch of voting letters whose PDF was not received: its voters get new codes and the old ones are
     cancelled.
     """
-    round_, form = _mine(code), Letters()
+    round_, form = _require_letter_round(code), Letters()
     try:
-        _require_seen(round_, form)
-        return _printed(
-            round_, code_queries.of_run(code_queries.run_or_404(round_.id, number)), is_reprint=True
+        _require_no_newer_run(round_, form)
+        return _issue_and_print(
+            round_,
+            code_queries.list_run_recipients(code_queries.run_or_404(round_.id, number)),
+            is_reprint=True,
         )
     except Refused as refused:
-        return _page(round_, FindVoter(formdata=None), None, refused)
+        return _render_letters_page(round_, FindVoter(formdata=None), None, refused)
 
 
 @bp.post("/rounds/<code>/letters/find")
 @allow("code.issue")
 def find_for_letter(code: str) -> Any:
     """Search for voters by household or ID number. Uses POST so that neither appears in a URL."""
-    round_, form = _mine(code), FindVoter()
-    return _page(round_, form, code_pages.found(round_.id, form))
+    round_, form = _require_letter_round(code), FindVoter()
+    return _render_letters_page(round_, form, code_pages.search_voters(round_.id, form))
 
 
 @bp.post("/rounds/<code>/letters/one")
 @allow("code.issue")
 def print_one(code: str) -> Any:
     """Print one letter for a voter identified at the counter, cancelling their earlier code."""
-    round_ = _mine(code)
+    round_ = _require_letter_round(code)
     try:
         recipient = code_queries.recipient(round_.id, request.form.get("entry", ""))
-        return _printed(round_, [recipient], is_reprint=True)
+        return _issue_and_print(round_, [recipient], is_reprint=True)
     except Refused as refused:
-        return _page(round_, FindVoter(formdata=None), None, refused)
+        return _render_letters_page(round_, FindVoter(formdata=None), None, refused)
 
 
-def _require_seen(round_: Round, form: Letters) -> None:
+def _require_no_newer_run(round_: Round, form: Letters) -> None:
     """Raise `Refused` if a batch of voting letters was printed since the form was rendered, so that a double click
     prints only once.
     """
@@ -127,7 +129,7 @@ def _require_seen(round_: Round, form: Letters) -> None:
     require(form.seen.data == str(newest), code_rules.LETTER_AGAIN)
 
 
-def _printed(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
+def _issue_and_print(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
     """Generate codes, typeset the letters, activate the codes and return the PDF.
 
     Typesetting is slow, so it happens before the write transaction.
@@ -139,4 +141,4 @@ def _printed(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool
     by = get_actor()
     with begin_write() as at:
         run = code_actions.issue(by, round_, codes, at, again=is_reprint)
-    return code_printing.sent(pdf, f"{round_.code}-letters-{run.number}")
+    return code_printing.build_pdf_response(pdf, f"{round_.code}-letters-{run.number}")

@@ -122,7 +122,7 @@ append_only("code_run")
 for table in ("voting_code", "booth_shift", "booth_checkin"):
     never_deleted(table)
 
-_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
+_ROUND_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
 _ROUND_OF_RUN = "(SELECT round_id FROM code_run WHERE id = NEW.run_id)"
 _ROUND_OF_SHIFT = "(SELECT round_id FROM booth_shift WHERE id = NEW.shift_id)"
 _SAME = "NEW.round_id <> OLD.round_id OR NEW.entry_id <> OLD.entry_id OR NEW.mac <> OLD.mac"
@@ -135,13 +135,13 @@ add_check_trigger(
     "code_run_issued",
     "code_run",
     when="INSERT",
-    sqlite_if=f"{_STATE} NOT IN ('frozen', 'open')",
+    sqlite_if=f"{_ROUND_STATE} NOT IN ('frozen', 'open')",
 )
 add_check_trigger(
     "voting_code_issued",
     "voting_code",
     when="INSERT",
-    sqlite_if=f"{_STATE} NOT IN ('frozen', 'open') OR NEW.used OR NEW.cancelled_at IS NOT NULL "
+    sqlite_if=f"{_ROUND_STATE} NOT IN ('frozen', 'open') OR NEW.used OR NEW.cancelled_at IS NOT NULL "
     f"OR {_ROUND_OF_RUN} <> NEW.round_id",
 )
 add_check_trigger(
@@ -165,7 +165,7 @@ add_check_trigger(
     "booth_checkin",
     when="INSERT",
     sqlite_if=(
-        f"{_STATE} <> 'open' OR NEW.used OR NEW.cancelled_at IS NOT NULL OR {_ROUND_OF_SHIFT} <> NEW.round_id"
+        f"{_ROUND_STATE} <> 'open' OR NEW.used OR NEW.cancelled_at IS NOT NULL OR {_ROUND_OF_SHIFT} <> NEW.round_id"
     ),
 )
 add_check_trigger(

@@ -18,7 +18,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.errors import translate_refusal
 
 
-def finding(
+def render_voter_search(
     template: str,
     round_: Round,
     form: FindVoter,
@@ -42,7 +42,7 @@ def finding(
     return ballot_pages.build_uncached_response(page, refused.refusal.status if refused else 200)
 
 
-def found(round_id: int, form: FindVoter) -> list[Voter]:
+def search_voters(round_id: int, form: FindVoter) -> list[Voter]:
     """Return the voters matching the form's household or ID number; an empty list if the form is invalid."""
     if not form.validate():
         return []
@@ -52,12 +52,12 @@ def found(round_id: int, form: FindVoter) -> list[Voter]:
     )
 
 
-def private(answer: Response) -> Response:
+def set_no_referrer(answer: Response) -> Response:
     """Set ``Referrer-Policy: no-referrer`` on the response and return it."""
     answer.headers["Referrer-Policy"] = "no-referrer"
     return answer
 
 
-def unkept(answer: Any) -> Response:
+def build_private_response(answer: Any) -> Response:
     """Return the page as a response with no-store and no-referrer headers."""
-    return private(ballot_pages.build_uncached_response(answer))
+    return set_no_referrer(ballot_pages.build_uncached_response(answer))

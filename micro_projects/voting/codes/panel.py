@@ -33,7 +33,7 @@ def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup
             letters="letter_code" in channels,
             booths="booth" in channels,
             shifts=booth_queries.shifts(round_.id) if running and "booth" in channels else [],
-            counts=code_queries.account(round_.id, now),
+            counts=code_queries.count_codes(round_.id, now),
             running=running,
             worker=may(actor, "code.issue", round_.place_id, round_.path),
         )

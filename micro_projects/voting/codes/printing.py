@@ -33,16 +33,16 @@ def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], no
     """Return the PDF of these voters' letters; `codes` is keyed by roll entry id. Two queries, about 10 ms a page."""
     names = people.secrets([recipient.person_id for recipient in to], "name")
     with force_chinese():
-        data = _said(round_, now)
+        data = _build_common_texts(round_, now)
         data["letters"] = [
-            _letter(recipient, names.get(recipient.person_id, ""), codes[recipient.entry_id])
+            _build_letter_data(recipient, names.get(recipient.person_id, ""), codes[recipient.entry_id])
             for recipient in to
         ]
     with acquire_slot():
         return typeset("voting_letters", data, dated=now)
 
 
-def sent(made: bytes, name: str) -> Response:
+def build_pdf_response(made: bytes, name: str) -> Response:
     """Return the PDF as an uncached download named `name`."""
     response = Response(made, mimetype="application/pdf")
     save_as(response, f"{name}.pdf")
@@ -50,12 +50,12 @@ def sent(made: bytes, name: str) -> Response:
     return response
 
 
-def on_this_server(path: str) -> str:
+def build_absolute_url(path: str) -> str:
     """Return the absolute URL of `path`, for print or a QR code."""
     return f"{current_app.extensions['settings'].base_url}{path}"
 
 
-def _letter(recipient: Recipient, name: str, code: str) -> dict[str, Any]:
+def _build_letter_data(recipient: Recipient, name: str, code: str) -> dict[str, Any]:
     """Return the template data for one voting letter: name, household, voting code and QR code."""
     address = (
         _("%(grid)s，%(household)s", grid=recipient.grid, household=recipient.household)
@@ -68,11 +68,11 @@ def _letter(recipient: Recipient, name: str, code: str) -> dict[str, Any]:
         "name": name,
         "where": address,
         "code": grouped,
-        "square": draw_qr_code(f"{on_this_server(ADDRESS)}#{grouped}"),
+        "square": draw_qr_code(f"{build_absolute_url(ADDRESS)}#{grouped}"),
     }
 
 
-def _once(round_: Round) -> str:
+def _describe_one_vote_rule(round_: Round) -> str:
     """Return the voting letter's sentence on one vote per person or household and on voting again."""
     if round_.unit == "household":
         return str(_("一户一票：这是您全家的一张选票，家里谁来投都行。截止前可以再投，以最后一次为准。"))
@@ -83,7 +83,7 @@ def _once(round_: Round) -> str:
     )
 
 
-def _days(round_: Round, now: datetime) -> dict[str, str]:
+def _describe_voting_period(round_: Round, now: datetime) -> dict[str, str]:
     """Return the voting letter's opening and closing times, or the earliest closing time if opening was delayed."""
     closes = get_closing_time(round_, now)
     if closes > round_.closes_at:
@@ -94,11 +94,11 @@ def _days(round_: Round, now: datetime) -> dict[str, str]:
     }
 
 
-def _said(round_: Round, now: datetime) -> dict[str, Any]:
+def _build_common_texts(round_: Round, now: datetime) -> dict[str, Any]:
     """Return the template texts common to all of the round's letters."""
     place = queries.place_of(round_)
-    vote_url = readable(on_this_server(ADDRESS)).partition("://")[2]
-    secrecy_url = readable(on_this_server(secrecy.PATH)).partition("://")[2]
+    vote_url = readable(build_absolute_url(ADDRESS)).partition("://")[2]
+    secrecy_url = readable(build_absolute_url(secrecy.PATH)).partition("://")[2]
     instructions = [
         _("用手机扫右边的二维码，按页面上的提示投票。"),
         _("或者打开下面的网址，输入上面的投票码：") + f"\n{vote_url}",
@@ -106,7 +106,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
     ]
     by_household = round_.unit == "household"
     notes = [
-        _once(round_),
+        _describe_one_vote_rule(round_),
         *([_("交了纸质选票，就以纸质选票为准，这个码不能再用。")] if round_.on_paper else []),
         _("码是您家的，请不要给外人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。")
         if by_household
@@ -123,7 +123,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
             title=pages.title_of(round_),
             budget=round_.budget,
         ),
-        **_days(round_, now),
+        **_describe_voting_period(round_, now),
         "code_label": _("您的投票码"),
         "code_hint": _("没有字母 I、L、O、U；横线不用输"),
         "square_alt": _("打开投票页面的二维码"),

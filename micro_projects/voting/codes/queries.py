@@ -24,7 +24,7 @@ from sqlalchemy.orm import aliased
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, Person, RollEntry
 from micro_projects.community.people.roll.household_rules import door_order
-from micro_projects.community.people.roll.households import ways_of
+from micro_projects.community.people.roll.households import list_spellings
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
@@ -34,7 +34,13 @@ from micro_projects.voting.codes import keys as code_keys
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, CodeRun, VotingCode
 from micro_projects.voting.codes.rules import CodeAccount
-from micro_projects.voting.rounds.households import VOTES, channel_of, of_its_place, row_of, who_stayed
+from micro_projects.voting.rounds.households import (
+    VOTES,
+    channel_of,
+    find_remaining_members,
+    match_round_community,
+    row_of,
+)
 from micro_projects.voting.rounds.models import Round, RoundVoter
 
 MOST_FOUND = 50
@@ -43,7 +49,7 @@ NEWEST_RUNS = 200
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 
 
-def _there(query: Select[int], *tables: Any) -> ColumnElement[bool]:
+def _build_exists_condition(query: Select[int], *tables: Any) -> ColumnElement[bool]:
     """Return an EXISTS-like condition written as a correlated scalar subquery, as in `channel_of`.
 
     PostgreSQL would turn a real EXISTS into a join planned from stale statistics.
@@ -51,31 +57,35 @@ def _there(query: Select[int], *tables: Any) -> ColumnElement[bool]:
     return query.correlate_except(*tables).scalar_subquery().is_not(None)
 
 
-_OPEN = select(Account.person_id).where(Account.closed_at.is_(None))
+_OPEN_ACCOUNT = select(Account.person_id).where(Account.closed_at.is_(None))
 _VOTER = get_alias(RollEntry, "voter by code")
-_THEIRS = select(_VOTER.person_id).where(_VOTER.id == RoundVoter.entry_id).correlate_except(_VOTER)
-HAS_LETTER = _there(select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.is_(None)), VotingCode)
-HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN.where(Account.person_id == RollEntry.person_id))
+_VOTER_PERSON_IDS = select(_VOTER.person_id).where(_VOTER.id == RoundVoter.entry_id).correlate_except(_VOTER)
+HAS_LETTER = _build_exists_condition(
+    select(VotingCode.id).where(_LIVE, VotingCode.cancelled_at.is_(None)), VotingCode
+)
+HAS_ACCOUNT: ColumnElement[bool] = exists(_OPEN_ACCOUNT.where(Account.person_id == RollEntry.person_id))
 ON_PAPER = func.coalesce(channel_of(RoundVoter.round_id, RoundVoter.entry_id), "") == "paper"
 TO_PRINT = and_(
     ~HAS_LETTER,
     ~ON_PAPER,
     VOTES,
-    ~_there(_OPEN.where(Account.person_id == _THEIRS.scalar_subquery()), Account),
+    ~_build_exists_condition(
+        _OPEN_ACCOUNT.where(Account.person_id == _VOTER_PERSON_IDS.scalar_subquery()), Account
+    ),
 )
 """Condition for getting a letter unasked: no account, no active letter and no paper ballot (which is final)."""
 
 
-def account(round_id: int, now: datetime | None = None) -> CodeAccount:
+def count_codes(round_id: int, now: datetime | None = None) -> CodeAccount:
     """Count a round's letter and booth codes by status, in one query.
 
     Without `now`, all unused booth codes count as lapsed.
     """
-    return CodeAccount(*db.session.execute(*_account(round_id, now, closed=now is None)).one())
+    return CodeAccount(*db.session.execute(*_select_code_counts(round_id, now, closed=now is None)).one())
 
 
 @built_once
-def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable:
+def _select_code_counts(round_id: int, now: datetime | None, *, closed: bool) -> Executable:
     """Build the query counting a round's letter codes (issued, cancelled, used) and booth codes (given, used,
     lapsed).
     """
@@ -106,11 +116,11 @@ def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable
     return select(*letters.c, *checkins.c).select_from(letters.join(checkins, true()))
 
 
-def disclosed(round_: Round) -> dict[str, dict[str, int]]:
+def build_code_count_facts(round_: Round) -> dict[str, dict[str, int]]:
     """Return the code counts to publish for a closed round; empty if it had neither letters nor booths."""
     if not {"letter_code", "booth"} & set(round_.channels.split()):
         return {}
-    return {"voting_codes": asdict(account(round_.id))}
+    return {"voting_codes": asdict(count_codes(round_.id))}
 
 
 def number_of(condition: ColumnExpressionArgument[bool]) -> ColumnElement[int]:
@@ -131,32 +141,36 @@ def to_print(round_id: int, grid_id: int | None, limit: int) -> list[Recipient]:
     """Return up to `limit` voters still due a voting letter in a grid (None: voters in no grid), in door-number
     order.
     """
-    query = _recipients(round_id).where(TO_PRINT, RollEntry.grid_id == grid_id, of_its_place(round_id))
-    return _at_home(round_id, _by_door(query)[:limit])
+    query = _select_recipients(round_id).where(
+        TO_PRINT, RollEntry.grid_id == grid_id, match_round_community(round_id)
+    )
+    return _readdress_to_residents(round_id, _fetch_in_door_order(query)[:limit])
 
 
-def of_run(run: CodeRun) -> list[Recipient]:
+def list_run_recipients(run: CodeRun) -> list[Recipient]:
     """Return the voters whose voting letter from this print run is still valid and who have not voted on paper, for
     a reprint.
     """
     has_active_code = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
-    return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(has_active_code, ~ON_PAPER)))
+    return _readdress_to_residents(
+        run.round_id, _fetch_in_door_order(_select_recipients(run.round_id).where(has_active_code, ~ON_PAPER))
+    )
 
 
-def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
+def _fetch_in_door_order(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
     """Run a query for the addressees of voting letters and return them in door-to-door order."""
     addressees = (Recipient(*row) for row in db.session.execute(query))
     return sorted(addressees, key=lambda addressee: (door_order(addressee.household), addressee.entry_id))
 
 
-def _at_home(round_id: int, addressees: list[Recipient]) -> list[Recipient]:
+def _readdress_to_residents(round_id: int, addressees: list[Recipient]) -> list[Recipient]:
     """In a household round, readdress each letter to a member who still lives there.
 
     The member under whom the household votes may have moved, left or died.
     """
     if db.session.get_one(Round, round_id).unit != "household":
         return addressees
-    remaining_members = who_stayed(round_id, [addressee.entry_id for addressee in addressees])
+    remaining_members = find_remaining_members(round_id, [addressee.entry_id for addressee in addressees])
     for index, addressee in enumerate(addressees):
         if (
             member := remaining_members.get(addressee.entry_id)
@@ -171,12 +185,12 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
 
     Raises `Refused` if the entry has no vote in the round.
     """
-    query = _recipients(round_id, row_of(round_id, RollEntry.id))
+    query = _select_recipients(round_id, row_of(round_id, RollEntry.id))
     row = db.session.execute(query.where(RollEntry.code == entry_code)).first()
     return Recipient(*require_found(row, code_rules.NO_VOTER))
 
 
-def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
+def _select_recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Select[*tuple[Any, ...]]:
     """Build the query for a round's voting letter addressees: entry id, person id, household and grid name.
 
     `voter` maps a roll entry to the entry it votes under (default: itself).
@@ -191,7 +205,7 @@ def _recipients(round_id: int, voter: ColumnElement[int] | None = None) -> Selec
     )
 
 
-class Area(NamedTuple):
+class GridLetterCounts(NamedTuple):
     """A grid's counts of voters, accounts and letters. `waiting`: letters still to be printed."""
 
     grid_id: int | None
@@ -202,9 +216,9 @@ class Area(NamedTuple):
     waiting: int
 
 
-def areas(round_id: int) -> list[Area]:
+def areas(round_id: int) -> list[GridLetterCounts]:
     """Return voter and letter counts for each grid on the round's roll, in one query."""
-    return [Area(*row) for row in db.session.execute(*_select_areas(round_id))]
+    return [GridLetterCounts(*row) for row in db.session.execute(*_select_areas(round_id))]
 
 
 @built_once
@@ -224,13 +238,13 @@ def _select_areas(round_id: int) -> Select[int | None, str, int, int, int, int]:
         )
         .join(RoundVoter, RoundVoter.entry_id == RollEntry.id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .where(RoundVoter.round_id == round_id, of_its_place(round_id))
+        .where(RoundVoter.round_id == round_id, match_round_community(round_id))
         .group_by(RollEntry.grid_id, grid.name)
         .order_by(RollEntry.grid_id)
     )
 
 
-class Run(NamedTuple):
+class PrintRunSummary(NamedTuple):
     """A print run with the name of the worker who printed it. `live`: how many of its codes are active."""
 
     run: CodeRun
@@ -238,11 +252,11 @@ class Run(NamedTuple):
     live: int
 
 
-def runs(round_id: int) -> list[Run]:
+def runs(round_id: int) -> list[PrintRunSummary]:
     """Return a round's recent print runs of voting letters, plus older multi-letter runs with an active code,
     newest first. Each has the printing worker's name and its number of active codes.
     """
-    return [Run(*row) for row in db.session.execute(*_select_runs(round_id))]
+    return [PrintRunSummary(*row) for row in db.session.execute(*_select_runs(round_id))]
 
 
 @built_once
@@ -276,7 +290,7 @@ def next_number(table: Any, round_id: int) -> int:
 # Code lookup
 
 
-def typed(code: str) -> VotingCode | None:
+def find_letter_code(code: str) -> VotingCode | None:
     """Return the stored code matching a plaintext letter code, even if cancelled, or None."""
     mac = code_keys.letter(code)
     return None if mac is None else db.session.scalar(select(VotingCode).where(VotingCode.mac == mac))
@@ -305,14 +319,14 @@ class Voter(NamedTuple):
     """The channel through which a ballot is recorded, or None. Never the ballot's content."""
 
 
-def _person_with(number: str) -> int | None:
+def _find_person_by_id_number(number: str) -> int | None:
     """Return the id of the person with this ID number, tried as typed and then normalised, or None."""
     return people.person_with("national_id", number) or people.person_with("national_id", compact(number))
 
 
 def voters(round_id: int, *, household: str = "", national_id: str = "", code: str = "") -> list[Voter]:
     """Find the round's voters by ID number, roll entry code or household; at most `MOST_FOUND`."""
-    person = _person_with(national_id) if national_id else None
+    person = _find_person_by_id_number(national_id) if national_id else None
     if not (household or code or person):
         return []
     grid = get_alias(Place, "grid")
@@ -339,6 +353,6 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
         query = query.where(RollEntry.code == code)
     else:
         round_ = db.session.get(Round, round_id)
-        spellings = ways_of(round_.place_id if round_ else 0, household)
-        query = query.where(of_its_place(round_id), RollEntry.household.in_(spellings))
+        spellings = list_spellings(round_.place_id if round_ else 0, household)
+        query = query.where(match_round_community(round_id), RollEntry.household.in_(spellings))
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(MOST_FOUND))]

@@ -29,7 +29,7 @@ Kind = Literal["letter_code", "booth"]
 
 
 @dataclass(frozen=True, slots=True)
-class Proof:
+class VerifiedCode:
     """A verified code that identifies the voter. `kind` is the channel, `id` the code's or check-in's row id."""
 
     kind: Kind
@@ -186,7 +186,7 @@ def staffed(shift: Hours, now: datetime) -> bool:
     return shift.closed_at is None and shift.starts_at <= now < shift.ends_at
 
 
-def receives(state: str, shift: Hours, now: datetime) -> bool:
+def accepts_checkins(state: str, shift: Hours, now: datetime) -> bool:
     """Return whether the booth accepts check-ins now: the round is open and the shift is in progress."""
     return state == "open" and staffed(shift, now)
 

@@ -11,19 +11,19 @@ from datetime import UTC, datetime
 from flask import Response, current_app, request
 from itsdangerous import BadSignature, URLSafeSerializer
 
-from micro_projects.voting.codes.rules import TICKET_LIFE, Kind, Proof
-from micro_projects.web.logout_marker import last_leaving
+from micro_projects.voting.codes.rules import TICKET_LIFE, Kind, VerifiedCode
+from micro_projects.web.logout_marker import get_sign_out_prefix
 
 COOKIE = "ballot-ticket"
 
 
-def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
+def begin(answer: Response, proof: VerifiedCode, path: str, now: datetime) -> None:
     """Set a short-lived signed cookie that records a verified voting code and admits its holder to the ballot under
     `path`.
     """
     answer.set_cookie(
         COOKIE,
-        str(_signer().dumps([proof.kind, proof.id, path, now.timestamp()])),
+        str(_build_signer().dumps([proof.kind, proof.id, path, now.timestamp()])),
         max_age=TICKET_LIFE,
         path=path,
         httponly=True,
@@ -32,17 +32,17 @@ def begin(answer: Response, proof: Proof, path: str, now: datetime) -> None:
     )
 
 
-def current(kind: Kind, path: str, now: datetime) -> Proof | None:
+def current(kind: Kind, path: str, now: datetime) -> VerifiedCode | None:
     """Return the verified voting code (channel and row id) recorded in this request's signed cookie, or None if the
     cookie is missing, invalid, expired or for another path or channel.
     """
     try:
-        ticket_kind, id_, ticket_path, issued_at = _signer().loads(request.cookies.get(COOKIE, ""))
+        ticket_kind, id_, ticket_path, issued_at = _build_signer().loads(request.cookies.get(COOKIE, ""))
     except (BadSignature, ValueError, TypeError):
         return None
     age = now - datetime.fromtimestamp(issued_at, UTC)
     is_valid = (ticket_kind, ticket_path) == (kind, path) and age < TICKET_LIFE
-    return Proof(kind, id_) if is_valid else None
+    return VerifiedCode(kind, id_) if is_valid else None
 
 
 def end(answer: Response, path: str) -> None:
@@ -56,9 +56,9 @@ def end(answer: Response, path: str) -> None:
     )
 
 
-def _signer() -> URLSafeSerializer:
+def _build_signer() -> URLSafeSerializer:
     """Return the serializer that signs the cookie admitting a voting code's holder to the ballot.
 
     Signing out changes its salt.
     """
-    return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{last_leaving()}")
+    return URLSafeSerializer(str(current_app.secret_key), salt=f"ballot-ticket{get_sign_out_prefix()}")

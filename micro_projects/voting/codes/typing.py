@@ -29,11 +29,13 @@ def letter(typed: str, address: str) -> VotingCode:
     Raises `Refused` if the code is mistyped, unknown or cancelled, or its voter cannot cast now.
     """
     code = code_rules.require_typed(typed, code_rules.LETTER_LENGTH)
-    row = code_queries.typed(code)
+    row = code_queries.find_letter_code(code)
     if row is None:
-        raise _wrong({f"letter|{address}": code_rules.LETTER_TRIES, "letter": code_rules.ALL_TRIES})
+        raise _record_failed_attempt(
+            {f"letter|{address}": code_rules.LETTER_TRIES, "letter": code_rules.ALL_TRIES}
+        )
     require(row.cancelled_at is None, code_rules.CANCELLED)
-    _require_voting(row.round_id, row.entry_id)
+    _require_can_vote(row.round_id, row.entry_id)
     return row
 
 
@@ -43,44 +45,44 @@ def booth(shift: BoothShift, typed: str) -> BoothCheckin:
     Raises `Refused` if the code is mistyped, unknown, used or lapsed, or its voter cannot cast now.
     """
     code = code_rules.require_typed(typed, code_rules.BOOTH_LENGTH)
-    row = booth_queries.typed(shift, code)
+    row = booth_queries.find_checkin_by_code(shift, code)
     if row is None:
-        raise _wrong({f"booth|{shift.token}": code_rules.BOOTH_TRIES})
+        raise _record_failed_attempt({f"booth|{shift.token}": code_rules.BOOTH_TRIES})
     require(not row.used, code_rules.USED)
     require(
         row.cancelled_at is None and shift.closed_at is None and now() < row.expires_at, code_rules.LAPSED
     )
-    _require_voting(row.round_id, row.entry_id)
+    _require_can_vote(row.round_id, row.entry_id)
     return row
 
 
-def _require_voting(round_id: int, entry_id: int) -> None:
+def _require_can_vote(round_id: int, entry_id: int) -> None:
     """Raise `Refused` if the round is not open or the voter cannot cast, before the ballot is filled in.
 
     Casting checks this again.
     """
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
-    voter_status = queries.mine(round_id, entry_id)
+    voter_status = queries.get_entry_status(round_id, entry_id)
     require(voter_status.voter, code_rules.JOINED)
     require(voter_status.channel != "paper", rules.PAPER_IS_IN)
 
 
-def _wrong(limits: Mapping[str, int]) -> Refused:
+def _record_failed_attempt(limits: Mapping[str, int]) -> Refused:
     """Record an unknown code under each rate-limit key and return the error to raise.
 
     Once a limit is reached nothing is recorded and the error asks the user to wait.
     """
     keys = {people.vault().index("code_attempt", key): limit for key, limit in limits.items()}
-    minutes = max(_minutes(key, limit, now()) for key, limit in keys.items())
+    minutes = max(_get_wait_minutes(key, limit, now()) for key, limit in keys.items())
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
     with begin_attempt() as at:
-        code_actions.note_wrong(code_actions.VISITOR, list(keys), at)
+        code_actions.record_failed_attempt(code_actions.VISITOR, list(keys), at)
     return Refused(code_rules.UNKNOWN)
 
 
-def _minutes(key: bytes, limit: int, at: datetime) -> int:
+def _get_wait_minutes(key: bytes, limit: int, at: datetime) -> int:
     """Return the minutes to wait before another voting code may be tried under the rate limit of `limit` attempts; 0
     if none.
     """

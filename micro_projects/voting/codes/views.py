@@ -12,7 +12,7 @@ from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.voting.ballots import kept
 from micro_projects.voting.ballots import pages as ballot_pages
 from micro_projects.voting.ballots.forms import BallotForm
-from micro_projects.voting.ballots.pages import Way
+from micro_projects.voting.ballots.pages import ChannelContext
 from micro_projects.voting.blueprint import bp
 from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.codes import queries as code_queries
@@ -21,16 +21,16 @@ from micro_projects.voting.codes import ticket as code_ticket
 from micro_projects.voting.codes import typing as code_typing
 from micro_projects.voting.codes.forms import LetterCode
 from micro_projects.voting.codes.models import VotingCode
-from micro_projects.voting.codes.pages import private, unkept
-from micro_projects.voting.codes.rules import Proof
+from micro_projects.voting.codes.pages import build_private_response, set_no_referrer
+from micro_projects.voting.codes.rules import VerifiedCode
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.queries import Mine
+from micro_projects.voting.rounds.queries import VoterStatus
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.optimistic_lock import is_unchanged, record_version
-from micro_projects.web.secret_flash import take_back
+from micro_projects.web.secret_flash import clear_secret
 from micro_projects.web.transactions import begin_write
 
 PATH = "/vote"
@@ -43,7 +43,7 @@ def code_start() -> Any:
 
     The letter's QR code passes the code in the URL fragment, which is not sent to the server.
     """
-    return _start(LetterCode(formdata=None))
+    return _render_code_form(LetterCode(formdata=None))
 
 
 @bp.post(PATH)
@@ -52,12 +52,12 @@ def code_typed() -> Any:
     """Check a typed letter code: redirect to the ballot if it is valid, else redisplay it with the error."""
     form = LetterCode()
     if not form.validate():
-        return _start(form, 422)
+        return _render_code_form(form, 422)
     try:
         letter = code_typing.letter(form.code.data, request.remote_addr or "")
     except Refused as refused:
         form.code.errors = format_refusal_lines(refused)
-        return _start(form, refused.refusal.status)
+        return _render_code_form(form, refused.refusal.status)
     return to_ballot(letter)
 
 
@@ -65,29 +65,29 @@ def to_ballot(letter: VotingCode) -> Response:
     """Set the cookie that admits a verified voting letter's holder to the ballot, clear the previous voter's
     receipt and redirect to the ballot.
     """
-    take_back(url_for("voting.code_cast"), now())
-    response = unkept(redirect(url_for("voting.code_ballot"), 303))
-    code_ticket.begin(response, Proof("letter_code", letter.id), PATH, now())
+    clear_secret(url_for("voting.code_cast"), now())
+    response = build_private_response(redirect(url_for("voting.code_ballot"), 303))
+    code_ticket.begin(response, VerifiedCode("letter_code", letter.id), PATH, now())
     return response
 
 
-def _start(form: LetterCode, status: int = 200) -> Response:
+def _render_code_form(form: LetterCode, status: int = 200) -> Response:
     """Render the page for entering a letter's voting code, clearing the previous voter's ticket and receipt."""
-    take_back(url_for("voting.code_cast"), now())
-    response = unkept(Response(render_template("voting/code_start.html", form=form), status))
+    clear_secret(url_for("voting.code_cast"), now())
+    response = build_private_response(Response(render_template("voting/code_start.html", form=form), status))
     code_ticket.end(response, PATH)
     return response
 
 
-class Shown(NamedTuple):
+class CodeBallotContext(NamedTuple):
     """The context of a ballot cast by code: the proof, the round and the page URLs."""
 
-    proof: Proof
+    proof: VerifiedCode
     round: Round
-    way: Way
+    way: ChannelContext
 
 
-def _shown() -> Shown:
+def _load_ballot_context() -> CodeBallotContext:
     """Return the verified code, round and page URLs for a voter using a voting letter.
 
     Raises `Refused` if their admission cookie is missing, expired or for another letter.
@@ -97,15 +97,19 @@ def _shown() -> Shown:
     record_version(proof.id)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
-    voter_text = _whose(round_, code_queries.public_name_of(letter.entry_id))
-    return Shown(
-        proof, round_, _way(queries.mine(round_.id, letter.entry_id), voter_text, f"letter {letter.id}")
+    voter_text = _describe_voter(round_, code_queries.public_name_of(letter.entry_id))
+    return CodeBallotContext(
+        proof,
+        round_,
+        _build_channel_context(
+            queries.get_entry_status(round_.id, letter.entry_id), voter_text, f"letter {letter.id}"
+        ),
     )
 
 
-def _way(voter_status: Mine, voter: str = "", voter_key: str = "") -> Way:
+def _build_channel_context(voter_status: VoterStatus, voter: str = "", voter_key: str = "") -> ChannelContext:
     """Return the navigation URLs for voting with a letter's code."""
-    return Way(
+    return ChannelContext(
         choose=url_for("voting.code_step"),
         cast=url_for("voting.code_cast"),
         leave=url_for("voting.code_start"),
@@ -115,7 +119,7 @@ def _way(voter_status: Mine, voter: str = "", voter_key: str = "") -> Way:
     )
 
 
-def _whose(round_: Round, name: str) -> str:
+def _describe_voter(round_: Round, name: str) -> str:
     """Return the sentence naming the letter's voter; more explicit if someone is signed in."""
     if round_.unit == "household":
         return str(_("这是%(name)s一家的选票。一户一票，家里谁来投都行；请只投自己家的信。", name=name))
@@ -137,33 +141,33 @@ def code_ballot() -> Any:
     """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
     if code_ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
-    context = _shown()
-    return private(ballot_pages.choosing(context.round, BallotForm(formdata=None), context.way))
+    context = _load_ballot_context()
+    return set_no_referrer(ballot_pages.render_ballot(context.round, BallotForm(formdata=None), context.way))
 
 
 @bp.post(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_step() -> Any:
     """Filter, compare or review the submitted choices. Writes nothing."""
-    context = _shown()
-    return private(ballot_pages.step(context.round, BallotForm(), context.way))
+    context = _load_ballot_context()
+    return set_no_referrer(ballot_pages.handle_ballot_step(context.round, BallotForm(), context.way))
 
 
 @bp.post(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_cast() -> Any:
     """Cast the ballot and redirect to the receipt. Casting again requires typing the code again."""
-    return cast(_shown(), PATH)
+    return cast(_load_ballot_context(), PATH)
 
 
 @bp.get(f"{PATH}/cast")
 @allow("ballot.cast_by_code")
 def code_was_cast() -> Any:
     """Show the receipt; redirect to code entry once it has expired or another code was typed."""
-    return was_cast(_way(Mine(True, "letter_code")))
+    return was_cast(_build_channel_context(VoterStatus(True, "letter_code")))
 
 
-def cast(at: Shown, start: str) -> Response:
+def cast(at: CodeBallotContext, start: str) -> Response:
     """Cast the submitted ballot of a voter identified by a voting code, delete their admission cookie at path
     `start` and respond with the receipt.
 
@@ -171,7 +175,7 @@ def cast(at: Shown, start: str) -> Response:
     """
     form = BallotForm()
     if form.change.data:
-        return private(ballot_pages.choosing(at.round, form, at.way))
+        return set_no_referrer(ballot_pages.render_ballot(at.round, form, at.way))
     try:
         ballot, word = form.ballot(at.round.form), form.own_word()
         with begin_write(shared=True) as cast_at:
@@ -179,15 +183,15 @@ def cast(at: Shown, start: str) -> Response:
                 code_actions.VISITOR, at.proof, at.round, ballot, word, cast_at, sheet=form.page.data.sheet
             )
     except Refused as refused:
-        return private(ballot_pages.not_cast(at.round, form, at.way, refused))
-    response = private(ballot_pages.cast(at.round, at.way, receipt, word, cast_at))
+        return set_no_referrer(ballot_pages.render_refused_ballot(at.round, form, at.way, refused))
+    response = set_no_referrer(ballot_pages.cast(at.round, at.way, receipt, word, cast_at))
     code_ticket.end(response, start)
     return response
 
 
-def was_cast(way: Way) -> Response:
+def was_cast(way: ChannelContext) -> Response:
     """Show the receipt of the ballot just cast by code, or redirect to the start page if it has expired."""
-    receipt = kept.kept(way.cast, now())
+    receipt = kept.load_receipt(way.cast, now())
     if receipt is None:
-        return unkept(redirect(way.leave, 303))
-    return private(ballot_pages.was_cast(queries.round_or_404(receipt.round), way, receipt))
+        return build_private_response(redirect(way.leave, 303))
+    return set_no_referrer(ballot_pages.render_receipt(queries.round_or_404(receipt.round), way, receipt))

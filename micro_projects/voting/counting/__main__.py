@@ -3,5 +3,5 @@
 from micro_projects.kernel import terminal
 from micro_projects.voting.counting.tally import tally_command
 
-terminal.write_anything()
+terminal.escape_unencodable_output()
 tally_command()

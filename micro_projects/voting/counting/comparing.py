@@ -19,7 +19,7 @@ from micro_projects.voting.counting.ties import Ties
 
 
 @dataclass(frozen=True, slots=True)
-class Spread:
+class CategoryTotal:
     """The number and total cost of the funded projects in one part of the community."""
 
     projects: int
@@ -41,7 +41,7 @@ class Outcome:
     counted: Count
     served: int
     realised: int | None
-    spread: Mapping[str, Spread]
+    spread: Mapping[str, CategoryTotal]
     like: int
 
     @property
@@ -100,37 +100,39 @@ def compare(
     """
     ties = replace(ties, reported=False)
     costs = {project.id: project.cost for project in data.projects if not project.withdrawn}
-    support = _asked(data, costs)
+    support = _list_supported_projects(data, costs)
     outcomes: list[Outcome] = []
     first_with_winners: dict[frozenset[str], int] = {}
     for index, rule in enumerate(rules):
         counted = count(data, rule, ties)
         winners = frozenset(counted.winners)
-        served, realised = _brought(support, winners, costs)
-        spread = _spread(parts or {}, winners, costs)
+        served, realised = _compute_satisfaction(support, winners, costs)
+        spread = _total_by_category(parts or {}, winners, costs)
         outcomes.append(
             Outcome(rule, counted, served, realised, spread, first_with_winners.setdefault(winners, index))
         )
     return outcomes
 
 
-def _asked(data: RoundData, costs: Mapping[str, Number]) -> list[tuple[frozenset[str], Number, int]]:
+def _list_supported_projects(
+    data: RoundData, costs: Mapping[str, Number]
+) -> list[tuple[frozenset[str], Number, int]]:
     """Return (supported projects, their total cost, number of voters) for each distinct ballot."""
     support = []
     for ballot, times in data.ballots:
-        supported = _wanted(data, ballot) & costs.keys()
+        supported = _get_supported_projects(data, ballot) & costs.keys()
         support.append((frozenset(supported), sum(costs[project] for project in supported), times))
     return support
 
 
-def _wanted(data: RoundData, ballot: Ballot) -> set[str]:
+def _get_supported_projects(data: RoundData, ballot: Ballot) -> set[str]:
     """Return the projects a ballot supports: all it names or, on a points ballot, those given more than 0."""
     if data.form != "points":
         return set(ballot.projects)
     return {project for project, points in zip(ballot.projects, ballot.points, strict=True) if points > 0}
 
 
-def _brought(
+def _compute_satisfaction(
     support: Sequence[tuple[frozenset[str], Number, int]],
     winners: frozenset[str],
     costs: Mapping[str, Number],
@@ -152,52 +154,52 @@ def _brought(
             )
     if not voters:
         return served, None
-    numerator, denominator = _sum(
-        [_plain(funded_cost, total_cost) for total_cost, funded_cost in realised.items() if funded_cost]
+    numerator, denominator = _sum_fractions(
+        [_to_ratio(funded_cost, total_cost) for total_cost, funded_cost in realised.items() if funded_cost]
     )
     return served, 10_000 * numerator // (denominator * voters)
 
 
-def _plain(funded_cost: Number, total_cost: Number) -> tuple[int, int]:
+def _to_ratio(funded_cost: Number, total_cost: Number) -> tuple[int, int]:
     """Return got/whole as (numerator, denominator)."""
     share = Fraction(funded_cost) / total_cost
     return share.numerator, share.denominator
 
 
-def _sum(shares: list[tuple[int, int]]) -> tuple[int, int]:
+def _sum_fractions(shares: list[tuple[int, int]]) -> tuple[int, int]:
     """Sum (numerator, denominator) fractions exactly, pairwise and without reducing, which is the slow part."""
     while len(shares) > 1:
         pairs = [shares[index : index + 2] for index in range(0, len(shares), 2)]
-        shares = [_two(*pair) if len(pair) == 2 else pair[0] for pair in pairs]
+        shares = [_add_fractions(*pair) if len(pair) == 2 else pair[0] for pair in pairs]
     return shares[0] if shares else (0, 1)
 
 
-def _two(first: tuple[int, int], second: tuple[int, int]) -> tuple[int, int]:
+def _add_fractions(first: tuple[int, int], second: tuple[int, int]) -> tuple[int, int]:
     """Add two (numerator, denominator) fractions without reducing the result."""
     if first[1] == second[1]:
         return first[0] + second[0], first[1]
     return first[0] * second[1] + second[0] * first[1], first[1] * second[1]
 
 
-def _spread(
+def _total_by_category(
     categories: Mapping[str, str], winners: frozenset[str], costs: Mapping[str, Number]
-) -> dict[str, Spread]:
+) -> dict[str, CategoryTotal]:
     """Return the number and total cost of funded projects per category; `categories` maps project to category."""
     totals = {}
     for category in sorted(set(categories.values())):
         funded = [project for project in winners if categories.get(project) == category]
-        totals[category] = Spread(len(funded), sum(costs[project] for project in funded))
+        totals[category] = CategoryTotal(len(funded), sum(costs[project] for project in funded))
     return totals
 
 
-def always(outcomes: Sequence[Outcome]) -> frozenset[str]:
+def find_always_funded(outcomes: Sequence[Outcome]) -> frozenset[str]:
     """Return the projects funded under every rule."""
     return frozenset.intersection(*(outcome.winners for outcome in outcomes))
 
 
-def sometimes(outcomes: Sequence[Outcome]) -> list[str]:
+def list_sometimes_funded(outcomes: Sequence[Outcome]) -> list[str]:
     """Return the projects funded under some rules but not all, in the first outcome's order."""
-    contested = frozenset.union(*(outcome.winners for outcome in outcomes)) - always(outcomes)
+    contested = frozenset.union(*(outcome.winners for outcome in outcomes)) - find_always_funded(outcomes)
     return [project for project in outcomes[0].counted.order if project in contested]
 
 
@@ -211,7 +213,9 @@ def difference(base: Outcome, other: Outcome) -> Difference:
     top_loss = max(lost, key=lambda project: (scores[project], -lost.index(project)))
     turn = next(turn for turn in other.counted.allocation.turns if turn.project == top_loss)
     trace, data = other.counted.allocation.trace, other.counted.data
-    supporters = (times for ballot, times in data.ballots if top_loss in _wanted(data, ballot))
+    supporters = (
+        times for ballot, times in data.ballots if top_loss in _get_supported_projects(data, ballot)
+    )
     supporter_budget = None if trace is None else trace.start * sum(supporters)
     threshold = other.counted.allocation.threshold
     return Difference(gained, lost, top_loss, turn.outcome, turn, threshold, supporter_budget)

@@ -13,12 +13,12 @@ import click
 from micro_projects.kernel.refusal import Refused
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
 from micro_projects.voting.counting.figures import grouped, json_number
-from micro_projects.voting.counting.file_count import budget_of, named, read_file
+from micro_projects.voting.counting.file_count import budget_of, read_declared_rules, read_file
 from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.tally import REFUSED, TRANSLATE, UNREADABLE, file_bytes
-from micro_projects.voting.counting.words.comparing import beside, headline, rule_name
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.words.comparing import describe_difference, headline, rule_name
+from micro_projects.voting.counting.words.voice import Formatter
 
 SHARE = 20
 """The default threshold is one in this many ballots."""
@@ -37,7 +37,7 @@ def outcomes_of(
     read or counted.
     """
     file = read_file(source)
-    rule, ties, notes = named(file)
+    rule, ties, notes = read_declared_rules(file)
     for note in notes:
         odd(note)
     data = file.data(budget_of(budget))
@@ -69,9 +69,11 @@ def simulate_command(
         click.echo(f"{path}: {message}", err=True)
         ctx.exit(UNREADABLE if error.refusal.status == 422 else REFUSED)
     if as_text:
-        click.echo(json.dumps([plain(outcome) for outcome in outcomes], ensure_ascii=False, indent=1))
+        click.echo(
+            json.dumps([serialize_outcome(outcome) for outcome in outcomes], ensure_ascii=False, indent=1)
+        )
         return
-    formatter = Voice(translate, _money, names)
+    formatter = Formatter(translate, _format_money, names)
     click.echo(headline(outcomes, formatter))
     click.echo("\t".join(HEADS))
     for index, outcome in enumerate(outcomes):
@@ -80,25 +82,25 @@ def simulate_command(
             grouped(outcome.spent),
             grouped(outcome.left),
             outcome.served,
-            _percent(outcome.realised),
+            _format_percent(outcome.realised),
         )
         click.echo("\t".join([str(index + 1), *map(str, figures)]))
     for index, outcome in enumerate(outcomes):
         name = rule_name(outcome.rule, outcome.counted.data.form, formatter)
-        click.echo(f"{index + 1} {name}\t{beside(outcomes, index, formatter)}".rstrip())
+        click.echo(f"{index + 1} {name}\t{describe_difference(outcomes, index, formatter)}".rstrip())
 
 
-def _money(value: Number) -> str:
+def _format_money(value: Number) -> str:
     """Format an amount with at most two decimals, rounded down."""
     return grouped(Fraction(int(value * 100), 100))
 
 
-def _percent(basis_points: int | None) -> str:
+def _format_percent(basis_points: int | None) -> str:
     """Format basis points as a percentage truncated to one decimal, or a dash for None."""
     return "–" if basis_points is None else f"{basis_points // 100}.{basis_points % 100 // 10} %"
 
 
-def plain(one: Outcome) -> dict[str, Any]:
+def serialize_outcome(one: Outcome) -> dict[str, Any]:
     """Convert one rule's outcome to a JSON-serialisable dict."""
     min_score = one.rule.min_score
     return {

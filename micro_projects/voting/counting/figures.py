@@ -7,12 +7,12 @@ from fractions import Fraction
 
 from micro_projects.voting.counting.round_data import Number
 
-_FORM = re.compile(r"[+-]?\d{1,30}(\.\d{0,12})?([eE][+]?\d{1,2})?")
+_DECIMAL = re.compile(r"[+-]?\d{1,30}(\.\d{0,12})?([eE][+]?\d{1,2})?")
 
 
-def exact(text: str) -> Number:
+def parse_exact(text: str) -> Number:
     """Parse decimal text as an int or a Fraction. Raises ValueError if it is not a number."""
-    if not text.isascii() or not _FORM.fullmatch(text):
+    if not text.isascii() or not _DECIMAL.fullmatch(text):
         raise ValueError(text)
     value = Fraction(text)
     return value.numerator if value.denominator == 1 else value

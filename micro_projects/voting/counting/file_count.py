@@ -10,7 +10,7 @@ from typing import Any
 
 from micro_projects.kernel.arguments import renamed
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.voting.counting.figures import exact, json_number
+from micro_projects.voting.counting.figures import json_number, parse_exact
 from micro_projects.voting.counting.pabulib.problems import Note, note
 from micro_projects.voting.counting.pabulib.reading import differences, read
 from micro_projects.voting.counting.round_data import Number
@@ -87,20 +87,20 @@ def count_file(
     """
     file = read_file(source)
     notes = list(file.notes)
-    counting_rule = _rule(file, rule, notes)
-    result = count(file.data(budget_of(budget)), counting_rule, _ties(file, ties, counting_rule))
+    counting_rule = _choose_rule(file, rule, notes)
+    result = count(file.data(budget_of(budget)), counting_rule, _choose_tie_rule(file, ties, counting_rule))
     notes += differences(file, result.votes, result.scores)
     return FileCount(file, result, None, tuple(notes))
 
 
-def named(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:
+def read_declared_rules(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:
     """Return the counting rule and tie-breaking rule that a file names, and the warnings about the file."""
     notes = list(file.notes)
-    rule = _rule(file, None, notes)
-    return rule, _ties(file, None, rule), notes
+    rule = _choose_rule(file, None, notes)
+    return rule, _choose_tie_rule(file, None, rule), notes
 
 
-def _ties(file: RoundFile, requested: str | None, rule: Rule) -> Ties:
+def _choose_tie_rule(file: RoundFile, requested: str | None, rule: Rule) -> Ties:
     """Return the tie-breaking rule: the one asked for, else the file's, else the counting rule's default."""
     require(requested is None or requested in FILE_TIES, UNKNOWN_TIES, ties=requested)
     if requested is None and file.told is not None:
@@ -113,7 +113,7 @@ def _ties(file: RoundFile, requested: str | None, rule: Rule) -> Ties:
     return Ties(next(tie_rule for tie_rule in FILE_TIES if tie_rule == order))
 
 
-def _rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
+def _choose_rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
     """Return the rule asked for, else the file's, else ``greedy`` with a warning added to `notes`.
 
     Parameters come from the file.
@@ -128,7 +128,11 @@ def _rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
         name = "greedy"
     assert name is not None
     min_score = (
-        None if name == "greedy" else declared.min_score if declared else _least(file.meta.get(LEAST, ""))
+        None
+        if name == "greedy"
+        else declared.min_score
+        if declared
+        else _parse_min_score(file.meta.get(LEAST, ""))
     )
     if min_score is None and name == "greedy_threshold":
         notes.append(note("no_threshold"))
@@ -136,12 +140,12 @@ def _rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
     return replace(declared, name=name, min_score=min_score) if declared else Rule(name, min_score)
 
 
-def _least(text: str) -> Number | None:
+def _parse_min_score(text: str) -> Number | None:
     """Parse a minimum score; return None if it is empty and raise `Refused` if it is not a number."""
     if not text:
         return None
     try:
-        return exact(text)
+        return parse_exact(text)
     except ValueError:
         raise Refused(NOT_A_LEAST, value=text[:40]) from None
 
@@ -151,7 +155,7 @@ def budget_of(asked: str | int | None) -> Number | None:
     if asked is None:
         return None
     try:
-        value = exact(str(asked))
+        value = parse_exact(str(asked))
     except ValueError:
         raise Refused(NOT_A_BUDGET, value=str(asked)[:40]) from None
     require(value >= 0, NOT_A_BUDGET, value=asked)
@@ -169,9 +173,9 @@ def as_json(counted: FileCount) -> dict[str, Any]:
         "scores": {project: json_number(score) for project, score in result.scores.items()},
         "winners": list(result.winners),
         "spent": json_number(result.spent),
-        "ties": [plain(tie) for tie in result.ties],
+        "ties": [to_json_dict(tie) for tie in result.ties],
         "explanations": {
-            project: plain(explanation) for project, explanation in counted.explanations.items()
+            project: to_json_dict(explanation) for project, explanation in counted.explanations.items()
         },
         "notes": [
             {"code": warning.code, "text": warning.say(), **warning.facts} for warning in counted.notes
@@ -179,7 +183,7 @@ def as_json(counted: FileCount) -> dict[str, Any]:
     }
 
 
-def plain(value: Tie | Explanation) -> dict[str, Any]:
+def to_json_dict(value: Tie | Explanation) -> dict[str, Any]:
     """Convert a tie or an explanation to a JSON-serialisable dict, recursively."""
     data: dict[str, Any] = as_plain(value, json_number)
     return data

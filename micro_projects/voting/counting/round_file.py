@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, RoundData
-from micro_projects.voting.counting.told_terms import Told
+from micro_projects.voting.counting.told_terms import DeclaredTerms
 
 
 @dataclass(frozen=True, slots=True)
-class Published:
+class PublishedProject:
     """A project as published. `votes` and `score` are the official figures, or None if absent.
 
     `selected` is the official flag: "1" for a winner, "2" and "3" for special cases, "" if absent.
@@ -33,13 +33,13 @@ class RoundFile:
     """
 
     meta: Mapping[str, str]
-    published: tuple[Published, ...]
+    published: tuple[PublishedProject, ...]
     ballots: tuple[tuple[Ballot, int], ...]
     budget: Number
     form: Form
     notes: tuple[Note, ...]
     digest: str
-    told: Told | None = None
+    told: DeclaredTerms | None = None
     borda_top: int | None = None
 
     def data(self, budget: Number | None = None) -> RoundData:

@@ -15,33 +15,33 @@ from hashlib import sha256
 from typing import Any
 
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.voting.counting.figures import decimal, exact
+from micro_projects.voting.counting.figures import decimal, parse_exact
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, distinct
-from micro_projects.voting.counting.round_file import Published, RoundFile
+from micro_projects.voting.counting.round_file import PublishedProject, RoundFile
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.told_terms import BAD_TERMS, Told, plain, told_of
+from micro_projects.voting.counting.told_terms import BAD_TERMS, DeclaredTerms, parse_terms, serialize_terms
 
 FORMAT = "micro-projects round 1"
 _FORMS: Mapping[str, Form] = {"approval": "approval", "ranked": "ranked", "points": "points"}
-_NEXT = N_("请改正文件的这一处后重新计票；格式说明见文档 docs/reference/round-files.md。")
+_NEXT_STEP = N_("请改正文件的这一处后重新计票；格式说明见文档 docs/reference/round-files.md。")
 
 
-def _bad(code: str, message: str) -> Refusal:
+def _define_refusal(code: str, message: str) -> Refusal:
     """Define a 422 refusal for an error in a JSON round file."""
-    return Refusal(f"json_{code}", message, _NEXT, 422)
+    return Refusal(f"json_{code}", message, _NEXT_STEP, 422)
 
 
-NOT_JSON = _bad("not_json", N_("第 %(line)s 行不是 JSON：%(detail)s。"))
-TEXT = _bad("text", N_("第 %(line)s 行：%(where)s 要写成文字。"))
-LIST = _bad("list", N_("第 %(line)s 行：%(where)s 要写成列表。"))
-OBJECT = _bad("object", N_("第 %(line)s 行：%(where)s 要写成一组键和值。"))
-FIGURE = _bad("figure", N_("第 %(line)s 行：%(where)s 不是一个数，或者不能是负数。"))
-PROJECT = _bad("project", N_("第 %(line)s 行：%(where)s 里有文件没有列出的项目。"))
-NEW = _bad("new", N_("第 %(line)s 行：%(where)s 是空的，或者和前面的重复。"))
-KNOWN_FORMAT = _bad("format", N_("第 %(line)s 行：这不是本系统写的轮次文件。"))
-KNOWN_FORM = _bad("form", N_("第 %(line)s 行：选票形式要是 approval、ranked 或 points。"))
-POINTS = _bad("points", N_("第 %(line)s 行：%(where)s 的分数和所选项目不一样多。"))
+NOT_JSON = _define_refusal("not_json", N_("第 %(line)s 行不是 JSON：%(detail)s。"))
+TEXT = _define_refusal("text", N_("第 %(line)s 行：%(where)s 要写成文字。"))
+LIST = _define_refusal("list", N_("第 %(line)s 行：%(where)s 要写成列表。"))
+OBJECT = _define_refusal("object", N_("第 %(line)s 行：%(where)s 要写成一组键和值。"))
+FIGURE = _define_refusal("figure", N_("第 %(line)s 行：%(where)s 不是一个数，或者不能是负数。"))
+PROJECT = _define_refusal("project", N_("第 %(line)s 行：%(where)s 里有文件没有列出的项目。"))
+NEW = _define_refusal("new", N_("第 %(line)s 行：%(where)s 是空的，或者和前面的重复。"))
+KNOWN_FORMAT = _define_refusal("format", N_("第 %(line)s 行：这不是本系统写的轮次文件。"))
+KNOWN_FORM = _define_refusal("form", N_("第 %(line)s 行：选票形式要是 approval、ranked 或 points。"))
+POINTS = _define_refusal("points", N_("第 %(line)s 行：%(where)s 的分数和所选项目不一样多。"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +69,7 @@ def write_json(
     data, rule = counted.data, counted.rule
     step = Fraction(1 if rule.step is None else rule.step) / unit
     min_score = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
-    terms = Told(
+    terms = DeclaredTerms(
         Rule(rule.name, min_score, rule.exclusive, rule.overshoot, step, Fraction(rule.whole) / unit),
         counted.standing.ties,
         data.borda_top,
@@ -79,27 +79,35 @@ def write_json(
         "about": dict(about),
         "form": data.form,
         "budget": decimal(Fraction(data.budget) / unit),
-        "terms": plain(terms),
+        "terms": serialize_terms(terms),
         **(more or {}),
     }
-    lines = [f'"{key}": {_json(value)}' for key, value in head.items()]
-    lines += [_rows("projects", [_project(counted, project, unit) for project in data.projects])]
-    lines += [_rows("ballots", [_ballot(record) for record in sorted(records, key=lambda record: record.id)])]
+    lines = [f'"{key}": {_dump_json(value)}' for key, value in head.items()]
+    lines += [
+        _format_list_member(
+            "projects", [_serialize_project(counted, project, unit) for project in data.projects]
+        )
+    ]
+    lines += [
+        _format_list_member(
+            "ballots", [_serialize_ballot(record) for record in sorted(records, key=lambda record: record.id)]
+        )
+    ]
     return "{\n" + ",\n".join(lines) + "\n}\n"
 
 
-def _json(value: Any) -> str:
+def _dump_json(value: Any) -> str:
     """Serialise a value as compact JSON without escaping non-ASCII characters."""
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
-def _rows(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
+def _format_list_member(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
     """Format a JSON member whose value is a list, one item per line."""
-    items = ",\n".join(_json(row) for row in rows)
+    items = ",\n".join(_dump_json(row) for row in rows)
     return f'"{key}": [\n{items}\n]' if rows else f'"{key}": []'
 
 
-def _project(result: Count, project: Project, unit: int) -> dict[str, Any]:
+def _serialize_project(result: Count, project: Project, unit: int) -> dict[str, Any]:
     """Return a project's entry in the round file: cost, votes, score and whether it was funded."""
     entry: dict[str, Any] = {
         "id": project.id,
@@ -114,7 +122,7 @@ def _project(result: Count, project: Project, unit: int) -> dict[str, Any]:
     return entry
 
 
-def _ballot(record: Record) -> dict[str, Any]:
+def _serialize_ballot(record: Record) -> dict[str, Any]:
     """Return a ballot record's entry in the round file: id, choices, and any points and receipt."""
     entry: dict[str, Any] = {"id": record.id, "choices": list(record.ballot.projects)}
     if record.ballot.points:
@@ -131,14 +139,14 @@ def is_json(source: bytes) -> bool:
 
 def read_json(source: bytes) -> RoundFile:
     """Parse a JSON round file. Raises `Refused`, naming the line, if anything the count needs is invalid."""
-    reader = _Reader(*_loaded(source))
+    reader = _JsonValidator(*_parse_json(source))
     document = reader.keys(reader.value, "…")
     reader.need(document.get("format") == FORMAT, "format", KNOWN_FORMAT)
     reader.need(str(document.get("form")) in _FORMS, "form", KNOWN_FORM)
     form = _FORMS[document["form"]]
     metadata = reader.keys(document.get("about", {}), "about")
     meta = {key: reader.text(value, f"about.{key}") for key, value in metadata.items()}
-    terms = told_of(document.get("terms"), reader.line('"terms"'))
+    terms = parse_terms(document.get("terms"), reader.line('"terms"'))
     published = tuple(reader.projects(document.get("projects")))
     ids = {row.project.id for row in published}
     ballots = tuple(reader.ballots(document.get("ballots"), ids, form))
@@ -152,11 +160,11 @@ def read_json(source: bytes) -> RoundFile:
     return RoundFile(meta, published, distinct(ballots), budget, form, (), digest, terms, top)
 
 
-def _loaded(source: bytes) -> tuple[Any, str]:
+def _parse_json(source: bytes) -> tuple[Any, str]:
     """Parse UTF-8 JSON, keeping decimals as strings; return the value and the text. Raises `Refused` if invalid."""
     try:
         text = source.decode("utf-8-sig")
-        return json.loads(text, parse_float=str, parse_int=_whole), text
+        return json.loads(text, parse_float=str, parse_int=_parse_integer), text
     except UnicodeDecodeError as error:
         line = source.count(b"\n", 0, error.start) + 1
         raise Refused(NOT_JSON, line=line, detail="UTF-8") from None
@@ -166,12 +174,12 @@ def _loaded(source: bytes) -> tuple[Any, str]:
         raise Refused(NOT_JSON, line=1, detail="…") from None
 
 
-def _whole(digits: str) -> int | str:
+def _parse_integer(digits: str) -> int | str:
     """Parse a JSON integer of up to 30 digits; leave a longer one as text, to be rejected later."""
     return int(digits) if len(digits) <= 30 else digits
 
 
-class _Reader:
+class _JsonValidator:
     """Validates parsed JSON, raising `Refused` with the source line of each error."""
 
     def __init__(self, value: Any, text: str) -> None:
@@ -227,19 +235,19 @@ class _Reader:
             self.need(int(denominator), where, FIGURE, mark)
             return Fraction(int(numerator), int(denominator))
         try:
-            return exact(text)
+            return parse_exact(text)
         except ValueError:
             self.need(False, where, FIGURE, mark)
             raise
 
-    def projects(self, value: Any) -> list[Published]:
+    def projects(self, value: Any) -> list[PublishedProject]:
         """Validate the ``projects`` list and return the projects in file order."""
-        projects: dict[str, Published] = {}
+        projects: dict[str, PublishedProject] = {}
         for index, item in enumerate(self.items(value, "projects")):
             json_path = f"projects[{index}]"
             row = self.keys(item, json_path)
             key = self.text(row.get("id"), f"{json_path}.id")
-            mark = f'"id":{_json(key)}'
+            mark = f'"id":{_dump_json(key)}'
             self.need(key and key not in projects, f"{json_path}.id", NEW, mark)
             cost = self.amount(row.get("cost"), f"{json_path}.cost", mark)
             name = self.text(row.get("name", ""), f"{json_path}.name", mark)
@@ -250,7 +258,7 @@ class _Reader:
             ]
             funded = row.get("funded")
             selected = {"True": "1", "False": "0"}.get(str(funded), "")
-            projects[key] = Published(project, official[0], official[1], selected, self.line(mark))
+            projects[key] = PublishedProject(project, official[0], official[1], selected, self.line(mark))
         return list(projects.values())
 
     def ballots(self, value: Any, projects: set[str], form: Form) -> list[Ballot]:
@@ -261,7 +269,7 @@ class _Reader:
             json_path = f"ballots[{index}]"
             row = self.keys(item, json_path)
             id_ = self.text(row.get("id"), f"{json_path}.id")
-            mark = f'"id":{_json(id_)},"choices"'
+            mark = f'"id":{_dump_json(id_)},"choices"'
             self.need(id_ and id_ not in seen_ids, f"{json_path}.id", NEW, mark)
             seen_ids.add(id_)
             choices = self.items(row.get("choices"), f"{json_path}.choices", mark)

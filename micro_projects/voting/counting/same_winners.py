@@ -1,6 +1,6 @@
 """Prove that missing or surplus ballots cannot change the winners of a greedy rule. Pure.
 
-`Reach` says which projects certainly stay ahead of which. Every ranking consistent with that is considered, whether
+`ScoreBounds` says which projects certainly stay ahead of which. Every ranking consistent with that is considered, whether
 or not real ballots could produce it, so True is a proof and False means only "not proven".
 
 A ranking with other winners has a first project whose result differs. Up to there, the funded projects are the
@@ -16,13 +16,13 @@ from collections.abc import Mapping
 from micro_projects.voting.counting.purse import BudgetState, Terms
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.why.score_reach import Reach, Status
+from micro_projects.voting.counting.why.score_reach import ScoreBounds, Status
 
 MOST_MOMENTS = 20_000
 """The maximum number of intermediate states searched before the proof is abandoned."""
 
 
-def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool) -> bool:
+def proven_same(reach: ScoreBounds, rule: Rule, winners: frozenset[str], no_skip: bool) -> bool:
     """Return True if the greedy rule provably funds exactly `winners`, whatever the missing or surplus ballots say."""
     statuses = {project.id: reach.status(project) for project in reach.data.projects if not project.withdrawn}
     candidates = [project for project in reach.data.projects if statuses.get(project.id, "out") != "out"]
@@ -36,10 +36,10 @@ def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool
             for project in candidates
             if project.id not in winners
         )
-    return _Moments(reach, rule, terms, candidates, statuses, winners).all_same()
+    return _RankingSearch(reach, rule, terms, candidates, statuses, winners).all_same()
 
 
-def _may_be_funded(bounds: Reach, terms: Terms, funded: list[Project], project: Project) -> bool:
+def _may_be_funded(bounds: ScoreBounds, terms: Terms, funded: list[Project], project: Project) -> bool:
     """Return whether a project might still be funded: the winners certainly ranked ahead of it leave enough budget,
     and none is in its exclusive group.
     """
@@ -52,7 +52,7 @@ def _may_be_funded(bounds: Reach, terms: Terms, funded: list[Project], project: 
     return project.cost <= remaining
 
 
-def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project]:
+def list_possible_winners(reach: ScoreBounds, rule: Rule, winners: frozenset[str]) -> list[Project]:
     """Return the unfunded projects that missing or surplus ballots might get funded: those not proven to stay
     unfunded.
 
@@ -68,12 +68,12 @@ def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project
     return [project for project in others if _may_be_funded(reach, terms, funded, project)]
 
 
-class _Moments:
-    """A search over the intermediate states of a greedy pass, for all rankings consistent with `Reach`."""
+class _RankingSearch:
+    """A search over the intermediate states of a greedy pass, for all rankings consistent with `ScoreBounds`."""
 
     def __init__(
         self,
-        reach: Reach,
+        reach: ScoreBounds,
         rule: Rule,
         terms: Terms,
         contest: list[Project],

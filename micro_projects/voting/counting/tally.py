@@ -12,7 +12,12 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused
 from micro_projects.voting.counting.figures import decimal, grouped
 from micro_projects.voting.counting.file_count import FILE_TIES, FileCount, as_json, count_file
 from micro_projects.voting.counting.rules import RULES
-from micro_projects.voting.counting.words.texts import Voice, how, tie_sentence, told
+from micro_projects.voting.counting.words.texts import (
+    Formatter,
+    describe_method,
+    describe_projects,
+    tie_sentence,
+)
 
 TRANSLATE = "micro_projects.translate"
 """The ``ctx.meta`` key of the CLI's translation function; without one, output is in Chinese."""
@@ -65,8 +70,11 @@ def file_bytes(path: Path) -> bytes:
 def table(counted: FileCount, translate: Callable[[str], str] = str) -> str:
     """Format a count as readable text: the rule, the ranked projects, ties, explanations and warnings."""
     result = counted.count
-    formatter = Voice(translate, grouped, {project.id: project.name for project in result.data.projects})
-    lines = [how(result, formatter, counted.file.digest), "\t".join(translate(heading) for heading in HEADS)]
+    formatter = Formatter(translate, grouped, {project.id: project.name for project in result.data.projects})
+    lines = [
+        describe_method(result, formatter, counted.file.digest),
+        "\t".join(translate(heading) for heading in HEADS),
+    ]
     for explanation in counted.explanations.values():
         rank = "–" if explanation.rank is None else str(explanation.rank)
         mark = "✓" if explanation.funded else "·"
@@ -90,7 +98,8 @@ def table(counted: FileCount, translate: Callable[[str], str] = str) -> str:
         lines += [tie_sentence(tie, form, formatter) for tie in result.ties]
     lines += ["", translate(REASONS)]
     lines += [
-        formatter.text(sentences) for sentences in told(counted.explanations.values(), formatter).values()
+        formatter.text(sentences)
+        for sentences in describe_projects(counted.explanations.values(), formatter).values()
     ]
     if counted.notes:
         lines += ["", translate(NOTES), *(note.say(translate) for note in counted.notes)]

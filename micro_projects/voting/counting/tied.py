@@ -17,7 +17,7 @@ from micro_projects.voting.counting.round_data import Project
 from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.ties import Tie, TieRule
 
-Try = tuple[list[Project], list[Project]]
+AlternativeOrder = tuple[list[Project], list[Project]]
 
 
 def ties_that_mattered(
@@ -32,11 +32,13 @@ def ties_that_mattered(
     if len(group) < 2:
         return []
     rule = standing.ties.rule
-    funded = _funded(purse, terms, group)
-    alternatives = _others(purse, terms, group, funded)
+    funded = _list_funded(purse, terms, group)
+    alternatives = _iter_alternative_orders(purse, terms, group, funded)
     if rule != "lot":
-        return [_tie(standing, rule, group, funded, alternative) for alternative in islice(alternatives, 1)]
-    ties = _lots(standing, purse, terms, group)
+        return [
+            _build_tie(standing, rule, group, funded, alternative) for alternative in islice(alternatives, 1)
+        ]
+    ties = _find_ties_for_draw(standing, purse, terms, group)
     costs = Counter(project.cost for project in funded)
     first = None
     for alternative in alternatives:
@@ -44,27 +46,30 @@ def ties_that_mattered(
         if (
             Counter(project.cost for project in alternative[1]) != costs
         ):  # More than a swap of projects with equal cost.
-            return [*ties, _tie(standing, "cost", group, funded, alternative)]
-    return [_tie(standing, "cost", group, funded, first)] if first and not ties else ties
+            return [*ties, _build_tie(standing, "cost", group, funded, alternative)]
+    return [_build_tie(standing, "cost", group, funded, first)] if first and not ties else ties
 
 
-def _lots(scored: ScoredRound, budget_state: BudgetState, terms: Terms, group: list[Project]) -> list[Tie]:
+def _find_ties_for_draw(
+    scored: ScoredRound, budget_state: BudgetState, terms: Terms, group: list[Project]
+) -> list[Tie]:
     """Return the ties among projects of equal cost in `group` that matter; the public random draw decides these."""
     ties = []
     for _, cost_group in groupby(group, key=lambda project: project.cost):
         same_cost = list(cost_group)
-        funded = _funded(budget_state, terms, same_cost)
-        alternatives = _others(budget_state, terms, same_cost, funded)
+        funded = _list_funded(budget_state, terms, same_cost)
+        alternatives = _iter_alternative_orders(budget_state, terms, same_cost, funded)
         ties += [
-            _tie(scored, "lot", same_cost, funded, alternative) for alternative in islice(alternatives, 1)
+            _build_tie(scored, "lot", same_cost, funded, alternative)
+            for alternative in islice(alternatives, 1)
         ]
         budget_state = spend(budget_state, terms, same_cost)[1][-1]
     return ties
 
 
-def _others(
+def _iter_alternative_orders(
     budget_state: BudgetState, terms: Terms, group: list[Project], funded: list[Project]
-) -> Iterator[Try]:
+) -> Iterator[AlternativeOrder]:
     """Yield (order, funded projects) for each move of a tied project to the front or back of `group` that funds a
     different set than `funded`.
     """
@@ -74,19 +79,23 @@ def _others(
     for index, project in enumerate(group):
         rest = group[:index] + group[index + 1 :]
         for order in ([project, *rest], [*rest, project]):
-            other_funded = _funded(budget_state, terms, order)
+            other_funded = _list_funded(budget_state, terms, order)
             if set(other_funded) != set(funded):
                 yield order, other_funded
 
 
-def _funded(budget_state: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
+def _list_funded(budget_state: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
     """Return the projects that a greedy pass funds when it takes them in this order."""
     steps, _ = spend(budget_state, terms, order)
     return [project for project, step in zip(order, steps, strict=True) if step.funded]
 
 
-def _tie(
-    scored: ScoredRound, rule: TieRule, group: list[Project], funded: list[Project], alternative: Try
+def _build_tie(
+    scored: ScoredRound,
+    rule: TieRule,
+    group: list[Project],
+    funded: list[Project],
+    alternative: AlternativeOrder,
 ) -> Tie:
     """Describe a tie that mattered: the order used and an alternative, with the projects each funds."""
     draw_ranks = scored.ties.lot

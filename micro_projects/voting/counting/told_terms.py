@@ -25,11 +25,13 @@ BAD_TERMS = Refusal(
     422,
 )
 _TIES: Mapping[str, TieRule] = {"file": "file", "cost": "cost", "id": "id", "lot": "lot"}
-_KNOWN = frozenset("rule min_score exclusive overshoot step whole ties lot borda_top empty beyond".split())
+_KNOWN_KEYS = frozenset(
+    "rule min_score exclusive overshoot step whole ties lot borda_top empty beyond".split()
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class DeclaredTerms:
     """The counting parameters that a file declares, with amounts in the file's currency.
 
     `borda_top`: the Borda score of a first preference. `empty`: the number of empty ballots, which have no ``.pb``
@@ -43,7 +45,7 @@ class Told:
     beyond: Mapping[str, Number] = field(default_factory=dict)
 
 
-def plain(told: Told) -> dict[str, Any]:
+def serialize_terms(told: DeclaredTerms) -> dict[str, Any]:
     """Convert the counting parameters to a JSON-serialisable dict, omitting defaults."""
     rule = told.rule
     data: dict[str, Any] = {"rule": rule.name, "ties": told.ties.rule}
@@ -67,12 +69,12 @@ def plain(told: Told) -> dict[str, Any]:
     return data
 
 
-def comment(told: Told) -> str:
+def comment(told: DeclaredTerms) -> str:
     """Encode the counting parameters for a ``.pb`` comment: `MARK` followed by JSON."""
-    return MARK + json.dumps(plain(told), sort_keys=True, separators=(",", ":"))
+    return MARK + json.dumps(serialize_terms(told), sort_keys=True, separators=(",", ":"))
 
 
-def from_comment(text: str, line: int) -> Told | None:
+def from_comment(text: str, line: int) -> DeclaredTerms | None:
     """Parse the counting parameters in a ``.pb`` comment; None if it has none.
 
     Raises `Refused` if they are malformed.
@@ -84,18 +86,18 @@ def from_comment(text: str, line: int) -> Told | None:
         value, _ = json.JSONDecoder().raw_decode(rest)
     except (ValueError, RecursionError):
         raise Refused(BAD_TERMS, line=line, what="JSON") from None
-    return told_of(value, line)
+    return parse_terms(value, line)
 
 
-def told_of(value: Any, line: int) -> Told:
+def parse_terms(value: Any, line: int) -> DeclaredTerms:
     """Parse a round file's JSON counting parameters: the rule, its settings and tie-breaking.
 
     Raises `Refused`, naming the key, if one is unknown or invalid.
     """
     require(isinstance(value, dict) and isinstance(value.get("rule"), str), BAD_TERMS, line=line, what="rule")
     for key in value:
-        require(key in _KNOWN, BAD_TERMS, line=line, what=key[:40])
-    reader = _Reader(value, line)
+        require(key in _KNOWN_KEYS, BAD_TERMS, line=line, what=key[:40])
+    reader = _TermsReader(value, line)
     overshoot, step, rounding_unit = (
         reader.figure("overshoot", 0),
         reader.figure("step", None),
@@ -119,7 +121,7 @@ def told_of(value: Any, line: int) -> Told:
     ties = _TIES.get(str(value.get("ties", "file")))
     require(ties is not None, BAD_TERMS, line=line, what="ties")
     assert ties is not None
-    return Told(
+    return DeclaredTerms(
         rule,
         Ties(ties, {project: rank for rank, project in enumerate(draw_order)}),
         reader.count("borda_top"),
@@ -129,7 +131,7 @@ def told_of(value: Any, line: int) -> Told:
 
 
 @dataclass(frozen=True, slots=True)
-class _Reader:
+class _TermsReader:
     """Reads typed values from the parameters dict, raising `Refused` with `line` for an invalid one."""
 
     value: Mapping[str, Any]

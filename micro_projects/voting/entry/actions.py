@@ -34,8 +34,8 @@ def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) ->
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
-    entry_pass = paper_entry_queries.open_pass(round_.id, by.id) or _begin(by, round_, "keyboard", now)
-    entry = _enter(by, round_, entry_pass, serial, marks, now)
+    entry_pass = paper_entry_queries.open_pass(round_.id, by.id) or _begin_pass(by, round_, "keyboard", now)
+    entry = _store_entry(by, round_, entry_pass, serial, marks, now)
     journal.write_audit_entry(by, "paper.enter", round_.ref, now)
     return entry
 
@@ -61,7 +61,7 @@ def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     """Store an uploaded file of paper ballots as one finished data entry session and return it, without validation
     or an audit entry.
     """
-    entry_pass, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
+    entry_pass, at = _begin_pass(by, round_, "file", now), bulk.encode_instant(now)
     common_values = (round_.id, entry_pass.id, by.id, at)
     rows = [(*common_values, serial, marks.content, marks.reason) for serial, marks in lines]
     bulk.insert_rows(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
@@ -70,7 +70,7 @@ def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     return entry_pass
 
 
-def _begin(by: Actor, round_: Round, input_method: str, now: datetime) -> PaperPass:
+def _begin_pass(by: Actor, round_: Round, input_method: str, now: datetime) -> PaperPass:
     """Create and return a worker's data entry pass for paper ballots; `input_method` is the input method."""
     entry_pass = PaperPass(round_id=round_.id, by_id=by.id, way=input_method, began_at=now)
     db.session.add(entry_pass)
@@ -78,7 +78,7 @@ def _begin(by: Actor, round_: Round, input_method: str, now: datetime) -> PaperP
     return entry_pass
 
 
-def _enter(
+def _store_entry(
     by: Actor, round_: Round, entry_pass: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
     """Store and return one reading of a paper ballot.
@@ -120,7 +120,7 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     entry_pass = paper_entry_queries.open_pass(round_.id, by.id)
-    newest = paper_entry_queries.last_of(entry_pass.id, 1) if entry_pass else ()
+    newest = paper_entry_queries.list_latest_entries(entry_pass.id, 1) if entry_pass else ()
     require(newest, paper_rules.NOTHING_TO_UNDO)
     require(shown in ("", newest[0].serial), paper_rules.NOT_NEWEST)
     newest[0].undone_at = now
@@ -137,7 +137,7 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     entry_pass = require_found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
-    ballots = paper_entry_queries.count_of(entry_pass.id)
+    ballots = paper_entry_queries.count_pass_entries(entry_pass.id)
     entry_pass.finished_at = now
     db.session.flush()
     journal.write_audit_entry(by, "paper.finish_pass", round_.ref, now, ballots=ballots)
@@ -154,7 +154,7 @@ def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
     worker_ids = {progress.person_id for progress in paper_entry_queries.progress(round_.id)}
     require(person_id in worker_ids, paper_rules.NO_OPEN_PASS)
     entry_pass = require_found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
-    ballots = paper_entry_queries.count_of(entry_pass.id)
+    ballots = paper_entry_queries.count_pass_entries(entry_pass.id)
     entry_pass.finished_at = now
     db.session.flush()
     journal.write_audit_entry(by, "paper.close_pass", round_.ref, now, person=person_id, ballots=ballots)
@@ -197,7 +197,7 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
     _require_entering(round_)
     open_passes = paper_entry_queries.open_passes(round_.id)
     require(not open_passes, paper_rules.PASSES_OPEN, count=open_passes)
-    entered_once = paper_entry_queries.read_once(round_.id)
+    entered_once = paper_entry_queries.count_entered_once(round_.id)
     require(not entered_once, paper_rules.ENTERED_ONCE, count=entered_once)
     totals = paper_queries.entered(round_.id)
     require(not totals.differing, paper_rules.DIFFERENCES_OPEN, count=totals.differing)

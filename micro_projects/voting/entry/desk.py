@@ -11,7 +11,7 @@ from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper.models import PaperFinish, PaperRun, PaperStub
@@ -22,19 +22,19 @@ _ROLES = frozenset({"worker"})
 TAKE_BACK = N_("登记退回%(round)s没用的空白选票")
 
 
-def items(actor: Actor, now: datetime) -> list[DeskItem]:
+def items(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a worker's paper-ballot tasks, in one query."""
     if not actor.roles & _ROLES:
         return []
-    tasks: list[DeskItem] = []
-    for round_, run, handed_in in db.session.execute(*_with_paper(actor)):
+    tasks: list[TaskItem] = []
+    for round_, run, handed_in in db.session.execute(*_select_rounds_with_paper_tasks(actor)):
         facts = {"round": round_.code}
         if round_.state == "entering" and not handed_in:
             deadline = paper_entry_queries.deadline(round_)
-            tasks.append(DeskItem(TAKE_BACK, "voting.paper_stacks", {"code": round_.code}, deadline, facts))
+            tasks.append(TaskItem(TAKE_BACK, "voting.paper_stacks", {"code": round_.code}, deadline, facts))
         elif round_.state == "entering":
             tasks.append(
-                DeskItem(
+                TaskItem(
                     N_("录入%(round)s的纸质选票：每张由两个人各录一遍"),
                     "voting.paper",
                     {"code": round_.code},
@@ -44,12 +44,12 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
             )
         else:
             args = {"code": round_.code, "number": run}
-            tasks.append(DeskItem(N_("给%(round)s印好的选票点数"), "voting.paper_run", args, facts=facts))
+            tasks.append(TaskItem(N_("给%(round)s印好的选票点数"), "voting.paper_run", args, facts=facts))
     return tasks
 
 
 @built_once
-def _with_paper(actor: Actor) -> Executable:
+def _select_rounds_with_paper_tasks(actor: Actor) -> Executable:
     """Build the query for rounds in the actor's areas with print runs to count or paper ballots to enter."""
     handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
     has_outstanding_sheets = exists().where(

@@ -72,7 +72,7 @@ def entries(round_id: int, digits: str) -> Sequence[PaperEntry]:
     return db.session.scalars(query.order_by(PaperEntry.id)).all()
 
 
-class Sheets(NamedTuple):
+class SerialSets(NamedTuple):
     """A round's ballot serials: all valid ones, those cancelled, those one worker entered, and those entered twice."""
 
     counted: set[str]
@@ -91,7 +91,7 @@ class Sheets(NamedTuple):
         return paper_rules.ENTERED_BY_TWO if digits in self.twice else None
 
 
-def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Sheets:
+def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> SerialSets:
     """Return the round's paper ballot serial numbers as four sets: all issued, cancelled, entered by this worker,
     and entered twice. Entries of the pass `but` are left out. One query.
     """
@@ -106,10 +106,10 @@ def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Sheet
         entered.group_by(PaperEntry.serial).having(func.count() > 1).subquery(),
     )
     joined = (select(func.aggregate_strings(subquery.c.serial, " ")).scalar_subquery() for subquery in lists)
-    return Sheets(*(set((text or "").split()) for text in db.session.execute(select(*joined)).one()))
+    return SerialSets(*(set((text or "").split()) for text in db.session.execute(select(*joined)).one()))
 
 
-def last_of(pass_id: int, limit: int) -> Sequence[PaperEntry]:
+def list_latest_entries(pass_id: int, limit: int) -> Sequence[PaperEntry]:
     """Return the latest `limit` paper ballots entered in a worker's data entry session, newest first, excluding
     undone ones.
     """
@@ -117,7 +117,7 @@ def last_of(pass_id: int, limit: int) -> Sequence[PaperEntry]:
     return db.session.scalars(query.order_by(PaperEntry.id.desc()).limit(limit)).all()
 
 
-def count_of(pass_id: int) -> int:
+def count_pass_entries(pass_id: int) -> int:
     """Count the paper ballots entered in a worker's data entry session, excluding undone ones."""
     query = select(func.count()).where(PaperEntry.pass_id == pass_id, PaperEntry.undone_at.is_(None))
     return db.session.scalar(query) or 0
@@ -148,13 +148,13 @@ def progress(round_id: int) -> list[Progress]:
     return [Progress(row[0], row[1], row[2], bool(row[3])) for row in db.session.execute(query)]
 
 
-def read_once(round_id: int) -> int:
+def count_entered_once(round_id: int) -> int:
     """Count the paper ballots that only one person has entered."""
-    return db.session.scalar(*_select_read_once(round_id)) or 0
+    return db.session.scalar(*_select_entered_once_count(round_id)) or 0
 
 
 @built_once
-def _select_read_once(round_id: int) -> Select[int]:
+def _select_entered_once_count(round_id: int) -> Select[int]:
     """Build the query counting the paper ballots that have been entered only once."""
     entered_once = (
         select(PaperEntry.serial)
@@ -179,23 +179,23 @@ class Difference(NamedTuple):
 
 def differences(round_id: int, digits: str = "") -> list[Difference]:
     """Return the ballots entered differently, settled or not; with `digits`, only that serial. One query."""
-    query = _difference(round_id, digits) if digits else _differences(round_id)
+    query = _select_difference(round_id, digits) if digits else _select_differences(round_id)
     return [Difference(row[0].serial, *row) for row in db.session.execute(*query)]
 
 
 @built_once
-def _differences(round_id: int) -> Executable:
+def _select_differences(round_id: int) -> Executable:
     """Build the query for all of a round's paper ballots whose two readings differ."""
-    return _differing(round_id, None)
+    return _select_differing_entries(round_id, None)
 
 
 @built_once
-def _difference(round_id: int, digits: str) -> Executable:
+def _select_difference(round_id: int, digits: str) -> Executable:
     """Build the query for the differing readings of the paper ballot with this serial number."""
-    return _differing(round_id, digits)
+    return _select_differing_entries(round_id, digits)
 
 
-def _differing(round_id: int, digits: str | None) -> Executable:
+def _select_differing_entries(round_id: int, digits: str | None) -> Executable:
     """Build the query for pairs of differing readings from finished passes, with who entered them and any ruling.
 
     `digits` limits it to one serial number.

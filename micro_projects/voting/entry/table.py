@@ -13,7 +13,7 @@ from datetime import date, time, timedelta
 
 from micro_projects.kernel import text
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
-from micro_projects.tables import Column, Kind, Read, Table, kinds, read, read_workbook
+from micro_projects.tables import Column, Kind, ParsedTable, Table, kinds, read, read_workbook
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import TOO_MANY_ROWS
 from micro_projects.tables.spreadsheet import BROKEN as NOT_A_TABLE
@@ -58,7 +58,7 @@ IN_DOUBT = N_(
 )
 
 
-class InDoubt(str):
+class AmbiguousMark(str):
     """A lone 1 to 4 in a non-text cell: either a project number or an invalid-ballot code 01 to 04 without its
     zero.
     """
@@ -66,9 +66,9 @@ class InDoubt(str):
     __slots__ = ()
 
 
-def _serial(value: Value, column_format: ColumnFormat) -> str:
+def _parse_serial(value: Value, column_format: ColumnFormat) -> str:
     """Parse a cell as a ballot serial number; raises `CellError` if it is malformed or in scientific notation."""
-    cell_text = _typed(value)
+    cell_text = _read_cell_text(value)
     if kinds.EXPONENT.fullmatch(cell_text):
         raise CellError(kinds.LOST, cell_text)
     cell_text = re.sub(r"(?<=\d)\.0+$", "", cell_text)  # The spreadsheet treated it as a number.
@@ -77,21 +77,25 @@ def _serial(value: Value, column_format: ColumnFormat) -> str:
     return cell_text
 
 
-def _marks(value: Value, column_format: ColumnFormat) -> str:
+def _parse_marks(value: Value, column_format: ColumnFormat) -> str:
     """Parse a cell as a ballot's marks; raises `CellError` if the spreadsheet turned them into a number or date.
 
-    Returns `InDoubt` for a value that may be an invalid-ballot code stripped of its leading zero.
+    Returns `AmbiguousMark` for a value that may be an invalid-ballot code stripped of its leading zero.
     """
-    cell_text = _typed(value)
+    cell_text = _read_cell_text(value)
     if isinstance(value, int | float) and value >= 10:
         raise CellError(JOINED, cell_text)
     if kinds.is_like_date(cell_text):
         raise CellError(kinds.BECAME_DATE, cell_text)
     stored_as_text = isinstance(value, str) and (column_format.typed or value.lstrip().startswith("'"))
-    return InDoubt(cell_text) if f"0{cell_text}" in BY_KEY and cell_text and not stored_as_text else cell_text
+    return (
+        AmbiguousMark(cell_text)
+        if f"0{cell_text}" in BY_KEY and cell_text and not stored_as_text
+        else cell_text
+    )
 
 
-def _typed(value: Value) -> str:
+def _read_cell_text(value: Value) -> str:
     """Return a cell's value as text. Raises `CellError` for a date, a decimal, a boolean or a formula."""
     if isinstance(value, date | time | timedelta):
         raise CellError(kinds.BECAME_DATE, value)
@@ -105,11 +109,11 @@ def _typed(value: Value) -> str:
 
 BALLOTS = Table(
     (
-        Column("serial", "票号", Kind(_serial, merges=False), required=True, may_be_empty=True),
+        Column("serial", "票号", Kind(_parse_serial, merges=False), required=True, may_be_empty=True),
         Column(
             "marks",
             "选择",
-            Kind(_marks, merges=False),
+            Kind(_parse_marks, merges=False),
             "选了哪几号 选了 选的项目 选项",
             required=True,
             may_be_empty=True,
@@ -121,7 +125,7 @@ BALLOTS = Table(
 SAMPLE = BALLOTS.sample
 
 
-def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
+def table(data: bytes, told: Mapping[str, str] | None = None) -> ParsedTable:
     """Parse an uploaded ballot table. `told` holds the user's mapping of headings to columns.
 
     Raises `Refused` if the file is too large, is not a table or has an unrecognised column.

@@ -20,11 +20,11 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.import_feedback import ImportPreview, build_preview
 
-_TWICE = N_("票号和第%(other)d行重复。")
+_DUPLICATE_SERIAL = N_("票号和第%(other)d行重复。")
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class ValidatedUpload:
     """A validated upload: the `good` (serial, marks) rows in file order, the errors, and a preview."""
 
     good: list[tuple[str, Marks]]
@@ -36,12 +36,14 @@ class Checked:
         return json.dumps([[serial, marks.content, marks.reason] for serial, marks in self.good])
 
 
-def taken(kept: str) -> list[tuple[str, Marks]]:
+def parse_stored_rows(kept: str) -> list[tuple[str, Marks]]:
     """Parse the stored JSON of a validated paper ballot upload back into (serial number, marks) rows."""
     return [(serial, Marks(content, reason)) for serial, content, reason in json.loads(kept)]
 
 
-def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | None = None) -> Checked:
+def check(
+    round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | None = None
+) -> ValidatedUpload:
     """Validate an uploaded file as this worker's ballot entries. Raises `Refused` if it cannot be read at all."""
     table = paper_table.table(data, told)
     rows, faults = table.rows, table.faults
@@ -49,22 +51,22 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
     line_by_serial: dict[str, int] = {}
     ambiguous_lines: list[str] = []
     terms, numbers = queries.terms(round_), paper_entry_queries.numbers(round_.id)
-    for row, serial in _with_good_serials(round_, person_id, rows, line_by_serial, faults):
+    for row, serial in _filter_valid_serials(round_, person_id, rows, line_by_serial, faults):
         try:
             valid_rows.append((serial, paper_marks.read(row.cells["marks"], terms, numbers)))
         except Refused as error:
-            faults.append(_fault(row, error.refusal, error.facts))
+            faults.append(_build_fault(row, error.refusal, error.facts))
             continue
-        if isinstance(row.cells["marks"], paper_table.InDoubt):
+        if isinstance(row.cells["marks"], paper_table.AmbiguousMark):
             ambiguous_lines.append(str(row.line))
     faults = sorted(faults, key=lambda fault: fault.line)
     preview = build_preview(table, paper_table.BALLOTS, told)
     if ambiguous_lines:
         preview.notes.insert(0, _(paper_table.IN_DOUBT) % {"lines": ", ".join(ambiguous_lines)})
-    return Checked(valid_rows, faults, preview)
+    return ValidatedUpload(valid_rows, faults, preview)
 
 
-def _with_good_serials(
+def _filter_valid_serials(
     round_: Round, person_id: int, rows: Sequence[Row], line_by_serial: dict[str, int], faults: list[Fault]
 ) -> list[tuple[Row, str]]:
     """Return (row, serial) for the rows whose serial this worker may enter; append the others to `faults`."""
@@ -73,10 +75,10 @@ def _with_good_serials(
         try:
             serial = paper_numbers.read_serial(row.cells["serial"])
         except Refused as error:
-            faults.append(_fault(row, error.refusal, error.facts))
+            faults.append(_build_fault(row, error.refusal, error.facts))
             continue
         if serial in line_by_serial:
-            faults.append(Fault(row.line, _(_TWICE) % {"other": line_by_serial[serial]}))
+            faults.append(Fault(row.line, _(_DUPLICATE_SERIAL) % {"other": line_by_serial[serial]}))
             continue
         line_by_serial[serial] = row.line
         parsed_rows.append((row, serial))
@@ -87,10 +89,10 @@ def _with_good_serials(
         if refusal is None:
             valid_rows.append((row, serial))
         else:
-            faults.append(_fault(row, refusal, {"serial": paper_numbers.serial(serial)}))
+            faults.append(_build_fault(row, refusal, {"serial": paper_numbers.serial(serial)}))
     return valid_rows
 
 
-def _fault(row: Row, refusal: Refusal, facts: dict[str, object]) -> Fault:
+def _build_fault(row: Row, refusal: Refusal, facts: dict[str, object]) -> Fault:
     """Convert a refusal into a translated error for one spreadsheet row."""
     return Fault(row.line, translate_refusal(refusal, facts)[0])

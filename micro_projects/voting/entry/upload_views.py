@@ -33,7 +33,7 @@ MOST_FAULTS = 500
 @allow("paper.enter")
 def paper_upload_form(code: str) -> Any:
     """Show the form for uploading a table of paper ballots."""
-    return _upload(round_for(code, "paper.enter"), UploadForm(formdata=None), None)
+    return _render_upload_form(round_for(code, "paper.enter"), UploadForm(formdata=None), None)
 
 
 @bp.get("/rounds/<code>/paper/upload/sample.csv")
@@ -52,18 +52,18 @@ def paper_upload_check(code: str) -> Any:
     """Validate the uploaded table and show its errors. Valid rows await confirmation; no ballot is entered yet."""
     round_, form = round_for(code, "paper.enter"), UploadForm()
     if "token" not in request.form and not form.validate():
-        return _upload(round_, form, None), 422
-    data, file = pending_files.read_upload(form.file, f"{_purpose(round_)}:file")
+        return _render_upload_form(round_, form, None), 422
+    data, file = pending_files.read_upload(form.file, f"{_build_upload_key(round_)}:file")
     choices = import_feedback.read_column_choices(paper_table.BALLOTS)
     try:
         with concurrency_limit.acquire_slot():
             validated = paper_upload.check(round_, get_actor().id, data, choices)
     except Refused as refused:
         questions = import_feedback.build_column_questions(paper_table.BALLOTS, refused, choices)
-        return _upload(round_, form, refused, questions, file), refused.refusal.status
+        return _render_upload_form(round_, form, refused, questions, file), refused.refusal.status
     questions = validated.shown.asked if validated.shown else None
     faults = import_feedback.format_faults(validated.faults, questions.sheet if questions else "")
-    token = pending_files.keep(validated.kept(), _purpose(round_)) if validated.good else ""
+    token = pending_files.keep(validated.kept(), _build_upload_key(round_)) if validated.good else ""
     html = page(
         "paper_upload_check.html",
         round_,
@@ -84,7 +84,9 @@ def paper_upload_confirm(code: str) -> Any:
     """Enter the validated rows: all of them, or none if one can no longer be entered."""
     round_, form = round_for(code, "paper.enter"), ConfirmForm()
     token = form.token.data or ""
-    valid_rows = paper_upload.taken(pending_files.load_pending_file(token, _purpose(round_)))
+    valid_rows = paper_upload.parse_stored_rows(
+        pending_files.load_pending_file(token, _build_upload_key(round_))
+    )
     with begin_write() as at:
         paper_entry_actions.enter_file(get_actor(), round_, valid_rows, at)
     pending_files.drop(token)
@@ -92,12 +94,12 @@ def paper_upload_confirm(code: str) -> Any:
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
-def _purpose(round_: Round) -> str:
+def _build_upload_key(round_: Round) -> str:
     """Return the key that ties a stored upload to this round and the signed-in user."""
     return f"paper:{round_.code}:{get_actor().id}"
 
 
-def _upload(
+def _render_upload_form(
     round_: Round,
     form: UploadForm,
     refused: Refused | None,

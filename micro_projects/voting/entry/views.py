@@ -19,7 +19,7 @@ from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper.forms import EntryForm, FinishForm, SettleForm
 from micro_projects.voting.paper.marks import Marks
 from micro_projects.voting.paper.models import PaperEntry, PaperSettlement
-from micro_projects.voting.paper.pages import mine, page, round_for, said
+from micro_projects.voting.paper.pages import format_marks, has_permission, page, round_for
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
@@ -35,22 +35,22 @@ SHOWN = 8
 """How many of the worker's latest entries the page shows."""
 
 
-def _read(round_: Round, text: str) -> Marks:
+def _parse_marks(round_: Round, text: str) -> Marks:
     """Parse a paper ballot's typed marks under the round's ballot rules."""
     return paper_marks.read(text, queries.terms(round_), paper_entry_queries.numbers(round_.id))
 
 
-def _said(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[str]:
+def _format_readings(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[str]:
     """Format stored readings of paper ballots for display, using the projects' ballot numbers."""
     numbers = {code: number for number, code in paper_entry_queries.numbers(round_.id).items()}
-    return [said(Marks(row.content, row.reason), numbers) for row in rows]
+    return [format_marks(Marks(row.content, row.reason), numbers) for row in rows]
 
 
 @bp.get("/rounds/<code>/paper/entry")
 @allow("paper.enter")
 def paper_entry(code: str) -> Any:
     """Show the form for entering the next paper ballot."""
-    return _entry(round_for(code, "paper.enter"), EntryForm(formdata=None), None)
+    return _render_entry_form(round_for(code, "paper.enter"), EntryForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/entry")
@@ -63,28 +63,30 @@ def paper_enter(code: str) -> Any:
     def enter_ballot(at: datetime) -> str:
         """Enter the typed ballot, or undo the last entry if the undo key was typed; return "entered" or "undone"."""
         if typed_serial in (UNDO, "－", "—"):
-            _undo(round_, at)
+            _undo_latest_entry(round_, at)
             return "undone"
         serial = paper_numbers.read_serial(typed_serial)
         require(
             paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed_serial[:40]
         )
-        paper_entry_actions.enter(get_actor(), round_, serial, _read(round_, form.marks.data or ""), at)
+        paper_entry_actions.enter(
+            get_actor(), round_, serial, _parse_marks(round_, form.marks.data or ""), at
+        )
         return "entered"
 
     return handle_form(
         None,
         enter_ballot,
-        lambda refused: _entry(round_, form, refused),
+        lambda refused: _render_entry_form(round_, form, refused),
         lambda outcome: url_for("voting.paper_entry", code=code, done=outcome),
         within=begin_write,
     )
 
 
-def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
+def _render_entry_form(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
     """Render the form for entering paper ballots, with the worker's latest entries and any error."""
     entry_pass = paper_entry_queries.open_pass(round_.id, get_actor().id)
-    latest_entries = list(paper_entry_queries.last_of(entry_pass.id, SHOWN)) if entry_pass else []
+    latest_entries = list(paper_entry_queries.list_latest_entries(entry_pass.id, SHOWN)) if entry_pass else []
     is_marks_error = refused is not None and refused.refusal.code in paper_rules.ABOUT_MARKS
     (form.marks if is_marks_error else form.serial).errors = format_refusal_lines(refused)
     return page(
@@ -92,8 +94,8 @@ def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
         round_,
         form=form,
         at_marks=is_marks_error,
-        newest=list(zip(latest_entries, _said(round_, latest_entries), strict=True)),
-        ballots=paper_entry_queries.count_of(entry_pass.id) if entry_pass else 0,
+        newest=list(zip(latest_entries, _format_readings(round_, latest_entries), strict=True)),
+        ballots=paper_entry_queries.count_pass_entries(entry_pass.id) if entry_pass else 0,
         going_on=entry_pass is not None,
         used=paper_queries.account(round_.id).used,
         until=paper_entry_queries.deadline(round_),
@@ -110,13 +112,13 @@ def paper_undo(code: str) -> Any:
     round_ = round_for(code, "paper.enter")
     return handle_form(
         None,
-        lambda at: _undo(round_, at),
-        lambda refused: _entry(round_, EntryForm(formdata=None), refused),
+        lambda at: _undo_latest_entry(round_, at),
+        lambda refused: _render_entry_form(round_, EntryForm(formdata=None), refused),
         url_for("voting.paper_entry", code=code, done="undone"),
     )
 
 
-def _undo(round_: Round, at: datetime) -> None:
+def _undo_latest_entry(round_: Round, at: datetime) -> None:
     """Undo the worker's latest ballot entry, as shown on the submitted page."""
     paper_entry_actions.undo(get_actor(), round_, at, shown=request.form.get("newest", ""))
 
@@ -152,7 +154,7 @@ def paper_differences(code: str) -> Any:
     differences = paper_entry_queries.differences(round_.id)
     readings = [[difference.first, difference.second] for difference in differences]
     settlements = [difference.settlement for difference in differences if difference.settlement is not None]
-    formatted = _said(round_, [*(row for pair in readings for row in pair), *settlements])
+    formatted = _format_readings(round_, [*(row for pair in readings for row in pair), *settlements])
     rulings = dict(zip([row.serial for row in settlements], formatted[2 * len(differences) :], strict=True))
     return page(
         "paper_differences.html",
@@ -161,11 +163,11 @@ def paper_differences(code: str) -> Any:
         ends=rulings,
         progress=paper_entry_queries.progress(round_.id),
         entered=paper_queries.entered(round_.id, shown=True),
-        once=paper_entry_queries.read_once(round_.id),
+        once=paper_entry_queries.count_entered_once(round_.id),
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
         reader=get_actor().id,
-        may_finish=mine("paper.finish", round_),
+        may_finish=has_permission("paper.finish", round_),
     )
 
 
@@ -174,7 +176,7 @@ def paper_differences(code: str) -> Any:
 def paper_difference(code: str, serial: str) -> Any:
     """Show both entries of a disputed ballot, with the form to settle it."""
     round_ = round_for(code, "paper.settle")
-    return _difference(round_, serial, SettleForm(formdata=None), None)
+    return _render_difference(round_, serial, SettleForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/differences/<serial>")
@@ -185,20 +187,20 @@ def paper_settle(code: str, serial: str) -> Any:
     return handle_form(
         None,
         lambda at: paper_entry_actions.settle(
-            get_actor(), round_, serial, _read(round_, form.marks.data or ""), at
+            get_actor(), round_, serial, _parse_marks(round_, form.marks.data or ""), at
         ),
-        lambda refused: _difference(round_, serial, form, refused),
+        lambda refused: _render_difference(round_, serial, form, refused),
         url_for("voting.paper_differences", code=code),
     )
 
 
-def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused | None) -> Any:
+def _render_difference(round_: Round, serial: str, form: SettleForm, refused: Refused | None) -> Any:
     """Render a ballot's two differing readings with the form to settle them; raises `Refused` if they do not
     differ.
     """
     differences = paper_entry_queries.differences(round_.id, serial)
     require(differences, paper_rules.NO_DIFFERENCE, serial=serial[:20])
-    readings = _said(round_, [differences[0].first, differences[0].second])
+    readings = _format_readings(round_, [differences[0].first, differences[0].second])
     return page(
         "paper_difference.html",
         round_,
@@ -218,7 +220,7 @@ def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused |
 @allow("paper.finish")
 def paper_finish(code: str) -> Any:
     """Show the form for declaring paper entry complete."""
-    return _finish(round_for(code, "paper.finish"), FinishForm(formdata=None), None)
+    return _render_finish_form(round_for(code, "paper.finish"), FinishForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/finish")
@@ -231,13 +233,13 @@ def paper_finish_post(code: str) -> Any:
         lambda at: paper_entry_actions.finish(
             get_actor(), round_, form.in_box.data or 0, form.because.data or "", at
         ),
-        lambda refused: _finish(round_, form, refused),
+        lambda refused: _render_finish_form(round_, form, refused),
         url_for("voting.paper", code=code),
         within=publish,
     )
 
 
-def _finish(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
+def _render_finish_form(round_: Round, form: FinishForm, refused: Refused | None) -> Any:
     """Render the form for declaring the entry of paper ballots complete."""
     return page(
         "paper_finish.html",

@@ -13,7 +13,7 @@ from typing import Any
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.community.letters.queries import followers_of
+from micro_projects.community.letters.queries import preload_followers
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
@@ -29,7 +29,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion
-from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_all, take_each
+from micro_projects.proposals.proposal.moving import disclose_not_voted_again, transition_all, transition_each
 from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing import queries as freezing_queries
 from micro_projects.voting.freezing.facts import NUMBER_SOURCE, as_hex, budget_of, frozen
@@ -116,16 +116,18 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
         [candidate.proposal for candidate in candidates if candidate.standing.ready],
         budget_of(cycle),
     )
-    _leave_off(by, [candidate for candidate in candidates if not candidate.standing.ready], now, no_list=True)
+    _leave_off_ballot(
+        by, [candidate for candidate in candidates if not candidate.standing.ready], now, no_list=True
+    )
     with batch_notifications():
-        take_each(
+        transition_each(
             [proposal for proposal in ready if proposal.state == "on_ballot"],
             "not_fund",
             by=by,
             at=now,
             holder=rules.COUNT,
         )
-        take_each(
+        transition_each(
             [proposal for proposal in ready if proposal.state == "advanced"],
             "defer",
             by=by,
@@ -159,10 +161,12 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
         if candidate.standing.back_in_vain
     ]
     require(excluded and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
-    _leave_off(by, excluded, now)
+    _leave_off_ballot(by, excluded, now)
 
 
-def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> list[Candidate]:
+def list_unready_past_deadline(
+    cycle: Cycle, candidates: Sequence[Candidate], now: datetime
+) -> list[Candidate]:
     """Return the council-approved proposals that did not become ready for the ballot within `freeze_days` working
     days of their deliberation notice (D2); empty if any proposal is ready.
     """
@@ -186,14 +190,21 @@ def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> 
 def leave_unready(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
     """After a void round, defer the proposals that did not become ready in time, as freezing would (invariant 14)."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    overdue = waited_out(cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now)
+    overdue = list_unready_past_deadline(
+        cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now
+    )
     rounds = queries.list_by_procedure(cycle.id, simplified)
     require(overdue and rounds and rounds[-1].state == "void", rules.NOT_ROUND_YET)
-    _leave_off(by, overdue, now, no_list=True)
+    _leave_off_ballot(by, overdue, now, no_list=True)
 
 
 def freeze(
-    by: Actor, cycle: Cycle, now: datetime, ahead: enrolment.Listed | None = None, *, simplified: bool = False
+    by: Actor,
+    cycle: Cycle,
+    now: datetime,
+    ahead: enrolment.RollSnapshot | None = None,
+    *,
+    simplified: bool = False,
 ) -> Round:
     """Create and publish the cycle's next round with every ready proposal on the ballot, deferring the rest (P10).
 
@@ -216,15 +227,15 @@ def freeze(
     ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
     # Must precede any audit entry written by this transaction.
     roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)
-    _leave_off(by, [candidate for candidate in candidates if not candidate.standing.ready], now)
+    _leave_off_ballot(by, [candidate for candidate in candidates if not candidate.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
     versions = freezing_queries.versions([proposal.id for proposal in ready])
-    groups = [[member.id for member in group.members] for group in group_queries.standing(cycle.id)]
-    group_labels = group_rules.marks(groups, [proposal.id for proposal in ready])
+    groups = [[member.id for member in group.members] for group in group_queries.list_active_groups(cycle.id)]
+    group_labels = group_rules.assign_group_labels(groups, [proposal.id for proposal in ready])
     current_opinions = opinions.in_force([proposal.id for proposal in ready])
     lines = [
-        _line(
+        _build_ballot_row(
             subject.id,
             position,
             proposal,
@@ -234,13 +245,13 @@ def freeze(
         )
         for position, proposal in enumerate(ready, start=1)
     ]
-    round_ = _round(cycle, subject, number, lines, roll.voters, now, simplified)
+    round_ = _build_round(cycle, subject, number, lines, roll.voters, now, simplified)
     db.session.add(round_)
     db.session.flush()
-    _keep(lines)
-    enrolment.note(round_, roll)
-    with followers_of([proposal.id for proposal in ready]), batch_notifications():
-        take_all(
+    _insert_ballot_rows(lines)
+    enrolment.store_snapshot(round_, roll)
+    with preload_followers([proposal.id for proposal in ready]), batch_notifications():
+        transition_all(
             [proposal for proposal in ready if proposal.state == "advanced"],
             "ballot",
             by=by,
@@ -261,18 +272,24 @@ def freeze(
         notifications.on_ballot(ready, round_, now)
     disclose(
         "round.frozen",
-        _sentence(round_, place, cycle.year, len(lines)),
+        _build_frozen_message(round_, place, cycle.year, len(lines)),
         place_id=place.id,
         path=cycle.path,
         at=now,
         ref=round_.ref,
         code=round_.code,
-        facts={**_loaded(round_), "hash": round_.frozen_hash.hex(), "public_key": as_hex(round_.public_key)},
+        facts={
+            **_parse_frozen_terms(round_),
+            "hash": round_.frozen_hash.hex(),
+            "public_key": as_hex(round_.public_key),
+        },
     )
     return round_
 
 
-def _leave_off(by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_list: bool = False) -> None:
+def _leave_off_ballot(
+    by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_list: bool = False
+) -> None:
     """Defer the advanced proposals left off the ballot, end excluded ones from a void round, and notify their
     authors.
 
@@ -282,7 +299,7 @@ def _leave_off(by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_
     advanced = [candidate for candidate in candidates if candidate.proposal.state == "advanced"]
     returned = [candidate.proposal for candidate in candidates if candidate.proposal.state == "on_ballot"]
     with batch_notifications():
-        take_each(
+        transition_each(
             [candidate.proposal for candidate in advanced if not candidate.standing.excluded],
             "defer",
             by=by,
@@ -290,23 +307,23 @@ def _leave_off(by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_
             **facts,
         )
         excluded = [candidate.proposal for candidate in advanced if candidate.standing.excluded]
-        take_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
+        transition_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
         for candidate in advanced:
             notifications.deferred(candidate.proposal, candidate.standing, now, no_list=no_list)
-        take_each(returned, "not_fund", by=by, at=now, holder=rules.COUNT)
+        transition_each(returned, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in returned:
             notifications.excluded(proposal, now)
     if returned:
         disclose_not_voted_again(returned, now, excluded=True)
 
 
-def _line(
+def _build_ballot_row(
     round_id: int,
     position: int,
     proposal: Proposal,
     version: ProposalVersion,
     group: str,
-    opinion: opinions.InForce | None,
+    opinion: opinions.CurrentOpinions | None,
 ) -> RoundProject:
     """Build a proposal's ballot row from its publicly posted text, costed at the expert opinion's price or else the
     estimate.
@@ -325,14 +342,14 @@ def _line(
     )
 
 
-def _keep(lines: Sequence[RoundProject]) -> None:
+def _insert_ballot_rows(lines: Sequence[RoundProject]) -> None:
     """Insert the ballot rows in one statement; the ORM would send one per row to fetch its key."""
     columns = "round_id proposal_id code title text_hash place exclusive_group withdrawn official"
     get_values = attrgetter(*columns.split(), "cost.fen")
     bulk.insert_rows(RoundProject, f"{columns} cost", [get_values(line) for line in lines])
 
 
-def _round(
+def _build_round(
     cycle: Cycle,
     subject: SubjectRow,
     number: int,
@@ -394,7 +411,7 @@ def _round(
     )
 
 
-def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence:
+def _build_frozen_message(round_: Round, place: Place, year: int, projects: int) -> Sentence:
     """Build the public log sentence announcing that a round has been frozen."""
     facts = {
         "place": place.name,
@@ -410,7 +427,7 @@ def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence
     return build_message(msgid, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
 
 
-def _loaded(round_: Round) -> dict[str, Any]:
+def _parse_frozen_terms(round_: Round) -> dict[str, Any]:
     """Return the round's frozen parameters, parsed from their canonical JSON."""
     value: Any = canonical.load(round_.frozen_json.encode())
     return dict(value)

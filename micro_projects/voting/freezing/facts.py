@@ -10,7 +10,7 @@ from sqlalchemy import func, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack_rules import fits
+from micro_projects.cycles.pack_rules import rule_applies
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_
@@ -56,11 +56,11 @@ def frozen(
         "least_floor": ruleset.min_score_floor,
         "least_share": ruleset.min_score_share,
         "add_step": ruleset.add_step,
-        "overshoot": 0 if simplified else _allowance(cycle, budget),
+        "overshoot": 0 if simplified else _compute_overshoot_allowance(cycle, budget),
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
         "unit": ruleset.unit,
-        "roll_size": _roll_size(ruleset.unit, subject.place_id) if roll_size is None else roll_size,
+        "roll_size": _count_voters(ruleset.unit, subject.place_id) if roll_size is None else roll_size,
         "min_turnout": ruleset.min_turnout,
         "extension_days": ruleset.extension_days,
         "channels": ruleset.channels.split(),
@@ -82,24 +82,24 @@ def budget_of(cycle: Cycle) -> Money:
     return cycle.pack.round_budget()
 
 
-def most_for_one(cycle: Cycle) -> Money:
+def compute_max_project_cost(cycle: Cycle) -> Money:
     """Return the highest cost one project could be funded at in a round frozen now, including any usable overshoot."""
     ruleset, budget = cycle.pack, budget_of(cycle)
     if ruleset.ballot_form == "budgeted":
         return budget
-    return budget + ruleset.share(_allowance(cycle, budget), budget)
+    return budget + ruleset.share(_compute_overshoot_allowance(cycle, budget), budget)
 
 
-def _allowance(cycle: Cycle, budget: Money) -> int:
+def _compute_overshoot_allowance(cycle: Cycle, budget: Money) -> int:
     """Return the overshoot allowance in basis points; 0 if it cannot apply, so that no urgent reserve is held for
     it.
     """
-    if not fits(cycle.pack, "overshoot"):
+    if not rule_applies(cycle.pack, "overshoot"):
         return 0
-    return rules.overshoot(cycle.pack.overshoot, budget, _urgent_reserve(cycle))
+    return rules.overshoot(cycle.pack.overshoot, budget, _get_urgent_reserve(cycle))
 
 
-def _urgent_reserve(cycle: Cycle) -> Money:
+def _get_urgent_reserve(cycle: Cycle) -> Money:
     """Return the urgent reserve available to cover the last project's overshoot."""
     if voting_hooks.get_allowed_overshoot.is_implemented():
         available: Money = voting_hooks.get_allowed_overshoot(cycle.id)
@@ -121,7 +121,7 @@ def voters(unit: str, place_id: int) -> Any:
     return query
 
 
-def _roll_size(unit: str, place_id: int) -> int:
+def _count_voters(unit: str, place_id: int) -> int:
     """Count a community's eligible voters, as persons or households according to `unit`."""
     return db.session.scalar(select(func.count()).select_from(voters(unit, place_id).subquery())) or 0
 

@@ -21,11 +21,11 @@ from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import queries as condition_queries
-from micro_projects.proposals.due_queries import told
+from micro_projects.proposals.due_queries import has_full_notice
 from micro_projects.proposals.listing.models import SOME, ProposalCount
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import DisclosedText, Proposal, ProposalVersion, Rerun
-from micro_projects.voting.freezing.facts import most_for_one
+from micro_projects.voting.freezing.facts import compute_max_project_cost
 from micro_projects.voting.groups.queries import place_taken
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round, RoundProject
@@ -35,7 +35,7 @@ from micro_projects.voting.rounds.rules import (
     RUNNING,
     UNDER_REVIEW,
     WAITING,
-    Standing,
+    BallotReadiness,
     repeat_by,
 )
 from micro_projects.web.formatting import ZONE
@@ -125,7 +125,7 @@ def lacks_money(void: Round) -> bool:
     if not ready:
         return False
     max_cost, current_opinions = (
-        most_for_one(db.session.get_one(Cycle, void.cycle_id)),
+        compute_max_project_cost(db.session.get_one(Cycle, void.cycle_id)),
         opinions.in_force(ready),
     )
     return not max_cost or all(
@@ -139,7 +139,7 @@ def is_not_repeated(void: Round) -> bool:
     return any(entry.kind == NOT_REPEATED for entry in entries_of(void.ref))
 
 
-def cost_of(version: ProposalVersion, opined: opinions.InForce | None) -> Money:
+def cost_of(version: ProposalVersion, opined: opinions.CurrentOpinions | None) -> Money:
     """Return a proposal's cost on the ballot: the opinion's price, else the estimate."""
     return version.estimate if opined is None or opined.price is None else opined.price
 
@@ -148,18 +148,18 @@ class Candidate(NamedTuple):
     """A proposal that is or may yet be on the ballot, with its readiness."""
 
     proposal: Proposal
-    standing: Standing
+    standing: BallotReadiness
 
 
 def candidates(cycle_ids: Sequence[int], simplified: bool = False) -> dict[int, list[Candidate]]:
     """Return one procedure's ballot candidates by cycle id, sorted by code, in a fixed number of queries."""
-    rows = [row for row in _with_d2(cycle_ids) if row[0].simplified == simplified]
+    rows = [row for row in _load_with_notice_status(cycle_ids) if row[0].simplified == simplified]
     ids = [proposal.id for proposal, *_ in rows]
     conditions = condition_queries.load_conditions(proposal for proposal, *_ in rows)
-    unchanged_ids = _same_text(ids)
+    unchanged_ids = _find_unchanged_texts(ids)
     by_cycle: dict[int, list[Candidate]] = defaultdict(list)
     for proposal, posted_at, released_at, holding_objections, excluded, minuted in rows:
-        readiness = Standing(
+        readiness = BallotReadiness(
             state=proposal.state,
             gate=bool(minuted) and released_at is not None and not holding_objections,
             same_text=proposal.id in unchanged_ids,
@@ -172,7 +172,7 @@ def candidates(cycle_ids: Sequence[int], simplified: bool = False) -> dict[int, 
     return by_cycle
 
 
-def _with_d2(
+def _load_with_notice_status(
     cycle_ids: Sequence[int],
 ) -> Sequence[tuple[Proposal, datetime | None, datetime | None, int, bool, bool]]:
     """Return the cycles' ballot candidates with the status of their latest deliberation notice (D2).
@@ -218,7 +218,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
             NoticeSubject.released_at,
             holding_objections,
             place_taken(),
-            told("D2"),
+            has_full_notice("D2"),
         )
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .outerjoin(Notice, Notice.id == newest_notice)
@@ -231,7 +231,7 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _same_text(proposal_ids: Sequence[int]) -> set[int]:
+def _find_unchanged_texts(proposal_ids: Sequence[int]) -> set[int]:
     """Return the ids of proposals whose current text is the one in their latest deliberation notice (D2), with no
     rewrite outstanding.
     """
@@ -276,7 +276,7 @@ def never_rewritten(proposal_ids: Sequence[int]) -> set[int]:
     return set(db.session.scalars(query))
 
 
-def in_standing_round(proposal_ids: Sequence[int]) -> set[int | None]:
+def filter_in_non_void_round(proposal_ids: Sequence[int]) -> set[int | None]:
     """Return the given proposal ids that are on the ballot of a round that is not void."""
     query = select(RoundProject.proposal_id).join(Round, Round.id == RoundProject.round_id)
     query = query.where(RoundProject.proposal_id.in_(proposal_ids), Round.state != "void")
@@ -285,12 +285,12 @@ def in_standing_round(proposal_ids: Sequence[int]) -> set[int | None]:
 
 def versions(proposal_ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """Return each proposal's current version, by proposal id."""
-    rows = db.session.scalars(*_versions(proposal_ids))
+    rows = db.session.scalars(*_select_current_versions(proposal_ids))
     return {row.proposal_id: row for row in rows}
 
 
 @built_once
-def _versions(proposal_ids: Sequence[int]) -> Select[ProposalVersion]:
+def _select_current_versions(proposal_ids: Sequence[int]) -> Select[ProposalVersion]:
     """Build the query for the current version of each given proposal."""
     query = select(ProposalVersion).join(
         Proposal,

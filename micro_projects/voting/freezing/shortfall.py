@@ -11,10 +11,10 @@ from micro_projects.deliberation.discussion.opinions import queries as opinions
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal import notifications
-from micro_projects.proposals.proposal.moving import take_each
+from micro_projects.proposals.proposal.moving import transition_each
 from micro_projects.voting import hookspecs as voting_hooks
 from micro_projects.voting.freezing import queries
-from micro_projects.voting.freezing.facts import most_for_one
+from micro_projects.voting.freezing.facts import compute_max_project_cost
 from micro_projects.voting.freezing.queries import Candidate
 from micro_projects.voting.rounds.rules import NOT_ROUND_YET
 from micro_projects.web.access import permit
@@ -27,7 +27,7 @@ DEFERRED = N_(
 def funds_nothing(cycle: Cycle, candidates: Sequence[Candidate]) -> bool:
     """Return whether the money available now covers none of the ready proposals, so that a vote would be pointless."""
     ready = [candidate.proposal.id for candidate in candidates if candidate.standing.ready]
-    max_cost, current_opinions = most_for_one(cycle), opinions.in_force(ready)
+    max_cost, current_opinions = compute_max_project_cost(cycle), opinions.in_force(ready)
     return all(
         queries.cost_of(version, current_opinions.get(proposal_id)) > max_cost
         for proposal_id, version in queries.versions(ready).items()
@@ -44,6 +44,6 @@ def defer_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool) 
     )
     ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
     with batch_notifications():
-        take_each(ready, "defer", by=by, at=now, budget_spent=True)
+        transition_each(ready, "defer", by=by, at=now, budget_spent=True)
         for proposal in ready:
             notifications.send([proposal.author_id], DEFERRED, proposal, now)

@@ -22,7 +22,7 @@ def min_score(floor: int, share: int, ballots: int) -> int:
     return max(floor, -(-share * ballots // 10_000))
 
 
-def least_of(rule: str, floor: int | None, share: int | None, ballots: int) -> int | None:
+def compute_threshold(rule: str, floor: int | None, share: int | None, ballots: int) -> int | None:
     """Return the score threshold for this many ballots, or None if the rule has no threshold."""
     if rule != "greedy_threshold" or floor is None:
         return None

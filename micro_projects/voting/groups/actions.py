@@ -23,8 +23,8 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
     """
     permit(by, "ballot.group", cycle.place_id, cycle.path)
     require(not group_queries.is_frozen(cycle.id), group_rules.FROZEN)
-    ungrouped = {proposal.code: proposal.id for proposal in group_queries.free(cycle.id)}
-    group_rules.require_group(codes, ungrouped, len(group_queries.standing(cycle.id)))
+    ungrouped = {proposal.code: proposal.id for proposal in group_queries.list_ungrouped_proposals(cycle.id)}
+    group_rules.require_group(codes, ungrouped, len(group_queries.list_active_groups(cycle.id)))
     group = ExclusiveGroup(
         cycle_id=cycle.id,
         number=group_queries.next_number(cycle.id),

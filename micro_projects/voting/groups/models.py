@@ -74,7 +74,7 @@ _FROZEN = (
     "EXISTS (SELECT 1 FROM round r JOIN subject s ON s.id = r.id "
     "WHERE s.cycle_id = {cycle} AND r.state <> 'void')"
 )
-_OF_GROUP = "(SELECT cycle_id FROM exclusive_group WHERE id = NEW.group_id)"
+_GROUP_CYCLE = "(SELECT cycle_id FROM exclusive_group WHERE id = NEW.group_id)"
 for when in ("INSERT", "UPDATE"):
     name = f"frozen_{when.lower()}"
     add_check_trigger(
@@ -87,5 +87,5 @@ for when in ("INSERT", "UPDATE"):
         f"exclusive_member_{name}",
         "exclusive_member",
         when=when,
-        sqlite_if=_FROZEN.format(cycle=_OF_GROUP),
+        sqlite_if=_FROZEN.format(cycle=_GROUP_CYCLE),
     )

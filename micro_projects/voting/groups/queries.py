@@ -32,16 +32,16 @@ class Group:
     members: list[Proposal] = field(default_factory=list)
 
 
-def standing(cycle_id: int) -> list[Group]:
+def list_active_groups(cycle_id: int) -> list[Group]:
     """Return a cycle's active exclusive groups, oldest first. One query."""
     groups: dict[int, Group] = {}
-    for group, proposal in db.session.execute(*_standing(cycle_id)):
+    for group, proposal in db.session.execute(*_select_active_groups(cycle_id)):
         groups.setdefault(group.number, Group(group.number, group.reason)).members.append(proposal)
     return list(groups.values())
 
 
 @built_once
-def _standing(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
+def _select_active_groups(cycle_id: int) -> Select[ExclusiveGroup, Proposal]:
     """Build the query for a cycle's active groups of mutually exclusive proposals, one row per member."""
     return (
         select(ExclusiveGroup, Proposal)
@@ -71,7 +71,7 @@ def excluded(proposal_ids: Sequence[int]) -> set[int]:
     return set(db.session.scalars(select(Proposal.id).where(Proposal.id.in_(proposal_ids), place_taken())))
 
 
-def free(cycle_id: int) -> Sequence[Proposal]:
+def list_ungrouped_proposals(cycle_id: int) -> Sequence[Proposal]:
     """Return the cycle's proposals that may still reach the ballot and are in no exclusive group, sorted by code."""
     query = (
         select(Proposal)

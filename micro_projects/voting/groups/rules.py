@@ -38,7 +38,7 @@ def require_group(chosen: Collection[str], free: Collection[str], standing: int)
     require(standing < len(MARKS), TOO_MANY, most=len(MARKS))
 
 
-def marks(groups: Collection[Collection[int]], on_ballot: Collection[int]) -> dict[int, str]:
+def assign_group_labels(groups: Collection[Collection[int]], on_ballot: Collection[int]) -> dict[int, str]:
     """Map proposal ids to group labels (A, B, …), skipping groups with fewer than two members on the ballot."""
     labels: dict[int, str] = {}
     label_index = 0

@@ -26,25 +26,25 @@ from micro_projects.web.transactions import begin_write
 @allow("ballot.group")
 def groups(place: str, year: Slug) -> Any:
     """List a cycle's exclusive groups, with the form to add one."""
-    return _page(place, _own(place, year), GroupForm(formdata=None), None)
+    return _render_groups(place, _require_managed_cycle(place, year), GroupForm(formdata=None), None)
 
 
-def _own(place: str, year: Slug) -> Cycle:
+def _require_managed_cycle(place: str, year: Slug) -> Cycle:
     """Return the cycle; raises `Refused` unless the user may manage its groups of mutually exclusive proposals."""
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), "ballot.group", cycle.place_id, cycle.path), NOT_ALLOWED)
     return cycle
 
 
-def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> Any:
+def _render_groups(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) -> Any:
     """Render a cycle's groups of mutually exclusive proposals and the form for adding one."""
-    form.offer(group_queries.free(cycle.id))
+    form.offer(group_queries.list_ungrouped_proposals(cycle.id))
     page = render_template(
         "voting/groups.html",
         form=form,
         cycle=cycle,
         place=places.community(place),
-        groups=group_queries.standing(cycle.id),
+        groups=group_queries.list_active_groups(cycle.id),
         frozen=group_queries.is_frozen(cycle.id),
         refused=format_refusal_lines(refused),
     )
@@ -55,11 +55,11 @@ def _page(place: str, cycle: Cycle, form: GroupForm, refused: Refused | None) ->
 @allow("ballot.group")
 def make_group(place: str, year: Slug) -> Any:
     """Create an exclusive group from the ticked proposals."""
-    cycle, form = _own(place, year), GroupForm()
+    cycle, form = _require_managed_cycle(place, year), GroupForm()
     return handle_form(
         form,
         lambda at: group_actions.make(get_actor(), cycle, form.reason.data, form.proposals.data, at),
-        lambda refused: _page(place, cycle, form, refused),
+        lambda refused: _render_groups(place, cycle, form, refused),
         url_for("voting.groups", place=place, year=year),
     )
 

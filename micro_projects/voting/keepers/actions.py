@@ -1,6 +1,6 @@
 """Take, confirm and return key shares; destroy and restore the round's key; remind late trustees.
 
-Key files are deleted after the commit (`forget`), or by the scheduler after a crash.
+Key files are deleted after the commit (`delete_confirmed_share`), or by the scheduler after a crash.
 """
 
 from __future__ import annotations
@@ -41,10 +41,10 @@ LATE_RETURNING = N_("%(round)s截止后到期仍没有两份开票钥匙交回�
 # Before voting opens
 
 
-def frozen(round_: Round, by: Actor, now: datetime) -> None:
+def notify_trustees_on_freeze(round_: Round, by: Actor, now: datetime) -> None:
     """Ask the eligible key trustees of a newly frozen round to take their shares."""
-    if keeper_queries.has_keepers(round_):
-        for seat, person_ids in _missing(round_, "take", now).items():
+    if keeper_queries.has_trustees(round_):
+        for seat, person_ids in _find_pending_trustees(round_, "take", now).items():
             keeper_letters.ask(person_ids, round_, seat, "take", return_by(round_), now)
 
 
@@ -55,36 +55,36 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
     another seat's share.
     """
     permit(by, "round.take_share", round_.place_id, round_.path)
-    require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
+    require(keeper_queries.has_trustees(round_), rules.NO_KEEPERS)
     require(seat in rules.SEATS and by.holds(frozenset({seat}), round_.path), rules.NOT_A_KEEPER)
     require(round_.state == "frozen", rules.TAKE_LATER)
-    seat_share = _standing(round_, now).get(seat)
+    seat_share = _get_valid_shares(round_, now).get(seat)
     if seat_share is not None:
         holder_name = people.names([seat_share.person_id]).get(seat_share.person_id, "")
         require(seat_share.person_id == by.id, rules.SEAT_TAKEN, name=holder_name)
         require(seat_share.confirmed_at is None, rules.CONFIRMED)
         journal.write_audit_entry(by, "round.show_share", round_.ref, now, seat=seat)
-        return keeper_files.waiting(round_.code, seat)
+        return keeper_files.read_unconfirmed_share(round_.code, seat)
     require(keeper_queries.seen_by(round_.id, by.id) <= {seat}, rules.ONE_SHARE)
     if keeper_queries.split_of(round_.id) is None:
         keeper_files.split(round_.code)
         db.session.add(KeySplit(round_id=round_.id, made_at=now, given_up_at=None, restored_at=None))
         db.session.flush()
-    share = keeper_files.waiting(round_.code, seat)
-    db.session.merge(_taken(by, round_, seat, share, now))
+    share = keeper_files.read_unconfirmed_share(round_.code, seat)
+    db.session.merge(_build_share_record(by, round_, seat, share, now))
     journal.write_audit_entry(by, "round.take_share", round_.ref, now, seat=seat)
     return share
 
 
-def _standing(round_: Round, now: datetime) -> dict[str, KeyShare]:
+def _get_valid_shares(round_: Round, now: datetime) -> dict[str, KeyShare]:
     """Return the round's valid key shares by trustee seat."""
-    valid_shares = keeper_queries.standing(round_, keeper_queries.shares(round_.id), now)
+    valid_shares = keeper_queries.filter_valid_shares(round_, keeper_queries.shares(round_.id), now)
     return {share.seat: share for share in valid_shares}
 
 
-def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> KeyShare:
+def _build_share_record(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> KeyShare:
     """Build the record of a trustee taking a key share, choosing at random the words they must later confirm."""
-    positions = rules.asked(random.SystemRandom())
+    positions = rules.pick_confirmation_positions(random.SystemRandom())
     return KeyShare(
         round_id=round_.id,
         seat=seat,
@@ -102,13 +102,13 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
     """Confirm that a key trustee has written down their share, by checking the requested words they `typed`; return
     the share's record.
 
-    Raises `Refused` if a word differs. The caller deletes the server's copy after the commit (`forget`).
+    Raises `Refused` if a word differs. The caller deletes the server's copy after the commit (`delete_confirmed_share`).
     """
     permit(by, "round.take_share", round_.place_id, round_.path)
-    own_share = _mine(by, keeper_queries.shares(round_.id))
+    own_share = _require_own_share(by, keeper_queries.shares(round_.id))
     require(own_share.confirmed_at is None, rules.CONFIRMED)
     require(round_.state == "frozen", rules.TAKE_LATER)
-    share = keeper_files.waiting(round_.code, own_share.seat)
+    share = keeper_files.read_unconfirmed_share(round_.code, own_share.seat)
     for position, word in zip(map(int, own_share.asked.split()), typed, strict=True):
         require(
             keeper_words.read_word(word, position) == share[position - 1], rules.WORDS_DIFFER, at=position
@@ -118,7 +118,7 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
     return own_share
 
 
-def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
+def _require_own_share(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
     """Return the key share held by `by`; raises `Refused` if they hold none."""
     for share in shares:
         if share.person_id == by.id:
@@ -126,29 +126,30 @@ def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
     raise Refused(rules.NOT_TAKEN)
 
 
-def forget(round_: Round, seat: str) -> None:
+def delete_confirmed_share(round_: Round, seat: str) -> None:
     """Delete the server's copy of a key share that its trustee has confirmed; after the third confirmation, destroy
     the round's private key too. Call after the commit.
     """
     keeper_files.forget(round_.code, seat)
     confirmed = [share for share in keeper_queries.shares(round_.id) if share.confirmed_at]
-    if rules.whole(confirmed) and round_.state == "frozen":
+    if rules.are_all_confirmed(confirmed) and round_.state == "frozen":
         keeper_files.give_up(round_.code)
 
 
-def give_up(by: Actor, round_: Round, now: datetime) -> None:
+def destroy_server_key(by: Actor, round_: Round, now: datetime) -> None:
     """Destroy the server's copy of the round's key once all three shares are confirmed, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
-    split, shares = keeper_queries.split_of(round_.id), _by_seat(round_)
+    split, shares = keeper_queries.split_of(round_.id), _list_shares_in_seat_order(round_)
     require(
-        split is not None and rules.whole([key_share for key_share in shares if key_share.confirmed_at]),
+        split is not None
+        and rules.are_all_confirmed([key_share for key_share in shares if key_share.confirmed_at]),
         rules.NOT_KEPT_YET,
     )
     assert split is not None
     keeper_files.give_up(round_.code)
     split.given_up_at = now
     journal.write_audit_entry(by, "round.give_up_key", round_.ref, now)
-    _disclose_keepers(round_, "round.keepers", KEPT, shares, now)
+    _disclose_trustees(round_, "round.keepers", KEPT, shares, now)
 
 
 # After closing
@@ -157,7 +158,7 @@ def give_up(by: Actor, round_: Round, now: datetime) -> None:
 def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     """Verify a key share typed in after closing and store it in the key folder until a second one arrives."""
     permit(by, "round.return_share", round_.place_id, round_.path)
-    require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
+    require(keeper_queries.has_trustees(round_), rules.NO_KEEPERS)
     shares = keeper_queries.shares(round_.id)
     own_shares = [
         key_share
@@ -187,22 +188,22 @@ def restore(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     split, returned = (
         keeper_queries.split_of(round_.id),
-        [share for share in _by_seat(round_) if share.returned_at],
+        [share for share in _list_shares_in_seat_order(round_) if share.returned_at],
     )
     require(split is not None and rules.enough(returned), rules.NOT_TWO_YET)
     assert split is not None and round_.public_key is not None
     keeper_files.restore(round_.code, [share.seat for share in returned], round_.public_key)
     split.restored_at = now
     journal.write_audit_entry(by, "round.restore_key", round_.ref, now)
-    _disclose_keepers(round_, "round.key_returned", RETURNED, returned, now)
+    _disclose_trustees(round_, "round.key_returned", RETURNED, returned, now)
 
 
-def _by_seat(round_: Round) -> list[KeyShare]:
+def _list_shares_in_seat_order(round_: Round) -> list[KeyShare]:
     """Return the round's key shares in trustee seat order."""
     return sorted(keeper_queries.shares(round_.id), key=lambda share: rules.number_of(share.seat))
 
 
-def _disclose_keepers(
+def _disclose_trustees(
     round_: Round, kind: str, msgid: str, shares: Sequence[KeyShare], now: datetime
 ) -> None:
     """Publish a log entry with each trustee's seat, share fingerprint and full name (a separate, redactable part)."""
@@ -236,15 +237,15 @@ def remind_at(round_: Round) -> datetime:
 def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
     """Notify the trustees who have not yet completed `step` ("take" or "return")."""
     permit(by, "round.run", round_.place_id, round_.path)
-    for seat, person_ids in _missing(round_, step, now).items():
+    for seat, person_ids in _find_pending_trustees(round_, step, now).items():
         keeper_letters.ask(person_ids, round_, seat, step, return_by(round_), now)
     journal.write_audit_entry(by, "round.remind_keepers", round_.ref, now, step=step)
 
 
-def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
+def report_late_trustees(by: Actor, round_: Round, step: str, now: datetime) -> None:
     """Notify the trustees who are late with `step` ("take" or "return") and publish their seats."""
     permit(by, "round.run", round_.place_id, round_.path)
-    missing = _missing(round_, step, now)
+    missing = _find_pending_trustees(round_, step, now)
     for seat, person_ids in missing.items():
         keeper_letters.ask(person_ids, round_, seat, step, return_by(round_), now)
     journal.write_audit_entry(by, "round.keepers_late", round_.ref, now, step=step, seats=sorted(missing))
@@ -254,15 +255,17 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
     disclose_step(round_, "round.keepers_late", msgid, now, facts, missing=max(1, shortfall))
 
 
-def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
+def _find_pending_trustees(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
     """Map each key trustee seat that has not completed `step` ("take" or "return" its share) to the ids of the
     people to remind.
     """
-    shares = _standing(round_, now)
+    shares = _get_valid_shares(round_, now)
     pending: dict[str, list[int]] = {}
     for seat in rules.SEATS:
         share = shares.get(seat)
         done = share and (share.confirmed_at if step == "take" else share.returned_at)
         if not done:
-            pending[seat] = [share.person_id] if share else keeper_queries.able(round_, seat, now)
+            pending[seat] = (
+                [share.person_id] if share else keeper_queries.list_eligible_people(round_, seat, now)
+            )
     return pending

@@ -59,7 +59,7 @@ def samples() -> Iterator[Finding]:
     contacted voters are not the first drawn.
     """
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
-        entrants = notices.lot_places(sample.lot_id)
+        entrants = notices.draw_entrants(sample.lot_id)
         if {entrant.code: entrant.member_id for entrant in entrants} != sample_queries.fingerprints(
             sample.round_id
         ):

@@ -28,16 +28,16 @@ def split(code: str) -> dict[str, Share]:
     require(round_keys.has_private_key(code), GONE)
     shares = dict(zip(SEATS, keeper_words.split(bytes(round_keys.private(code))), strict=True))
     for seat, share in shares.items():
-        _keep(code, seat, WAITING, share)
+        _write_share(code, seat, WAITING, share)
     return shares
 
 
-def waiting(code: str, seat: str) -> Share:
+def read_unconfirmed_share(code: str, seat: str) -> Share:
     """Read from the server's key folder the key share that a trustee has yet to confirm.
 
     Raises `Refused` if its file is missing.
     """
-    return _read(code, seat, WAITING)
+    return _read_share(code, seat, WAITING)
 
 
 def forget(code: str, seat: str) -> None:
@@ -52,7 +52,7 @@ def give_up(code: str) -> None:
 
 def keep_returned(code: str, seat: str, share: Share) -> None:
     """Write a key share that a trustee has returned to the server's key folder."""
-    _keep(code, seat, RETURNED, share)
+    _write_share(code, seat, RETURNED, share)
 
 
 def is_back(code: str, seat: str) -> bool:
@@ -66,7 +66,7 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
     Raises ValueError if it does not match `public_key`, and `Refused` if too few files remain.
     """
     if not round_keys.has_private_key(code):
-        shares = [_read(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
+        shares = [_read_share(code, seat, RETURNED) for seat in seats if is_back(code, seat)]
         require(len(shares) >= keeper_words.NEEDED, GONE)
         key = PrivateKey(keeper_words.combine(shares[: keeper_words.NEEDED]))
         if bytes(key.public_key) != public_key:
@@ -76,14 +76,14 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
         atomic_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
 
 
-def _keep(code: str, seat: str, suffix: str, share: Share) -> None:
+def _write_share(code: str, seat: str, suffix: str, share: Share) -> None:
     """Write a trustee's key share, as words, atomically to the round's file `<seat>.<what>`."""
     atomic_file.write_atomically(
         round_keys.path(code, f"{seat}.{suffix}"), " ".join(keeper_words.words(share)).encode("ascii")
     )
 
 
-def _read(code: str, seat: str, suffix: str) -> Share:
+def _read_share(code: str, seat: str, suffix: str) -> Share:
     """Read a trustee's key share from the round's file `<seat>.<what>`; raises `Refused` if it is gone."""
     try:
         return keeper_words.read(round_keys.path(code, f"{seat}.{suffix}").read_text("ascii"))

@@ -19,7 +19,7 @@ REMIND, LATE = "remind", "late"
 UNTAKEN, UNRETURNED = "round.keepers_wait", "round.shares_wait"
 
 
-def on_paper(now: datetime) -> Iterator[Due]:
+def list_keys_to_destroy(now: datetime) -> Iterator[Due]:
     """Yield a scheduler item for each voting round whose ballot decryption key can now be deleted from the server.
 
     These rounds have not opened yet, and all three key trustees have confirmed that they hold their key share.
@@ -30,10 +30,10 @@ def on_paper(now: datetime) -> Iterator[Due]:
 
 def give_up(due: Due, now: datetime) -> None:
     """Destroy the server's copy of the due round's key."""
-    actions.give_up(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
+    actions.destroy_server_key(CLOCK_ACTOR, queries.by_id(int(due.key)), now)
 
 
-def two_back(now: datetime) -> Iterator[Due]:
+def list_keys_to_restore(now: datetime) -> Iterator[Due]:
     """Yield the rounds that have two returned key shares and no restored key yet."""
     for round_ in keeper_queries.to_restore():
         yield Due(str(round_.id), round_.state_since)
@@ -50,7 +50,7 @@ def untaken(now: datetime) -> Iterator[Due]:
     finished_keys = done_keys(UNTAKEN) if rounds else frozenset()
     for round_ in rounds:
         at = actions.remind_at(round_)
-        yield from _due(
+        yield from _iter_due_steps(
             round_.id,
             {REMIND: at if now < round_.opens_at else None, LATE: round_.opens_at},
             finished_keys,
@@ -66,10 +66,10 @@ def unreturned(now: datetime) -> Iterator[Due]:
     finished_keys, working_days = done_keys(UNRETURNED), places.calendar()
     for round_ in rounds:
         deadline = actions.return_by(round_, working_days)
-        yield from _due(round_.id, {REMIND: round_.closes_at, LATE: deadline}, finished_keys, now)
+        yield from _iter_due_steps(round_.id, {REMIND: round_.closes_at, LATE: deadline}, finished_keys, now)
 
 
-def _due(
+def _iter_due_steps(
     round_id: int, steps: dict[str, datetime | None], finished_keys: Set[str], now: datetime
 ) -> Iterator[Due]:
     """Yield a job for each of a round's steps that is due by `now` and not in `finished_keys`."""
@@ -80,36 +80,36 @@ def _due(
 
 def ask_to_take(due: Due, now: datetime) -> None:
     """Send the due reminder or late notice to trustees who have not confirmed their share."""
-    round_, split = _round(due)
+    round_, split = _load_round_and_split(due)
     require_due(round_.state == "frozen" and not (split and split.given_up_at))
-    _ask(due, round_, "take", now)
+    _remind_trustees(due, round_, "take", now)
 
 
 def ask_back(due: Due, now: datetime) -> None:
     """Send the due reminder or late notice to trustees who have not returned their share."""
-    round_, split = _round(due)
+    round_, split = _load_round_and_split(due)
     require_due(round_.state in keeper_queries.AFTER and round_.resolve_by == "residents")
     require_due(split and split.restored_at is None)
-    _ask(due, round_, "return", now)
+    _remind_trustees(due, round_, "return", now)
 
 
-def _round(due: Due) -> tuple[Round, KeySplit | None]:
+def _load_round_and_split(due: Due) -> tuple[Round, KeySplit | None]:
     """Return the job's round and the record of its key split, if any."""
     round_id = int(due.key.partition(":")[0])
     return queries.by_id(round_id), keeper_queries.split_of(round_id)
 
 
-def _ask(due: Due, round_: Round, step: str, now: datetime) -> None:
+def _remind_trustees(due: Due, round_: Round, step: str, now: datetime) -> None:
     """Remind key trustees to take or return their shares (`step`); if the job is the overdue one, also publish
     which seats are late.
     """
-    action = actions.late if due.key.endswith(LATE) else actions.remind
+    action = actions.report_late_trustees if due.key.endswith(LATE) else actions.remind
     action(CLOCK_ACTOR, round_, step, now)
 
 
 JOBS = (
-    Job("round.give_up_key", on_paper, give_up, among=Round.state == "frozen"),
-    Job("round.restore_key", two_back, restore, among=KeySplit.restored_at.is_(None)),
+    Job("round.give_up_key", list_keys_to_destroy, give_up, among=Round.state == "frozen"),
+    Job("round.restore_key", list_keys_to_restore, restore, among=KeySplit.restored_at.is_(None)),
     Job(UNTAKEN, untaken, ask_to_take, among=Round.state == "frozen"),
     Job(UNRETURNED, unreturned, ask_back, among=KeySplit.restored_at.is_(None)),
 )

@@ -56,9 +56,9 @@ class KeyShare(Base):
 
 for table in ("key_split", "key_share"):
     never_deleted(table)
-_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
-add_check_trigger("key_split_frozen", "key_split", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
-add_check_trigger("key_share_frozen", "key_share", when="INSERT", sqlite_if=f"{_STATE} <> 'frozen'")
+_ROUND_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
+add_check_trigger("key_split_frozen", "key_split", when="INSERT", sqlite_if=f"{_ROUND_STATE} <> 'frozen'")
+add_check_trigger("key_share_frozen", "key_share", when="INSERT", sqlite_if=f"{_ROUND_STATE} <> 'frozen'")
 # The key is given up only after three confirmations, and restored only from two returned shares.
 add_check_trigger(
     "key_split_given_up",

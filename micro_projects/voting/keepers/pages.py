@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.voting.keepers import actions as keeper_actions
 from micro_projects.voting.keepers import files as keeper_files
@@ -46,7 +46,7 @@ class Page:
 
 def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
     """Build the key page's data for the viewer. Raises `Refused` (404) if the round has no key trustees."""
-    require(keeper_queries.has_keepers(round_), keeper_rules.NO_KEEPERS)
+    require(keeper_queries.has_trustees(round_), keeper_rules.NO_KEEPERS)
     seats = keeper_queries.seats(round_, now)
     shares = [seat.share for seat in seats if seat.share]
     own_share = next((share for share in shares if actor and share.person_id == actor.person_id), None)
@@ -54,19 +54,19 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
     return Page(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
-        rows=[_row(seat) for seat in seats],
+        rows=[_build_seat_row(seat) for seat in seats],
         split=keeper_queries.split_of(round_.id) if shares else None,
         confirmed=sum(share.confirmed_at is not None for share in shares),
-        returned=len(_back(round_, shares)),
+        returned=len(_list_returned_shares(round_, shares)),
         return_by=keeper_actions.return_by(round_),
         mine=own_share,
-        may_take=_may_take(round_, actor, seats) if own_share is None else [],
+        may_take=_list_available_seats(round_, actor, seats) if own_share is None else [],
         asked=[int(position) for position in own_share.asked.split()] if own_share and confirming else [],
-        may_return=_may_return(round_, actor, shares),
+        may_return=_can_return_share(round_, actor, shares),
     )
 
 
-def _row(seat: Seat) -> dict[str, Any]:
+def _build_seat_row(seat: Seat) -> dict[str, Any]:
     """Return the display row for a trustee seat: holder and when the share was taken, confirmed and returned."""
     share = seat.share
     placeholder = _("还没有人领取") if seat.holders else _("现在没有人担任这个角色")
@@ -80,15 +80,15 @@ def _row(seat: Seat) -> dict[str, Any]:
     }
 
 
-def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
+def _list_available_seats(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tuple[str, str]]:
     """Return (seat, label) for each free trustee seat whose key share the actor may take."""
     if actor is None or round_.state != "frozen":
         return []
     free_seats = [row.seat for row in seats if row.share is None]
-    return [(seat, _(keeper_rules.SEATS[seat])) for seat in _open_to(round_, actor, free_seats)]
+    return [(seat, _(keeper_rules.SEATS[seat])) for seat in _filter_eligible_seats(round_, actor, free_seats)]
 
 
-def _open_to(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
+def _filter_eligible_seats(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
     """Return the `free_seats` key trustee seats that the actor may take: they hold the role and have seen no other seat's
     share.
     """
@@ -97,7 +97,7 @@ def _open_to(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str
     return [seat for seat in eligible if seen_seats <= {seat}]
 
 
-def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
+def _list_returned_shares(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
     """Return the key shares that trustees have given back.
 
     If there are two and one's file was lost, omit it, so that the third trustee is asked.
@@ -108,7 +108,7 @@ def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
     return [share for share in returned if keeper_files.is_back(round_.code, share.seat)] or returned
 
 
-def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
+def _can_return_share(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
     """Return whether the actor may return a key share: more are needed and they have not returned one yet."""
     if actor is None or round_.state not in keeper_queries.AFTER or round_.resolve_by != "residents":
         return False
@@ -118,53 +118,56 @@ def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> b
         if share.person_id == actor.person_id or actor.holds(frozenset({share.seat}), round_.path)
     ]
     has_returned = any(share.returned_by == actor.person_id for share in shares)
-    needs_more = not keeper_rules.enough(_back(round_, shares))
+    needs_more = not keeper_rules.enough(_list_returned_shares(round_, shares))
     return needs_more and not has_returned and any(share.returned_at is None for share in own_shares)
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a trustee's tasks: take, confirm or return a share.
 
     At most three queries, plus two per unopened round.
     """
     if not actor.roles & keeper_rules.ROLES:
         return []
-    rounds = keeper_queries.for_desk(actor)
-    items = (_item(actor, round_, keeper_queries.standing(round_, shares, now)) for round_, shares in rounds)
+    rounds = keeper_queries.list_for_tasks(actor)
+    items = (
+        _build_task(actor, round_, keeper_queries.filter_valid_shares(round_, shares, now))
+        for round_, shares in rounds
+    )
     return [item for item in items if item]
 
 
-def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
+def list_former_trustee_tasks(actor: Actor, round_: Round) -> list[TaskItem]:
     """Return the task to give back a key share, as a list of at most one, for a trustee who has since left every
     trustee role.
     """
     item = (
         None
         if actor.roles & keeper_rules.ROLES
-        else _item(actor, round_, [*keeper_queries.shares(round_.id)])
+        else _build_task(actor, round_, [*keeper_queries.shares(round_.id)])
     )
     return [item] if item else []
 
 
-def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | None:
+def _build_task(actor: Actor, round_: Round, shares: list[KeyShare]) -> TaskItem | None:
     """Return the actor's task to take, confirm or return a key share for the round, or None."""
     args, facts = {"code": round_.code}, {"round": round_.code}
     own_share = next((share for share in shares if share.person_id == actor.person_id), None)
     if round_.state != "frozen":
-        if not _may_return(round_, actor, shares):
+        if not _can_return_share(round_, actor, shares):
             return None
         until = keeper_actions.return_by(round_)
-        return DeskItem(N_("交回%(round)s的开票钥匙份额"), "voting.key", args, until, facts)
+        return TaskItem(N_("交回%(round)s的开票钥匙份额"), "voting.key", args, until, facts)
     if own_share is not None and own_share.confirmed_at is None:
-        return DeskItem(N_("核对写下来的%(round)s开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
+        return TaskItem(N_("核对写下来的%(round)s开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
     free_seats = keeper_rules.ROLES - {share.seat for share in shares}
-    if own_share is None and _open_to(round_, actor, free_seats):
-        return DeskItem(N_("领取%(round)s的开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
+    if own_share is None and _filter_eligible_seats(round_, actor, free_seats):
+        return TaskItem(N_("领取%(round)s的开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
     return None
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
+class SharePage:
     """A key share to be written down: each word with its position and word-list number."""
 
     title: str
@@ -174,18 +177,18 @@ class Words:
     words: list[tuple[int, str, int]]
 
 
-def words(round_: Round, seat: str, share: keeper_words.Share) -> Words:
+def build_share_page(round_: Round, seat: str, share: keeper_words.Share) -> SharePage:
     """Build the data for the page that shows a seat's key share."""
-    return Words(
+    return SharePage(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
         seat=seat,
         seat_words=_(keeper_rules.SEATS[seat]),
-        words=numbered(share),
+        words=number_share_words(share),
     )
 
 
-def numbered(share: keeper_words.Share) -> list[tuple[int, str, int]]:
+def number_share_words(share: keeper_words.Share) -> list[tuple[int, str, int]]:
     """Return (position, word, word-list number) for each word of a share, both counted from 1."""
     share_words = keeper_words.words(share)
     return [
@@ -196,7 +199,7 @@ def numbered(share: keeper_words.Share) -> list[tuple[int, str, int]]:
 
 def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
     """Render the round page's panel on the key's status, or return None if it does not apply."""
-    if not keeper_queries.has_keepers(round_) or round_.state in ("counted", "adopted", "void"):
+    if not keeper_queries.has_trustees(round_) or round_.state in ("counted", "adopted", "void"):
         return None
     if round_.resolve_by == "council":
         return None
@@ -208,7 +211,7 @@ def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:
             round=round_,
             split=split,
             confirmed=sum(share.confirmed_at is not None for share in shares),
-            returned=len(_back(round_, shares)),
+            returned=len(_list_returned_shares(round_, shares)),
             needed=keeper_words.NEEDED,
         )
     )

@@ -27,10 +27,14 @@ WHEN_LOST = N_("这一份丢了，还有另外两份可以开票；三份里丢�
 
 def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
     """Build the one-page document of a key share: its words in three columns, with instructions."""
-    numbered_words = keeper_pages.numbered(share)
+    numbered_words = keeper_pages.number_share_words(share)
     row_count = -(-len(numbered_words) // ACROSS)
     rows = [
-        [cell for numbered_word in numbered_words[row::row_count] for cell in _cell(numbered_word)]
+        [
+            cell
+            for numbered_word in numbered_words[row::row_count]
+            for cell in _format_word_cells(numbered_word)
+        ]
         for row in range(row_count)
     ]
     columns = [(_("序"), "text"), (_("词"), "text"), (_("数字"), "text")] * ACROSS
@@ -55,7 +59,7 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
     )
 
 
-def _cell(numbered_word: tuple[int, str, int]) -> list[str]:
+def _format_word_cells(numbered_word: tuple[int, str, int]) -> list[str]:
     """Format one word of a printed key share as table cells: position, word and word number."""
     position, word, number = numbered_word
     return [f"{position}.", word, str(number)]

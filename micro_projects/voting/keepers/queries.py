@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, func, select, union
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Person
 from micro_projects.db.query_cache import built_once
@@ -22,7 +22,7 @@ from micro_projects.voting.rounds.models import Round
 from micro_projects.voting.rounds.queries import select_to_vote
 
 
-def has_keepers(round_: Round) -> bool:
+def has_trustees(round_: Round) -> bool:
     """Return whether the round uses key trustees: residents vote and the cycle rules require them."""
     return round_.keepers and round_.public_key is not None
 
@@ -37,16 +37,18 @@ def shares(round_id: int) -> Sequence[KeyShare]:
     return db.session.scalars(select(KeyShare).where(KeyShare.round_id == round_id)).all()
 
 
-def standing(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
+def filter_valid_shares(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[KeyShare]:
     """Return the `taken` shares, omitting unconfirmed ones whose trustee has left the role; those seats are free
     again.
     """
     if round_.state != "frozen" or all(share.confirmed_at for share in taken):
         return list(taken)
-    return _in_office(taken, people.holders(round_.path, now, tuple(SEATS)))
+    return _filter_confirmed_or_in_office(taken, people.holders(round_.path, now, tuple(SEATS)))
 
 
-def _in_office(key_shares: Sequence[KeyShare], holders: Sequence[people.Holder]) -> list[KeyShare]:
+def _filter_confirmed_or_in_office(
+    key_shares: Sequence[KeyShare], holders: Sequence[people.Holder]
+) -> list[KeyShare]:
     """Return the key shares that count: those confirmed, or whose holder still has the seat's role."""
     offices = {(holder.person_id, holder.role) for holder in holders}
     return [share for share in key_shares if share.confirmed_at or (share.person_id, share.seat) in offices]
@@ -54,10 +56,10 @@ def _in_office(key_shares: Sequence[KeyShare], holders: Sequence[people.Holder])
 
 def seen_by(round_id: int, person_id: int) -> set[str]:
     """Return the seats whose key share this person has been shown, even if since reassigned."""
-    query = select(JournalEntry.facts).where(
-        JournalEntry.subject_id == round_id,
-        JournalEntry.act == "round.take_share",
-        JournalEntry.person_id == person_id,
+    query = select(AuditEntry.facts).where(
+        AuditEntry.subject_id == round_id,
+        AuditEntry.act == "round.take_share",
+        AuditEntry.person_id == person_id,
     )
     return {json.loads(facts)["seat"] for facts in db.session.scalars(query)}
 
@@ -84,7 +86,9 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
     if round_.state == "frozen":
         taken_seats = {
             valid_share.seat: taken_seats[valid_share.seat]
-            for valid_share in _in_office([row[0] for row in taken_seats.values()], holders)
+            for valid_share in _filter_confirmed_or_in_office(
+                [row[0] for row in taken_seats.values()], holders
+            )
         }
     for holder in holders:
         eligible_names.setdefault(holder.role, []).append(holder.name)
@@ -96,7 +100,7 @@ def seats(round_: Round, now: datetime) -> list[Seat]:
     ]
 
 
-def able(round_: Round, seat: str, now: datetime) -> list[int]:
+def list_eligible_people(round_: Round, seat: str, now: datetime) -> list[int]:
     """Return the ids of the people eligible for a key trustee seat: those holding its role in the round's community
     or above it.
     """
@@ -105,8 +109,8 @@ def able(round_: Round, seat: str, now: datetime) -> list[int]:
 
 def may_open(round_: Round) -> bool:
     """Return whether the key allows voting to open: the round has no trustees, or the server has given up the key."""
-    split = split_of(round_.id) if has_keepers(round_) else None
-    return not has_keepers(round_) or (split is not None and split.given_up_at is not None)
+    split = split_of(round_.id) if has_trustees(round_) else None
+    return not has_trustees(round_) or (split is not None and split.given_up_at is not None)
 
 
 def late_days(round_: Round, now: datetime | None = None) -> int:
@@ -114,7 +118,7 @@ def late_days(round_: Round, now: datetime | None = None) -> int:
 
     With `now`, an ongoing delay counts too.
     """
-    if not has_keepers(round_):
+    if not has_trustees(round_):
         return 0
     split = split_of(round_.id)
     until = (split.given_up_at if split else None) or now
@@ -129,7 +133,7 @@ def get_closing_time(round_: Round, now: datetime) -> datetime:
     return round_.closes_at + timedelta(days=late_days(round_, now) if late else 0)
 
 
-def _kept(*states: str) -> list[ColumnElement[bool]]:
+def _match_trustee_rounds(*states: str) -> list[ColumnElement[bool]]:
     """Return the SQL conditions for rounds in these states whose key is held by trustees."""
     return [Round.keepers.is_(True), Round.public_key.is_not(None), Round.state.in_(states)]
 
@@ -167,7 +171,7 @@ AFTER = ("closed", "entering", "reconciled")
 def untaken() -> Sequence[Round]:
     """Return the frozen rounds with trustees whose key the server has not yet given up."""
     given_up = select(KeySplit.round_id).where(KeySplit.given_up_at.is_not(None))
-    query = select(Round).where(*_kept("frozen"), Round.id.not_in(given_up))
+    query = select(Round).where(*_match_trustee_rounds("frozen"), Round.id.not_in(given_up))
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
@@ -180,7 +184,7 @@ def unreturned() -> Sequence[Round]:
     return db.session.scalars(query.where(Round.state.in_(AFTER)).order_by(Round.id)).all()
 
 
-def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
+def list_for_tasks(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
     """Return the undecrypted rounds, with their shares, in which `actor` holds a trustee role or a share.
 
     One query.
@@ -189,7 +193,11 @@ def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
         select(Round, KeyShare)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .outerjoin(KeyShare, KeyShare.round_id == Round.id)
-        .where(*_kept("frozen", *AFTER), Round.opened_at.is_(None), Round.resolve_by == "residents")
+        .where(
+            *_match_trustee_rounds("frozen", *AFTER),
+            Round.opened_at.is_(None),
+            Round.resolve_by == "residents",
+        )
         .order_by(Round.id)
     )
     by_round: dict[int, tuple[Round, list[KeyShare]]] = {}
@@ -203,20 +211,24 @@ def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
     ]
 
 
-def to_vote_or_kept(actor: Actor, now: datetime) -> Sequence[Round]:
+def list_rounds_to_vote_or_return_share(actor: Actor, now: datetime) -> Sequence[Round]:
     """Return open rounds in which `actor` has yet to vote and closed ones whose key share they still hold.
 
     One query.
     """
-    return db.session.scalars(*_to_vote_or_kept([roll.entry_id for roll in actor.rolls], actor.id, now)).all()
+    return db.session.scalars(
+        *_select_rounds_to_vote_or_return_share([roll.entry_id for roll in actor.rolls], actor.id, now)
+    ).all()
 
 
 @built_once
-def _to_vote_or_kept(entry_ids: Sequence[int], person_id: int, now: datetime) -> Select[Round]:
+def _select_rounds_to_vote_or_return_share(
+    entry_ids: Sequence[int], person_id: int, now: datetime
+) -> Select[Round]:
     """Build the query for rounds in which a person can vote or still has a key share to return."""
     to_vote = select_to_vote(entry_ids, now).with_only_columns(Round.id).order_by(None)
     with_share = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
-    with_share = with_share.where(*_kept(*AFTER), Round.opened_at.is_(None))
+    with_share = with_share.where(*_match_trustee_rounds(*AFTER), Round.opened_at.is_(None))
     with_share = with_share.where(KeyShare.person_id == person_id, KeyShare.returned_at.is_(None))
     round_ids = union(to_vote.correlate(None), with_share.correlate(None))
     return select(Round).where(Round.id.in_(round_ids)).order_by(Round.closes_at)

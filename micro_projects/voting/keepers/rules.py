@@ -80,7 +80,7 @@ NOT_TWO_YET = Refusal(
 )
 
 
-def asked(chance: random.Random) -> tuple[int, ...]:
+def pick_confirmation_positions(chance: random.Random) -> tuple[int, ...]:
     """Pick at random the positions (from 1) of the words a trustee must type to confirm a share."""
     return tuple(sorted(chance.sample(range(1, LENGTH + 1), ASKED)))
 
@@ -90,7 +90,7 @@ def number_of(seat: str) -> int:
     return list(SEATS).index(seat)
 
 
-def whole(confirmed: Collection[object]) -> bool:
+def are_all_confirmed(confirmed: Collection[object]) -> bool:
     """Return whether all three shares are confirmed, so that the server can give up the key."""
     return len(confirmed) == SHARES
 

@@ -39,10 +39,10 @@ def ballot_secrecy() -> str:
 @allow("round.read")
 def key(code: str) -> Any:
     """Show the round's key trustees, the state of their shares, and the viewer's next step."""
-    return _page(queries.round_or_404(code), None)
+    return _render_key_page(queries.round_or_404(code), None)
 
 
-def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
+def _render_key_page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
     """Render the key trustees' page for a round as an uncacheable response."""
     page = keeper_pages.page(round_, get_actor_or_none(), now())
     all_forms = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
@@ -71,8 +71,8 @@ def take(code: str, seat: str) -> Any:
         with begin_write() as at:
             share = keeper_actions.take(by, round_, seat, at)
     except Refused as refused:
-        return _page(round_, refused)
-    page = keeper_pages.words(round_, seat, share)
+        return _render_key_page(round_, refused)
+    page = keeper_pages.build_share_page(round_, seat, share)
     return ballot_pages.build_uncached_response(
         render_template("voting/keeper_words.html", round=round_, page=page)
     )
@@ -98,13 +98,13 @@ def confirm(code: str) -> Any:
 
     def finish_confirmation(seat: str) -> str:
         """Delete the server's copy of the confirmed key share and return the URL of the trustees' page."""
-        keeper_actions.forget(round_, seat)
+        keeper_actions.delete_confirmed_share(round_, seat)
         return url_for("voting.key", code=code)
 
     return handle_form(
         form,
         lambda at: keeper_actions.confirm(by, round_, (form.first.data, form.second.data), at).seat,
-        lambda refused: _page(round_, refused, confirm_form=form),
+        lambda refused: _render_key_page(round_, refused, confirm_form=form),
         finish_confirmation,
         within=begin_write,
     )
@@ -118,6 +118,6 @@ def give_back(code: str) -> Any:
     return handle_form(
         form,
         lambda at: keeper_actions.give_back(by, round_, form.words.data, at),
-        lambda refused: _page(round_, refused, return_form=form),
+        lambda refused: _render_key_page(round_, refused, return_form=form),
         url_for("voting.key", code=code),
     )

@@ -20,9 +20,9 @@ from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 LENGTH = 33
 """The number of words in a share of a 256-bit key."""
 NEEDED, SHARES = 2, 3
-_PREFIX = 4
+_PREFIX_LENGTH = 4
 """The prefix length that identifies a word in the list."""
-_BY_PREFIX = {word[:_PREFIX]: index for index, word in enumerate(WORDLIST)}
+_BY_PREFIX = {word[:_PREFIX_LENGTH]: index for index, word in enumerate(WORDLIST)}
 _SYMBOL_BITS = 10
 Share = tuple[int, ...]
 """A share as word-list indexes, from 0."""
@@ -85,9 +85,9 @@ def read(typed: str) -> Share:
     tokens = [token for token in re.split(r"[\s,.;，。；、]+", typed) if token]
     share = tuple(read_word(token, position) for position, token in enumerate(tokens, start=1))
     require(len(share) == LENGTH, TOO_FEW_WORDS, length=LENGTH, typed=len(share))
-    syndrome = _syndrome(share)
+    syndrome = _compute_syndrome(share)
     if syndrome:
-        suspects = [position for position in range(LENGTH) if _may_be(syndrome, position)]
+        suspects = [position for position in range(LENGTH) if _could_be_wrong_word(syndrome, position)]
         raise Refused(ONE_WRONG, at=suspects[0] + 1) if len(suspects) == 1 else Refused(SOME_WRONG)
     return share
 
@@ -101,7 +101,7 @@ def read_word(typed: str, at: int) -> int:
     if normalized.isascii() and normalized.isdigit() and 1 <= int(normalized[:5]) <= len(WORDLIST):
         return int(normalized) - 1
     number: int | None = WORD_INDEX_MAP.get(normalized)
-    if number is None and len(normalized) == _PREFIX:
+    if number is None and len(normalized) == _PREFIX_LENGTH:
         number = _BY_PREFIX.get(normalized)
     if number is None:
         raise Refused(NOT_A_WORD, at=at, typed=typed[:20])
@@ -111,14 +111,14 @@ def read_word(typed: str, at: int) -> int:
 # Locating a wrong word. The checksum is linear over bits, so each position can be tested for a single error.
 
 
-def _syndrome(share: Share) -> int:
+def _compute_syndrome(share: Share) -> int:
     """Return the XOR of the share's computed and stored checksums; 0 if it is valid."""
     data, stored = share[:-CHECKSUM_LENGTH_WORDS], share[-CHECKSUM_LENGTH_WORDS:]
     computed: list[int] = rs1024.create_checksum(data, CUSTOMIZATION_STRING_EXTENDABLE)
-    return _joined(computed) ^ _joined(stored)
+    return _join_symbols(computed) ^ _join_symbols(stored)
 
 
-def _joined(symbols: Sequence[int]) -> int:
+def _join_symbols(symbols: Sequence[int]) -> int:
     """Concatenate fixed-width symbols into one integer, most significant first."""
     value = 0
     for symbol in symbols:
@@ -126,19 +126,19 @@ def _joined(symbols: Sequence[int]) -> int:
     return value
 
 
-def _may_be(syndrome: int, position: int) -> bool:
+def _could_be_wrong_word(syndrome: int, position: int) -> bool:
     """Return whether a single wrong word at index `position` of a typed key share could produce the checksum difference
     `syndrome`.
     """
-    zero_syndrome = _syndrome((0,) * LENGTH)
+    zero_syndrome = _compute_syndrome((0,) * LENGTH)
     basis: list[int] = []
     for bit in range(_SYMBOL_BITS):
         vector = tuple(1 << bit if index == position else 0 for index in range(LENGTH))
-        basis.append(_reduced(_syndrome(vector) ^ zero_syndrome, basis))
-    return _reduced(syndrome, basis) == 0
+        basis.append(_reduce_by_basis(_compute_syndrome(vector) ^ zero_syndrome, basis))
+    return _reduce_by_basis(syndrome, basis) == 0
 
 
-def _reduced(value: int, basis: Sequence[int]) -> int:
+def _reduce_by_basis(value: int, basis: Sequence[int]) -> int:
     """Reduce `value` by an XOR basis; the result is 0 if it lies in the basis's span."""
     for vector in basis:
         value = min(value, value ^ vector)

@@ -14,11 +14,11 @@ from sqlalchemy import delete, select
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters.actions import batch_notifications
-from micro_projects.community.letters.queries import followers_of
+from micro_projects.community.letters.queries import preload_followers
 from micro_projects.community.places import queries as places
 from micro_projects.db import bulk
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import sealing
 from micro_projects.kernel.actor import Actor
@@ -26,7 +26,7 @@ from micro_projects.kernel.jobs import pause
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import take_all, who_decides
+from micro_projects.proposals.proposal.moving import transition_all, who_decides
 from micro_projects.voting.counting import Count, Explanation, explain
 from micro_projects.voting.opening import explaining, progress
 from micro_projects.voting.opening import queries as count_queries
@@ -61,7 +61,7 @@ Record = tuple[str, str]
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
+class DecryptedBallots:
     """A closed round's decrypted and paper ballots, ready to be stored as cast-vote records."""
 
     sealed: int
@@ -70,7 +70,7 @@ class Opened:
     records: Sequence[Record] = field(repr=False)
 
 
-def opened(round_: Round) -> list[Content]:
+def decrypt_ballots(round_: Round) -> list[Content]:
     """Decrypt and return the round's sealed ballots.
 
     They are immutable after reconciliation, so no lock is needed.
@@ -83,21 +83,24 @@ def opened(round_: Round) -> list[Content]:
     ]
 
 
-def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
+def prepare_records(round_: Round, sealed: Sequence[Content] | None = None) -> DecryptedBallots:
     """Combine the decrypted ballots (`sealed`, else decrypted here) and the paper ballots into shuffled cast-vote
     records.
     """
-    rows = list(opened(round_) if sealed is None else sealed)
+    rows = list(decrypt_ballots(round_) if sealed is None else sealed)
     count, invalid = len(rows), round_.invalid
     if "paper" in round_.channels.split():
         rows += [
-            paper_marks.veiled(content, round_.receipts) for content in paper_queries.contents(round_.id)
+            paper_marks.add_dummy_receipt(content, round_.receipts)
+            for content in paper_queries.contents(round_.id)
         ]
         invalid = paper_queries.entered(round_.id).invalid
-    return Opened(count, invalid, records(rows))
+    return DecryptedBallots(count, invalid, records(rows))
 
 
-def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Content] | None = None) -> None:
+def unseal(
+    by: Actor, round_: Round, now: datetime, rows: DecryptedBallots | Sequence[Content] | None = None
+) -> None:
     """Store the round's decrypted ballots as anonymous records with random ids and order, and delete the encrypted
     ones.
 
@@ -106,16 +109,16 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
-    decrypted = rows if isinstance(rows, Opened) else ready(round_, rows)
+    decrypted = rows if isinstance(rows, DecryptedBallots) else prepare_records(round_, rows)
     require(round_.ballots is None and decrypted.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
-    _put(round_.id, decrypted.records)
+    _insert_records(round_.id, decrypted.records)
     round_.invalid, round_.ballots = decrypted.invalid, len(decrypted.records)
     journal.write_audit_entry(by, "round.unseal", round_.ref, now, ballots=len(decrypted.records))
     if decrypted.sealed <= AT_ONCE:
         finish_opening(by, round_, now)
 
 
-def drop_some(round_: Round) -> bool:
+def delete_sealed_batch(round_: Round) -> bool:
     """Delete one batch of a round's encrypted ballots that are no longer needed; return whether any were deleted.
 
     Nothing is deleted if they are still needed or at most one batch remains.
@@ -147,17 +150,17 @@ def records(ballots: Iterable[Content]) -> Sequence[Record]:
 
 def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
     """Store ballots as the round's cast-vote records, with random ids and order."""
-    _put(round_.id, records(ballots))
+    _insert_records(round_.id, records(ballots))
 
 
-def _put(round_id: int, rows: Sequence[Record]) -> None:
+def _insert_records(round_id: int, rows: Sequence[Record]) -> None:
     """Bulk-insert a round's cast vote records."""
     db.session.flush()
     bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *row) for row in rows])
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class PreparedCount:
     """A precomputed count with its explanations, the opening time it belongs to, and an independent vote tally."""
 
     counted: Count
@@ -166,25 +169,25 @@ class Found:
     votes: Mapping[str, int] | None = None
 
 
-def found(round_: Round) -> Found:
+def prepare_count(round_: Round) -> PreparedCount:
     """Count the round's records and explain the result. Records are immutable, so no lock is needed."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
     result, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
-    with progress.of(round_.code) as report:
+    with progress.track(round_.code) as report:
         explanations = {} if result.needs_lot else explain(result, report, pause)
-    return Found(result, explanations, opened_at, votes)
+    return PreparedCount(result, explanations, opened_at, votes)
 
 
-def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
+def count_round(by: Actor, round_: Round, now: datetime, ahead: PreparedCount | None = None) -> None:
     """Count the round by its frozen rule and publish the result, or prepare a tie-breaking draw if one is needed
     (P11).
 
-    `ahead` is the result of `found` from before the transaction; it is recomputed if the opening or the draw has
+    `ahead` is the result of `prepare_count` from before the transaction; it is recomputed if the opening or the draw has
     changed.
     """
     permit(by, "round.run", round_.place_id, round_.path)
-    _count(by, round_, now, ahead)
+    _count_and_publish(by, round_, now, ahead)
 
 
 def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
@@ -194,25 +197,29 @@ def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
     """
     is_small = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
     if round_.state == "reconciled" and is_small:
-        _count(by, round_, now)
+        _count_and_publish(by, round_, now)
 
 
-def _holds(prepared: Found, round_: Round) -> bool:
+def _is_count_current(prepared: PreparedCount, round_: Round) -> bool:
     """Return whether a precomputed count is still valid: same opening of the ballots and same tie-breaking."""
     ties = count_queries.ties_of(round_, queries.projects(round_.id))
     return prepared.opened_at == round_.opened_at and prepared.counted.standing.ties == ties
 
 
-def _count(by: Actor, round_: Round, now: datetime, prepared: Found | None = None) -> None:
+def _count_and_publish(
+    by: Actor, round_: Round, now: datetime, prepared: PreparedCount | None = None
+) -> None:
     """Count the round, store and publish the result and update its proposals.
 
     If a tie needs a random draw, prepare the draw instead. `prepared` is a precomputed count, used if still valid.
     """
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
-    result = prepared if prepared is not None and _holds(prepared, round_) else found(round_)
+    result = (
+        prepared if prepared is not None and _is_count_current(prepared, round_) else prepare_count(round_)
+    )
     counted = result.counted
     if counted.needs_lot:
-        _prepare_lot(by, round_, now)
+        _prepare_tie_draw(by, round_, now)
         return
     lines = keep_result(round_, counted, result.explanations)
     check(round_, result.votes)
@@ -222,10 +229,10 @@ def _count(by: Actor, round_: Round, now: datetime, prepared: Found | None = Non
     funded = {
         line.proposal_id: line.code in counted.winners for line in lines if line.proposal_id is not None
     }
-    with followers_of(funded), batch_notifications():
+    with preload_followers(funded), batch_notifications():
         proposals = queries.proposals_of(round_.id)
         for wins in (True, False):
-            _resolve(
+            _mark_outcome(
                 by, [proposal for proposal in proposals if funded[proposal.id] == wins], wins, round_, now
             )
         # Otherwise notify only once the difference is proven harmless.
@@ -260,7 +267,7 @@ def keep_result(
                     project_id=line.id,
                     place=ranks[line.code],
                     funded=line.code in counted.winners,
-                    explanation=explaining.kept(explanations[line.code]),
+                    explanation=explaining.serialize(explanations[line.code]),
                 ),
             ]
         )
@@ -294,16 +301,16 @@ def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datet
     """Mark one proposal as selected or not funded and notify its author (P11)."""
     proposal = db.session.get_one(Proposal, proposal_id)
     decider = who_decides(proposal, now)
-    _resolve(by, [proposal], funded, round_, now, **decider)
+    _mark_outcome(by, [proposal], funded, round_, now, **decider)
     notifications.resolved(proposal, round_, now, **decider)
 
 
-def _resolve(
+def _mark_outcome(
     by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **decider: Any
 ) -> None:
     """Mark the proposals as selected or as not funded in this round."""
     act = "select" if funded else "not_fund"
-    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **decider)
+    transition_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **decider)
 
 
 def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
@@ -317,7 +324,7 @@ def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
     }
 
 
-def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
+def _prepare_tie_draw(by: Actor, round_: Round, now: datetime) -> RandomDraw:
     """Prepare the tie-breaking draw over all projects and publish their draw codes before the random number is
     known.
     """

@@ -7,7 +7,12 @@ from fractions import Fraction
 from typing import Any
 
 from micro_projects.voting.counting import Explanation, Number, Tie
-from micro_projects.voting.counting.why.explained import Part, Shares, Start, as_plain
+from micro_projects.voting.counting.why.explained import (
+    SharesFigures,
+    SupporterSpending,
+    VoterBudget,
+    as_plain,
+)
 
 _FIGURES = frozenset(
     {
@@ -18,24 +23,24 @@ _FIGURES = frozenset(
 """Names of the fields that hold an exact number, at any depth."""
 
 
-def kept(explanation: Explanation) -> str:
+def serialize(explanation: Explanation) -> str:
     """Serialise the explanation of why a project was or was not funded as JSON with sorted keys; fractions become
     ``"p/q"`` strings.
     """
-    value = as_plain(explanation, _text)
+    value = as_plain(explanation, _serialize_number)
     return json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
 
 
 def read(text: str) -> Explanation:
     """Parse the stored JSON explanation of why a project was or was not funded."""
-    value = _made(json.loads(text))
-    value["ties"] = tuple(Tie(**_made(tie)) for tie in value.get("ties", ()))
+    value = _restore_types(json.loads(text))
+    value["ties"] = tuple(Tie(**_restore_types(tie)) for tie in value.get("ties", ()))
     if value.get("shares") is not None:
-        shares = _made(value["shares"])
-        shares["spent"] = tuple(Part(**_made(part)) for part in shares["spent"])
-        shares["start"] = Start(**_made(shares["start"]))
+        shares = _restore_types(value["shares"])
+        shares["spent"] = tuple(SupporterSpending(**_restore_types(part)) for part in shares["spent"])
+        shares["start"] = VoterBudget(**_restore_types(shares["start"]))
         shares["own"] = tuple(figure(str(votes)) for votes in shares["own"])
-        value["shares"] = Shares(**shares)
+        value["shares"] = SharesFigures(**shares)
     return Explanation(**value)
 
 
@@ -45,12 +50,12 @@ def figure(text: str) -> Number:
     return value.numerator if value.denominator == 1 else value
 
 
-def _text(value: Number) -> int | str:
+def _serialize_number(value: Number) -> int | str:
     """Return an exact number for JSON: an int if it is whole, otherwise a fraction string."""
     return value.numerator if value.denominator == 1 else str(value)
 
 
-def _made(value: dict[str, Any]) -> dict[str, Any]:
+def _restore_types(value: dict[str, Any]) -> dict[str, Any]:
     """Convert a parsed JSON object's lists back to tuples and its fraction strings to exact numbers."""
     restored: dict[str, Any] = {}
     for name, item in value.items():

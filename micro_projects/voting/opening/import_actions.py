@@ -26,10 +26,10 @@ from micro_projects.voting.counting.figures import decimal
 from micro_projects.voting.counting.file_count import FileCount, count_file
 from micro_projects.voting.counting.pabulib.format import dates_of
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.round_file import Published
+from micro_projects.voting.counting.round_file import PublishedProject
 from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import TieRule
-from micro_projects.voting.counting.why.explain import Report
+from micro_projects.voting.counting.why.explain import ProgressCallback
 from micro_projects.voting.freezing import terms as frozen_terms
 from micro_projects.voting.rounds import queries, rules
 from micro_projects.voting.rounds.actions import disclose_step
@@ -58,7 +58,7 @@ def read(path: str | Path) -> FileCount:
 
 
 @dataclass(frozen=True, slots=True)
-class Ahead:
+class PreparedImport:
     """An imported round's count, in hundredths of its currency, with each project's explanation."""
 
     counted: Count
@@ -66,37 +66,42 @@ class Ahead:
 
 
 @renamed(tell="report")
-def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
+def prepare_import(counted: FileCount, report: ProgressCallback = lambda done, of: None) -> PreparedImport:
     """Recount and explain the file's round as it will be stored, before any transaction.
 
     `report` receives (done, total).
     """
-    rows, rule = _in_order(counted), counted.count.rule
+    rows, rule = _sort_projects(counted), counted.count.rule
     for row in rows:
         require(
             is_normalized("NFC", row.project.id), rules.NOT_OUR_TERMS, what=f"project_id {row.project.id}"
         )
-    form = frozen_terms.COUNTED_AS[_form(counted)]
+    form = frozen_terms.COUNTED_AS[_get_ballot_form(counted)]
     data = RoundData(
         tuple(
-            Project(row.project.id, _money(row.project.cost).fen, _title(row), row.project.withdrawn)
+            Project(
+                row.project.id,
+                _to_money(row.project.cost).fen,
+                _get_project_title(row),
+                row.project.withdrawn,
+            )
             for row in rows
         ),
         counted.count.data.ballots,
-        _money(counted.file.budget).fen,
+        _to_money(counted.file.budget).fen,
         form,
         counted.file.borda_top if form == "ranked" else None,
     )
-    groups = _groups(counted)
+    groups = _map_exclusive_groups(counted)
     terms = frozen_terms.counting_rule(
         rule.name,
         rule.min_score,
         [(row.project.id, groups.get(row.project.id, "")) for row in rows],
-        _basis_points(rule),
-        _step(rule).fen,
+        _get_overshoot_basis_points(rule),
+        _get_add1_step(rule).fen,
     )
-    result = count(data, terms, Ties(_tie_rule(counted)))
-    return Ahead(result, explain(result, report))
+    result = count(data, terms, Ties(_get_tie_rule(counted)))
+    return PreparedImport(result, explain(result, report))
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:
@@ -104,14 +109,14 @@ def begin(place: Place, counted: FileCount, now: datetime) -> Round:
 
     It stays hidden until the import is complete.
     """
-    round_ = _round(place, counted, now)
+    round_ = _build_round(place, counted, now)
     db.session.add(round_)
     db.session.flush()
-    _list(round_, counted)
+    _store_projects(round_, counted)
     return round_
 
 
-def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
+def publish_import(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
     """Mark a fully stored imported round as counted, making it visible, and publish the import."""
     permit(by, "round.import", round_.place_id, round_.path)
     journal.apply_transition(round_, MACHINE, "bring_in", by=by, at=now, digest=counted.file.digest)
@@ -128,12 +133,12 @@ def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
     )
 
 
-def _round(place: Place, file_count: FileCount, now: datetime) -> Round:
+def _build_round(place: Place, file_count: FileCount, now: datetime) -> Round:
     """Build the `Round` row for an imported file, with the file's digest as its frozen hash."""
     number = queries.next_number(place.id, None)
     subject = journal.new_subject("round", f"{place.code}-I{number}", place.id, place.path)
     meta = dict(file_count.file.meta)
-    opens, closes = _dates(dates_of(meta))
+    opens, closes = _parse_dates(dates_of(meta))
     frozen: dict[str, Any] = {"digest": file_count.file.digest, "meta": meta, "round": subject.code}
     if file_count.file.borda_top is not None:
         frozen["borda_top"] = file_count.file.borda_top
@@ -147,16 +152,16 @@ def _round(place: Place, file_count: FileCount, now: datetime) -> Round:
         imported=True,
         title=text.clean_line(meta.get("description", "")) or subject.code,
         currency=meta.get("currency") or "CNY",
-        form=_form(file_count),
-        most=_most(meta, len(file_count.file.published)),
+        form=_get_ballot_form(file_count),
+        most=_get_max_choices(meta, len(file_count.file.published)),
         points=0,
         rule=rule.name,
-        least=_text(rule.min_score),
-        overshoot=_basis_points(rule),
-        add_step=_step(rule),
-        tie_rule=_tie_rule(file_count),
+        least=_format_fraction(rule.min_score),
+        overshoot=_get_overshoot_basis_points(rule),
+        add_step=_get_add1_step(rule),
+        tie_rule=_get_tie_rule(file_count),
         number_source="",
-        budget=_money(file_count.file.budget),
+        budget=_to_money(file_count.file.budget),
         unit="resident",
         channels="web",
         roll_size=0,
@@ -178,7 +183,7 @@ def _round(place: Place, file_count: FileCount, now: datetime) -> Round:
     )
 
 
-def _form(file_count: FileCount) -> str:
+def _get_ballot_form(file_count: FileCount) -> str:
     """Return the file's ballot form: ``budgeted`` if approval ballots are limited only by the whole budget."""
     file = file_count.file
     limit = file.meta.get("max_sum_cost", "")
@@ -190,7 +195,7 @@ def _form(file_count: FileCount) -> str:
     )
 
 
-def _basis_points(rule: Rule) -> int:
+def _get_overshoot_basis_points(rule: Rule) -> int:
     """Return the rule's overshoot allowance in basis points.
 
     Raises `Refused` if it is not a whole number of them, or if Add1 rounds the per-voter budget differently from
@@ -203,19 +208,19 @@ def _basis_points(rule: Rule) -> int:
     return points.numerator
 
 
-def _step(rule: Rule) -> Money:
+def _get_add1_step(rule: Rule) -> Money:
     """Return the amount by which an Equal Shares rule raises the per-voter budget at each step, as `Money`; by
     default one currency unit.
     """
-    return _money(1 if rule.step is None else rule.step)
+    return _to_money(1 if rule.step is None else rule.step)
 
 
-def _title(row: Published) -> str:
+def _get_project_title(row: PublishedProject) -> str:
     """Return an imported project's name, or its id if it has none."""
     return row.project.name or row.project.id
 
 
-def _tie_rule(file_count: FileCount) -> TieRule:
+def _get_tie_rule(file_count: FileCount) -> TieRule:
     """Return the tie-breaking rule to store for an imported round; a random draw becomes ``file``, because its
     projects are stored in drawn order.
     """
@@ -223,7 +228,7 @@ def _tie_rule(file_count: FileCount) -> TieRule:
     return "file" if rule == "lot" else rule
 
 
-def _in_order(file_count: FileCount) -> list[Published]:
+def _sort_projects(file_count: FileCount) -> list[PublishedProject]:
     """Return the file's projects in file order or, if ties were drawn at random, by cost and then draw order."""
     ties, published = file_count.count.standing.ties, list(file_count.file.published)
     if ties.rule == "lot":
@@ -231,7 +236,7 @@ def _in_order(file_count: FileCount) -> list[Published]:
     return published
 
 
-def _groups(file_count: FileCount) -> dict[str, str]:
+def _map_exclusive_groups(file_count: FileCount) -> dict[str, str]:
     """Map each project to its exclusive group. Raises `Refused` if one is in several, which a round cannot store."""
     groups_by_project = file_count.count.rule.groups()
     require(
@@ -240,28 +245,28 @@ def _groups(file_count: FileCount) -> dict[str, str]:
     return {project: groups[0] for project, groups in groups_by_project.items()}
 
 
-def _list(round_: Round, file_count: FileCount) -> None:
+def _store_projects(round_: Round, file_count: FileCount) -> None:
     """Store the imported round's projects with their official outcomes."""
-    groups = _groups(file_count)
+    groups = _map_exclusive_groups(file_count)
     db.session.add_all(
         RoundProject(
             round_id=round_.id,
             proposal_id=None,
             code=row.project.id,
-            title=_title(row),
+            title=_get_project_title(row),
             text_hash=None,
-            cost=_money(row.project.cost),
+            cost=_to_money(row.project.cost),
             place=position,
             exclusive_group=groups.get(row.project.id, ""),
             withdrawn=row.project.withdrawn,
             official=row.selected,
         )
-        for position, row in enumerate(_in_order(file_count), start=1)
+        for position, row in enumerate(_sort_projects(file_count), start=1)
     )
     db.session.flush()
 
 
-def _money(amount: Number) -> Money:
+def _to_money(amount: Number) -> Money:
     """Convert an amount to `Money`, in hundredths of the file's currency.
 
     Raises `Refused` if it is too precise or large.
@@ -272,26 +277,26 @@ def _money(amount: Number) -> Money:
     return Money(cents.numerator)
 
 
-def _text(value: Number | None) -> str | None:
+def _format_fraction(value: Number | None) -> str | None:
     """Format an exact number as a fraction string; None stays None."""
     return None if value is None else str(Fraction(value))
 
 
-def _most(meta: dict[str, str], projects: int) -> int:
+def _get_max_choices(meta: dict[str, str], projects: int) -> int:
     """Return the file's limit on projects per ballot, or `projects` if it sets none."""
     return parse_integer(meta.get("max_length", "")) or projects
 
 
-def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
+def _parse_dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
     """Return (opens, closes) from META: the start of the first day and the end of the last; 1970 if there are no
     dates.
     """
-    first = _day(meta.get("date_begin", ""), last=False)
-    last = max(first, _day(meta.get("date_end", "") or meta.get("date_begin", ""), last=True))
+    first = _parse_date(meta.get("date_begin", ""), last=False)
+    last = max(first, _parse_date(meta.get("date_end", "") or meta.get("date_begin", ""), last=True))
     return midnight(first, ZONE).astimezone(UTC), midnight(last, ZONE, 1).astimezone(UTC)
 
 
-def _day(date_text: str, *, last: bool) -> date:
+def _parse_date(date_text: str, *, last: bool) -> date:
     """Parse a Pabulib date. A bare year becomes its first day, or its last if `last`; unrecognised text becomes
     1970-01-01.
     """

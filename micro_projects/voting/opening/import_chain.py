@@ -17,10 +17,10 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.file_count import FileCount
-from micro_projects.voting.counting.why.explain import Report
+from micro_projects.voting.counting.why.explain import ProgressCallback
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.opening import import_actions
-from micro_projects.voting.opening.import_actions import Ahead
+from micro_projects.voting.opening.import_actions import PreparedImport
 from micro_projects.voting.rounds import queries, record_content
 from micro_projects.voting.rounds.models import CastVoteRecord, Round, Tally
 from micro_projects.voting.rounds.record_content import Content
@@ -32,15 +32,19 @@ LOT = 1000
 
 
 @renamed(tell="report")
-def bring_in(
-    by: Actor, place: Place, counted: FileCount, found: Ahead, report: Report = lambda done, of: None
+def import_round(
+    by: Actor,
+    place: Place,
+    counted: FileCount,
+    found: PreparedImport,
+    report: ProgressCallback = lambda done, of: None,
 ) -> Round:
     """Store a counted file as a round of `place`, in batches, and return it.
 
     `report` receives (ballots stored, total).
     """
-    round_id = _begun(by, place, counted)
-    missing = _missing(round_id, counted)
+    round_id = _begin_or_resume(by, place, counted)
+    missing = _list_unstored_ballots(round_id, counted)
     total = counted.count.data.cast
     done = total - len(missing)
     for start in range(0, len(missing), LOT):
@@ -55,11 +59,11 @@ def bring_in(
     count_actions.check(queries.by_id(round_id))  # Records and tallies are immutable, so no lock is needed.
     with begin_write() as now:
         round_ = queries.by_id(round_id)
-        import_actions.show(by, round_, counted, now)
+        import_actions.publish_import(by, round_, counted, now)
     return round_
 
 
-def _begun(by: Actor, place: Place, file_count: FileCount) -> int:
+def _begin_or_resume(by: Actor, place: Place, file_count: FileCount) -> int:
     """Return the id of this file's unfinished import, or create the round without ballots and return its id."""
     with begin_write() as now:
         permit(by, "round.import", place.id, place.path)
@@ -67,7 +71,7 @@ def _begun(by: Actor, place: Place, file_count: FileCount) -> int:
         return unfinished.id if unfinished else import_actions.begin(place, file_count, now).id
 
 
-def _missing(round_id: int, file_count: FileCount) -> Sequence[Content]:
+def _list_unstored_ballots(round_id: int, file_count: FileCount) -> Sequence[Content]:
     """Return the file's ballots that are not yet stored for round `round_id`, shuffled."""
     query = select(CastVoteRecord.content, func.count()).where(CastVoteRecord.round_id == round_id)
     stored_counts: Counter[str] = Counter()

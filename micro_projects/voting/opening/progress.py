@@ -9,16 +9,16 @@ from pathlib import Path
 from flask import current_app
 
 from micro_projects.kernel.jobs import pause
-from micro_projects.voting.counting.why.explain import Report
+from micro_projects.voting.counting.why.explain import ProgressCallback
 
 
 @contextmanager
-def of(code: str) -> Iterator[Report]:
+def track(code: str) -> Iterator[ProgressCallback]:
     """Yield a progress callback for round `code` that writes the progress file and lets other scheduled jobs run.
 
     The file is removed on exit.
     """
-    file = _file(code)
+    file = _get_progress_path(code)
 
     def report_progress(done: int, many: int) -> None:
         """Write how many of the round's projects have been explained to its progress file, then let other scheduled
@@ -37,13 +37,13 @@ def of(code: str) -> Iterator[Report]:
 def read(code: str) -> tuple[int, int] | None:
     """Return (projects explained, total) for the round, or None if no explanation is in progress."""
     try:
-        done, total = map(int, _file(code).read_text(encoding="utf-8").split())
+        done, total = map(int, _get_progress_path(code).read_text(encoding="utf-8").split())
     except (OSError, ValueError):  # The file is missing or being written.
         return None
     return done, total
 
 
-def _file(code: str) -> Path:
+def _get_progress_path(code: str) -> Path:
     """Return the path of the file that holds the progress of explaining a round's count."""
     home: Path = current_app.extensions["settings"].common
     return home / "explaining" / code

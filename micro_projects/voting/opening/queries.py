@@ -11,7 +11,7 @@ from functools import partial
 from sqlalchemy import and_, or_, select
 
 from micro_projects.disclosure.log import queries as notices
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import pause
 from micro_projects.voting.counting import Count, Project, RoundData, Rule, Ties, count, distinct
@@ -19,7 +19,7 @@ from micro_projects.voting.counting.round_data import Ballot, Number
 from micro_projects.voting.counting.ties import TieRule
 from micro_projects.voting.counting.why.could_change import Verdict
 from micro_projects.voting.counting.why.could_change import could_change as judge
-from micro_projects.voting.counting.why.score_reach import Allowed
+from micro_projects.voting.counting.why.score_reach import BallotLimits
 from micro_projects.voting.freezing import terms as frozen_terms
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.rounds import queries, record_content
@@ -32,12 +32,14 @@ def uncounted() -> list[tuple[int, datetime]]:
     """Return (round id, ready since) for decrypted rounds that can be counted: since decryption or the tie-breaking
     draw.
     """
-    tie = and_(Lot.subject_id == Round.id, Lot.subject_kind == "round", Lot.purpose == "tie")
+    tie = and_(
+        RandomDraw.subject_id == Round.id, RandomDraw.subject_kind == "round", RandomDraw.purpose == "tie"
+    )
     query = (
-        select(Round.id, Round.opened_at, Lot.drawn_at)
-        .outerjoin(Lot, tie)
+        select(Round.id, Round.opened_at, RandomDraw.drawn_at)
+        .outerjoin(RandomDraw, tie)
         .where(Round.state == "reconciled", Round.resolve_by == "residents")
-        .where(or_(Lot.id.is_(None), Lot.drawn_at.is_not(None)))
+        .where(or_(RandomDraw.id.is_(None), RandomDraw.drawn_at.is_not(None)))
         .order_by(Round.id)
     )
     return [
@@ -59,8 +61,8 @@ def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
     """
     data, rule, ties = what_is_counted(round_)
     ties = replace(ties, joint=round_.state != "adopted")
-    limits = Allowed(round_.most, round_.points, round_.form == "budgeted")
-    min_score_for = partial(_frozen_least, round_)  # The threshold depends on the number of ballots.
+    limits = BallotLimits(round_.most, round_.points, round_.form == "budgeted")
+    min_score_for = partial(_compute_min_score, round_)  # The threshold depends on the number of ballots.
     return judge(
         data, rule, ties, limits, missing=missing, surplus=surplus, least=min_score_for, between=pause
     )
@@ -77,12 +79,12 @@ def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:
         distinct(ballots),
         round_.budget.fen,
         frozen_terms.COUNTED_AS[round_.form],
-        _borda_top(round_),
+        _get_borda_top(round_),
     )
     return data, rule_of(round_, lines, data.cast), ties_of(round_, lines)
 
 
-def _borda_top(round_: Round) -> int | None:
+def _get_borda_top(round_: Round) -> int | None:
     """Return the Borda score of a first preference: the ranking limit or, for an imported round, the file's value
     if any.
     """
@@ -96,20 +98,20 @@ def rule_of(round_: Round, lines: Sequence[RoundProject], ballots: int) -> Rule:
     """Build the round's frozen counting rule, with the threshold for this many `ballots`."""
     groups = [(line.code, line.exclusive_group) for line in lines]
     return frozen_terms.counting_rule(
-        round_.rule, _least(round_, ballots), groups, round_.overshoot, round_.add_step.fen
+        round_.rule, _get_min_score(round_, ballots), groups, round_.overshoot, round_.add_step.fen
     )
 
 
-def _least(round_: Round, ballots: int) -> Number | None:
+def _get_min_score(round_: Round, ballots: int) -> Number | None:
     """Return the stored score threshold (after a count or import), else the frozen formula's value for `ballots`."""
     if round_.least is not None:
         return explaining.figure(round_.least)
-    return _frozen_least(round_, ballots)
+    return _compute_min_score(round_, ballots)
 
 
-def _frozen_least(round_: Round, ballots: int) -> Number | None:
+def _compute_min_score(round_: Round, ballots: int) -> Number | None:
     """Compute the score threshold for this many ballots from the round's frozen terms."""
-    return frozen_terms.least_of(round_.rule, round_.least_floor, round_.least_share, ballots)
+    return frozen_terms.compute_threshold(round_.rule, round_.least_floor, round_.least_share, ballots)
 
 
 def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
@@ -121,6 +123,6 @@ def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
     return Ties("lot", {by_id[entrant.member_id]: entrant.rank or 0 for entrant in lot_places(draw.id)})
 
 
-def lot_places(lot_id: int) -> Sequence[LotPlace]:
+def lot_places(lot_id: int) -> Sequence[DrawEntrant]:
     """Return the entrants of a random draw."""
-    return notices.lot_places(lot_id)
+    return notices.draw_entrants(lot_id)

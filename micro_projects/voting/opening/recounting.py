@@ -52,7 +52,7 @@ class Recount:
         return self.ballots == self.records and all(row.agrees for row in self.rows)
 
 
-def of(round_: Round) -> Recount:
+def recount_round(round_: Round) -> Recount:
     """Recount the round and compare with its stored result.
 
     Raises `Refused` if no residents' ballots have been counted.

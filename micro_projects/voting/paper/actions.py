@@ -58,7 +58,7 @@ def write_issue(
     )
     db.session.add(issue)
     db.session.flush()
-    statement = update(PaperStub).where(_between(round_, first, last), PaperStub.issue_id.is_(None))
+    statement = update(PaperStub).where(_match_stub_range(round_, first, last), PaperStub.issue_id.is_(None))
     unavailable = (last - first + 1) - cast(
         CursorResult[Any], db.session.execute(statement.values(issue_id=issue.id))
     ).rowcount
@@ -74,14 +74,14 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     """
     permit(by, "paper.hand_in", round_.place_id, round_.path)
     require("paper" in round_.channels.split(), paper_rules.NO_PAPER)
-    stub = _stub(round_, number)
+    stub = _require_stub(round_, number)
     voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
-    voter_status = queries.mine(round_.id, voter)
+    voter_status = queries.get_entry_status(round_.id, voter)
     if voter_status.channel == "paper" and stub.ended == "used" and press and stub.press == press:
         return False
     require_in_time(round_, now)
     require(voter_status.channel != "paper", paper_rules.PAPER_IS_IN)
-    _require_out(stub)
+    _require_outstanding(stub)
     casting.hand_in(round_, voter, now)
     stub.ended, stub.press = "used", press
     db.session.flush()
@@ -98,10 +98,10 @@ def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> 
     permit(by, "paper.account", round_.place_id, round_.path)
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
-    stub = _stub(round_, number)
-    _require_out(stub)
+    stub = _require_stub(round_, number)
+    _require_outstanding(stub)
     if serial:
-        _cancel(round_, serial)
+        _cancel_serial(round_, serial)
     stub.ended = "spoiled"
     db.session.flush()
     journal.write_audit_entry(by, "paper.spoil", round_.ref, now, stub=number)
@@ -115,7 +115,9 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
     require(first <= last, paper_rules.BACKWARDS)
-    is_outstanding = _between(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")
+    is_outstanding = (
+        _match_stub_range(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")
+    )
     returned_count = db.session.scalars(select(func.count()).where(is_outstanding)).one()
     require(returned_count, paper_rules.RETURN_NONE)
     db.session.execute(update(PaperStub).where(is_outstanding).values(ended="returned"))
@@ -125,12 +127,12 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     return returned_count
 
 
-def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
+def _match_stub_range(round_: Round, first: int, last: int) -> ColumnElement[bool]:
     """Return the SQL condition for a round's stubs numbered `first` to `last` inclusive."""
     return (PaperStub.round_id == round_.id) & PaperStub.number.between(first, last)
 
 
-def _stub(round_: Round, number: int) -> PaperStub:
+def _require_stub(round_: Round, number: int) -> PaperStub:
     """Return the round's ballot stub with this number; raises `Refused` if there is none."""
     formatted_number = paper_numbers.stub(number)
     return require_found(
@@ -138,7 +140,7 @@ def _stub(round_: Round, number: int) -> PaperStub:
     )
 
 
-def _require_out(stub: PaperStub) -> None:
+def _require_outstanding(stub: PaperStub) -> None:
     """Raise `Refused` unless the stub's ballot paper has been handed out and is still outstanding."""
     formatted_number = paper_numbers.stub(stub.number)
     require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=formatted_number)
@@ -146,7 +148,7 @@ def _require_out(stub: PaperStub) -> None:
     require(not stub.ended, paper_rules.ENDED_ALREADY, number=formatted_number, ended=outcome_label)
 
 
-def _cancel(round_: Round, serial: str) -> None:
+def _cancel_serial(round_: Round, serial: str) -> None:
     """Cancel a ballot's serial number; raises `Refused` if it is unknown, already entered or already cancelled."""
     digits = paper_numbers.read_serial(serial)
     entered = paper_entry_queries.entries(round_.id, digits)

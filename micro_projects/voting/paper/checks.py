@@ -27,16 +27,16 @@ def stubs() -> Iterator[Finding]:
     """Yield a finding for each round where the used paper ballot stubs and the voters recorded as voting on paper
     differ in number, or the stubs and serial numbers do.
     """
-    marks = _counted(RollMark.round_id, RollMark.channel == "paper")
-    used = _counted(PaperStub.round_id, PaperStub.ended == "used")
+    marks = _count_rows_by(RollMark.round_id, RollMark.channel == "paper")
+    used = _count_rows_by(PaperStub.round_id, PaperStub.ended == "used")
     for round_id in sorted(marks.keys() | used.keys()):
         if marks[round_id] != used[round_id]:
             detail = f"{marks[round_id]} marks for paper, {used[round_id]} used stubs"
-            yield Finding(PAPER, f"round {_code(round_id)}: {detail}")
-    for round_id, sheets in sorted(_counted(PaperStub.round_id, PaperStub.number > 0).items()):
+            yield Finding(PAPER, f"round {_get_round_code(round_id)}: {detail}")
+    for round_id, sheets in sorted(_count_rows_by(PaperStub.round_id, PaperStub.number > 0).items()):
         serial_count = len(paper_sheet_queries.serials(round_id))
         if serial_count != sheets:
-            yield Finding(PAPER, f"round {_code(round_id)}: {sheets} stubs, {serial_count} serials")
+            yield Finding(PAPER, f"round {_get_round_code(round_id)}: {sheets} stubs, {serial_count} serials")
 
 
 def fingerprints() -> Iterator[Finding]:
@@ -47,11 +47,14 @@ def fingerprints() -> Iterator[Finding]:
     for run in db.session.scalars(select(PaperRun).where(PaperRun.counted_at.in_(newest))):
         computed_hash = serials_hash(run.salt or b"", paper_sheet_queries.serials(run.round_id))
         if computed_hash != run.serials_hash:
-            yield Finding(PAPER, f"round {_code(run.round_id)}: its serials are not those that were counted")
-        published = _published(run.round_id)
+            yield Finding(
+                PAPER, f"round {_get_round_code(run.round_id)}: its serials are not those that were counted"
+            )
+        published = _load_published_hashes(run.round_id)
         if published and run.serials_hash is not None and run.serials_hash.hex() not in published:
             yield Finding(
-                PAPER, f"round {_code(run.round_id)}: another fingerprint of its serials was published"
+                PAPER,
+                f"round {_get_round_code(run.round_id)}: another fingerprint of its serials was published",
             )
 
 
@@ -72,7 +75,9 @@ def readings() -> Iterator[Finding]:
         .where(PaperEntry.undone_at.is_(None))
     )
     for round_id, serial in db.session.execute(query):
-        yield Finding(PAPER, f"round {_code(round_id)}: ballot {serial} was settled by who had read it")
+        yield Finding(
+            PAPER, f"round {_get_round_code(round_id)}: ballot {serial} was settled by who had read it"
+        )
     first, second = aliased(PaperEntry), aliased(PaperEntry)
     same_worker = and_(
         second.round_id == first.round_id,
@@ -85,7 +90,9 @@ def readings() -> Iterator[Finding]:
         select(first.round_id, first.serial).join(second, same_worker).where(first.undone_at.is_(None))
     )
     for round_id, serial in db.session.execute(entered_twice):
-        yield Finding(PAPER, f"round {_code(round_id)}: ballot {serial} was read twice by the same person")
+        yield Finding(
+            PAPER, f"round {_get_round_code(round_id)}: ballot {serial} was read twice by the same person"
+        )
     finished = select(PaperEntry.round_id).distinct()
     for round_ in db.session.scalars(
         select(Round).where(Round.id.in_(finished), Round.opened_at.is_not(None))
@@ -94,17 +101,17 @@ def readings() -> Iterator[Finding]:
         if invalid != round_.invalid:
             yield Finding(
                 PAPER,
-                f"round {_code(round_.id)}: {invalid} invalid ballots were read, {round_.invalid} counted",
+                f"round {_get_round_code(round_.id)}: {invalid} invalid ballots were read, {round_.invalid} counted",
             )
 
 
-def _counted(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
+def _count_rows_by(column: Any, condition: ColumnElement[bool]) -> Counter[int]:
     """Count the rows matching `condition` per value of `column`."""
     query = select(column, func.count()).where(condition).group_by(column)
     return Counter({row[0]: row[1] for row in db.session.execute(query)})
 
 
-def _published(round_id: int) -> set[str]:
+def _load_published_hashes(round_id: int) -> set[str]:
     """Return the hashes of paper ballot serial numbers published in the round's public log since the last redacted
     entry.
 
@@ -130,7 +137,7 @@ def _published(round_id: int) -> set[str]:
     return hashes
 
 
-def _code(round_id: int) -> str:
+def _get_round_code(round_id: int) -> str:
     """Return the round's code, or its id as text if it has none."""
     return db.session.scalar(select(SubjectRow.code).where(SubjectRow.id == round_id)) or str(round_id)
 

@@ -29,7 +29,7 @@ from micro_projects.web.transactions import begin_write
 @allow("paper.hand_in")
 def paper_counter(code: str) -> Any:
     """Show the counter page for finding a voter who hands in a paper ballot."""
-    return _counter(round_for(code, "paper.hand_in"), FindForm(formdata=None), None, "", None, None)
+    return _render_counter(round_for(code, "paper.hand_in"), FindForm(formdata=None), None, "", None, None)
 
 
 @bp.post("/rounds/<code>/paper/hand-in")
@@ -38,10 +38,10 @@ def paper_find(code: str) -> Any:
     """Search the roll for the voter. Uses POST so that the search text appears in no URL or log."""
     round_, form = round_for(code, "paper.hand_in"), FindForm()
     if not form.validate():
-        return _counter(round_, form, None, "", None, None), 422
+        return _render_counter(round_, form, None, "", None, None), 422
     voters = paper_sheet_queries.find_voters(round_, form.who.data)
     only_match = voters[0].entry.code if len(voters) == 1 else ""
-    return _counter(round_, form, voters, only_match, HandInForm(formdata=None), None)
+    return _render_counter(round_, form, voters, only_match, HandInForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/hand-in/voter")
@@ -62,7 +62,7 @@ def paper_hand_in(code: str) -> Any:
     def render_page(refused: Refused | None) -> Any:
         """Render the counter page with the voter search repeated and any error."""
         voters = paper_sheet_queries.find_voters(round_, search_form.who.data or "")
-        return _counter(round_, search_form, voters, voter_code, form, refused)
+        return _render_counter(round_, search_form, voters, voter_code, form, refused)
 
     return handle_form(
         None,
@@ -75,10 +75,10 @@ def paper_hand_in(code: str) -> Any:
     )
 
 
-def _counter(
+def _render_counter(
     round_: Round,
     search_form: FindForm,
-    voters: list[paper_sheet_queries.Found] | None,
+    voters: list[paper_sheet_queries.VoterMatch] | None,
     voter_code: str,
     form: HandInForm | None,
     refused: Refused | None,

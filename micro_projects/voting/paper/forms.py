@@ -39,7 +39,7 @@ class StackForm(Form):
     submit = SubmitField(_l("登记发出"))
 
 
-class BackForm(Form):
+class ReturnSheetsForm(Form):
     """A stack of sheets returned unused."""
 
     first_back = StringField(_l("退回的第一张"), [required()])

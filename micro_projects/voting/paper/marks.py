@@ -16,9 +16,9 @@ from micro_projects.voting.rounds import ballot_rules, receipts, record_content
 from micro_projects.voting.rounds.ballot_rules import Terms
 from micro_projects.voting.rounds.record_content import Content
 
-_APART = re.compile(r"[\s+,，、;；]+")
-_GIVEN = re.compile(r"([0-9]{1,4})(?:[*x×:：=/]([0-9]{1,6}))?")
-_PLAIN = str.maketrans("０１２３４５６７８９＋＊／　", "0123456789+*/ ")
+_SEPARATORS = re.compile(r"[\s+,，、;；]+")
+_MARK = re.compile(r"([0-9]{1,4})(?:[*x×:：=/]([0-9]{1,6}))?")
+_TO_ASCII = str.maketrans("０１２３４５６７８９＋＊／　", "0123456789+*/ ")
 LONGEST = 2000
 
 
@@ -35,12 +35,12 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
 
     Raises `Refused` if it is neither a valid ballot nor an invalid-ballot code.
     """
-    normalized = typed.translate(_PLAIN).strip()[:LONGEST]
+    normalized = typed.translate(_TO_ASCII).strip()[:LONGEST]
     if normalized in paper_rules.BY_KEY:
         return Marks("", paper_rules.BY_KEY[normalized])
-    tokens = _tokens(normalized)
+    tokens = _split_tokens(normalized)
     require(tokens, paper_rules.NO_MARKS)
-    choices = [_token(token, terms, by_place) for token in tokens]
+    choices = [_parse_mark(token, terms, by_place) for token in tokens]
     duplicate = next(
         (token for index, token in enumerate(tokens) if choices[index][0] in dict(choices[:index])), ""
     )
@@ -49,28 +49,28 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
     try:
         ballot = ballot_rules.require_ballot(terms, Ballot(codes, points if terms.form == "points" else ()))
     except Refused as error:
-        raise Refused(paper_rules.against_the_form(error.refusal), **error.facts) from error
+        raise Refused(paper_rules.reword_for_worker(error.refusal), **error.facts) from error
     return Marks(record_content.record(Content(ballot)), "")
 
 
 def tokens(typed: str) -> list[str]:
     """Split a worker's input into one token per choice."""
-    return _tokens(typed.translate(_PLAIN).strip()[:LONGEST])
+    return _split_tokens(typed.translate(_TO_ASCII).strip()[:LONGEST])
 
 
-def _tokens(normalized: str) -> list[str]:
+def _split_tokens(normalized: str) -> list[str]:
     """Split typed marks at separators into non-empty tokens."""
-    return [token for token in _APART.split(normalized) if token]
+    return [token for token in _SEPARATORS.split(normalized) if token]
 
 
 def is_mark(token: str) -> bool:
     """Return whether a token has the syntax of a choice (``3`` or ``3*5``), whether or not that project exists."""
-    return _GIVEN.fullmatch(token) is not None
+    return _MARK.fullmatch(token) is not None
 
 
-def _token(token: str, terms: Terms, codes_by_number: Mapping[int, str]) -> tuple[str, int]:
+def _parse_mark(token: str, terms: Terms, codes_by_number: Mapping[int, str]) -> tuple[str, int]:
     """Parse one typed mark into (project code, points); raises `Refused` if it is invalid for this ballot."""
-    match = _GIVEN.fullmatch(token)
+    match = _MARK.fullmatch(token)
     if match is None:
         raise Refused(paper_rules.NOT_A_MARK, typed=token[:20])
     number, points = match.groups()
@@ -84,7 +84,7 @@ def _token(token: str, terms: Terms, codes_by_number: Mapping[int, str]) -> tupl
     return code, int(points or 0)
 
 
-def shown(marks: Marks, places: Mapping[str, int]) -> str:
+def format_choices(marks: Marks, places: Mapping[str, int]) -> str:
     """Format a ballot's choices as they would be typed (``3 7 12``, ``3*5``); empty for an invalid ballot."""
     if not marks.content:
         return ""
@@ -95,7 +95,7 @@ def shown(marks: Marks, places: Mapping[str, int]) -> str:
     return " ".join(str(places[code]) for code in ballot.projects)
 
 
-def veiled(content: Content, receipts_given: bool) -> Content:
+def add_dummy_receipt(content: Content, receipts_given: bool) -> Content:
     """Give a paper ballot a dummy receipt hash if the round has receipts, so that its record does not reveal the
     channel.
 

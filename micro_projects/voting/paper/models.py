@@ -212,9 +212,9 @@ for table in ("paper_issue", "paper_settlement", "paper_finish"):
 for table in ("paper_run", "paper_stub", "paper_pass", "paper_entry"):
     never_deleted(table)
 
-_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
-_BEFORE_CLOSING = f"{_STATE} NOT IN ('frozen','open')"
-_NOT_ENTERING = f"{_STATE} <> 'entering'"
+_ROUND_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
+_BEFORE_CLOSING = f"{_ROUND_STATE} NOT IN ('frozen','open')"
+_NOT_ENTERING = f"{_ROUND_STATE} <> 'entering'"
 _FINISHED = "EXISTS (SELECT 1 FROM paper_finish f WHERE f.round_id = NEW.round_id)"
 
 add_check_trigger("paper_run_before", "paper_run", when="INSERT", sqlite_if=_BEFORE_CLOSING)
@@ -266,17 +266,17 @@ add_check_trigger(
     when="UPDATE",
     sqlite_if="NEW.number <> OLD.number OR NEW.round_id <> OLD.round_id OR NEW.run_id <> OLD.run_id "
     "OR OLD.ended <> '' OR (OLD.issue_id IS NOT NULL AND NEW.issue_id <> OLD.issue_id) "
-    f"OR {_STATE} NOT IN ('frozen','open','closed','entering')",
+    f"OR {_ROUND_STATE} NOT IN ('frozen','open','closed','entering')",
 )
 add_check_trigger(
     "paper_stub_used",
     "paper_stub",
     when="UPDATE",
-    sqlite_if=f"NEW.ended = 'used' AND {_STATE} <> 'open'",
+    sqlite_if=f"NEW.ended = 'used' AND {_ROUND_STATE} <> 'open'",
 )
 # A ballot is entered by at most two different people, for a valid serial of this round, before entry is
 # finished.
-_OTHERS = (
+_OTHER_ENTRIES = (
     "(SELECT COUNT(*) FROM paper_entry e WHERE e.round_id = NEW.round_id AND e.serial = NEW.serial "
     "AND e.undone_at IS NULL)"
 )
@@ -299,7 +299,7 @@ add_check_trigger(
     "paper_entry_allowed",
     "paper_entry",
     when="INSERT",
-    sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED} OR {_OTHERS} >= 2 OR {_SERIAL_OUT} OR NEW.undone_at IS NOT NULL "
+    sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED} OR {_OTHER_ENTRIES} >= 2 OR {_SERIAL_OUT} OR NEW.undone_at IS NOT NULL "
     f"OR {_PASS_OVER}",
 )
 add_check_trigger(
@@ -312,7 +312,7 @@ add_check_trigger(
     f"OR {_NOT_ENTERING} OR {_PASS_OVER}",
 )
 # A settlement needs two differing entries in finished passes, and a third person.
-_OF_BOTH = (
+_FROM_BOTH_ENTRIES = (
     "FROM paper_entry e JOIN paper_pass p ON p.id = e.pass_id WHERE e.round_id = NEW.round_id "
     "AND e.serial = NEW.serial AND e.undone_at IS NULL"
 )
@@ -321,8 +321,8 @@ add_check_trigger(
     "paper_settlement",
     when="INSERT",
     sqlite_if=f"{_NOT_ENTERING} OR {_FINISHED} "
-    f"OR (SELECT COUNT(*) {_OF_BOTH} AND p.finished_at IS NOT NULL) <> 2 "
-    f"OR (SELECT COUNT(*) {_OF_BOTH} AND e.by_id = NEW.by_id) > 0 "
-    f"OR (SELECT COUNT(DISTINCT e.content || e.reason) {_OF_BOTH}) < 2",
+    f"OR (SELECT COUNT(*) {_FROM_BOTH_ENTRIES} AND p.finished_at IS NOT NULL) <> 2 "
+    f"OR (SELECT COUNT(*) {_FROM_BOTH_ENTRIES} AND e.by_id = NEW.by_id) > 0 "
+    f"OR (SELECT COUNT(DISTINCT e.content || e.reason) {_FROM_BOTH_ENTRIES}) < 2",
 )
 add_check_trigger("paper_finish_entering", "paper_finish", when="INSERT", sqlite_if=_NOT_ENTERING)

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable
 from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.paper.rules import OTHER_ROUND, WRONG_NUMBER, WRONG_SERIAL
 
-_TABLE = (
+_DAMM_TABLE = (
     "0317598642",
     "7092154863",
     "4206871359",
@@ -25,19 +25,19 @@ _TABLE = (
     "9438617205",
     "2581436790",
 )
-_SERIAL = 8
-_FILLING = re.compile(r"[\s\-‐–—－]+")
+_SERIAL_LENGTH = 8
+_SEPARATORS = re.compile(r"[\s\-‐–—－]+")
 
 
 def check_digit(digits: str) -> str:
     """Return the Damm check digit to append to `digits`."""
     interim = "0"
     for digit in digits:
-        interim = _TABLE[int(interim)][int(digit)]
+        interim = _DAMM_TABLE[int(interim)][int(digit)]
     return interim
 
 
-def is_whole(digits: str) -> bool:
+def has_valid_check_digit(digits: str) -> bool:
     """Return whether the last digit is the correct check digit."""
     return check_digit(digits) == "0"
 
@@ -65,15 +65,15 @@ def code_of(round_code: str, number: int) -> str:
 
 def read_stub(typed: str, round_code: str) -> int:
     """Parse a typed or scanned stub number. Raises `Refused` if a digit is wrong or it belongs to another round."""
-    normalized = _FILLING.sub("", _ascii(typed))
+    normalized = _SEPARATORS.sub("", _to_ascii(typed))
     excerpt = typed.strip()[:40]
-    scanned_round, slash, digits = _ascii(typed).strip().rpartition("/")
+    scanned_round, slash, digits = _to_ascii(typed).strip().rpartition("/")
     if slash:
         require(scanned_round.strip().upper() == round_code, OTHER_ROUND, other=scanned_round.strip()[:40])
-        normalized = _FILLING.sub("", digits)
+        normalized = _SEPARATORS.sub("", digits)
     require(re.fullmatch(r"[0-9]{2,7}", normalized), WRONG_NUMBER, typed=excerpt)
     padded = normalized.zfill(5)
-    require(is_whole(padded) and int(padded[:-1]) > 0, WRONG_NUMBER, typed=excerpt)
+    require(has_valid_check_digit(padded) and int(padded[:-1]) > 0, WRONG_NUMBER, typed=excerpt)
     return int(padded[:-1])
 
 
@@ -84,8 +84,8 @@ def serial(digits: str) -> str:
 
 def read_serial(typed: str) -> str:
     """Return the eight digits of a typed ballot serial. Raises `Refused` if the length or check digit is wrong."""
-    normalized = _FILLING.sub("", _ascii(typed))
-    if not re.fullmatch(rf"[0-9]{{{_SERIAL}}}", normalized) or not is_whole(normalized):
+    normalized = _SEPARATORS.sub("", _to_ascii(typed))
+    if not re.fullmatch(rf"[0-9]{{{_SERIAL_LENGTH}}}", normalized) or not has_valid_check_digit(normalized):
         raise Refused(WRONG_SERIAL, typed=typed.strip()[:40])
     return normalized
 
@@ -102,6 +102,6 @@ def draw_serials(count: int, taken: Collection[str]) -> list[str]:
     return serials
 
 
-def _ascii(text: str) -> str:
+def _to_ascii(text: str) -> str:
     """Convert full-width digits and slashes to ASCII."""
     return text.translate(str.maketrans("０１２３４５６７８９／", "0123456789/"))

@@ -12,7 +12,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
 from micro_projects.voting.paper import numbers as paper_numbers
 from micro_projects.voting.paper import rules as paper_rules
-from micro_projects.voting.paper.marks import Marks, shown
+from micro_projects.voting.paper.marks import Marks, format_choices
 from micro_projects.voting.rounds import pages, queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import NOT_ALLOWED, may
@@ -27,7 +27,7 @@ def round_for(code: str, act: str) -> Round:
     return round_
 
 
-def mine(act: str, round_: Round) -> bool:
+def has_permission(act: str, round_: Round) -> bool:
     """Return whether the current user has permission `act` in the round's community."""
     return may(get_actor(), act, round_.place_id, round_.path)
 
@@ -47,9 +47,9 @@ def page(template: str, round_: Round, **context: Any) -> str:
     )
 
 
-def said(marks: Marks, places: dict[str, int]) -> str:
+def format_marks(marks: Marks, places: dict[str, int]) -> str:
     """Format an entered ballot for display: its project numbers, or the reason why it is invalid."""
-    return _(paper_rules.INVALID[marks.reason]) if marks.reason else shown(marks, places)
+    return _(paper_rules.INVALID[marks.reason]) if marks.reason else format_choices(marks, places)
 
 
 def panel(round_: Round, actor: Actor | None, at: Any) -> Markup | None:

@@ -44,12 +44,14 @@ def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetim
     Slow: never call it within a write transaction.
     """
     with force_chinese():
-        data = _data(round_, run, serials, dated)
+        data = _build_template_data(round_, run, serials, dated)
     with acquire_slot():
         return typeset("ballots", data, dated=dated)
 
 
-def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> dict[str, Any]:
+def _build_template_data(
+    round_: Round, run: PaperRun, serials: Sequence[str], now: datetime
+) -> dict[str, Any]:
     """Return the template data for a print run, shuffling the serial numbers and each ballot's project order."""
     rng = random.SystemRandom()
     shuffled_serials = rng.sample(list(serials), len(serials))
@@ -89,13 +91,13 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -
                 "stub": paper_numbers.stub(number),
                 "qr": draw_qr_code(paper_numbers.code_of(round_.code, number)),
                 "serial": paper_numbers.serial(shuffled_serials[index]),
-                "rows": [_row(line) for line in rng.sample(lines, len(lines))],
+                "rows": [_build_project_row(line) for line in rng.sample(lines, len(lines))],
             }
             for index, number in enumerate(range(run.first, run.last + 1))
         ],
     }
 
 
-def _row(line: RoundProject) -> list[str]:
+def _build_project_row(line: RoundProject) -> list[str]:
     """Return a project's row on the ballot paper: number, title and cost."""
     return [str(line.place), line.title, str(line.cost)]

@@ -32,7 +32,7 @@ class PaperAccount:
     """Sheets handed out and not yet accounted for."""
 
 
-class Entered(NamedTuple):
+class EntryTotals(NamedTuple):
     """Entry totals. `valid` and `invalid` count settled ballots: both entries agree, or a third person ruled."""
 
     valid: int
@@ -47,11 +47,11 @@ def account(round_id: int) -> PaperAccount:
     """Return how many of the round's paper ballot sheets were printed, handed out, used, spoiled, returned and are
     missing. One query.
     """
-    return PaperAccount(*map(int, db.session.execute(*_account(round_id)).one()))
+    return PaperAccount(*map(int, db.session.execute(*_select_sheet_totals(round_id)).one()))
 
 
 @built_once
-def _account(round_id: int) -> Select[*tuple[int, ...]]:
+def _select_sheet_totals(round_id: int) -> Select[*tuple[int, ...]]:
     """Build the query counting a round's ballot papers by what became of them."""
     return select(*sums()).where(PaperStub.round_id == round_id)
 
@@ -66,40 +66,44 @@ def sums() -> tuple[ColumnElement[int], ...]:
     return (
         func.count(),
         *(
-            _number_of(condition)
+            _count_where(condition)
             for condition in (is_handed_out, *conditions, and_(is_handed_out, PaperStub.ended == ""))
         ),
     )
 
 
-def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
+def _count_where(condition: ColumnElement[bool]) -> ColumnElement[int]:
     """Return a SQL aggregate counting the rows that match `condition`."""
     return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
-def entered(round_id: int, *, shown: bool = False) -> Entered:
+def entered(round_id: int, *, shown: bool = False) -> EntryTotals:
     """Return the counts of the round's twice-entered paper ballots (valid, invalid, disputed) and of those still to
     be entered.
 
     With `shown` (for display), unfinished entry sessions are excluded, so that a worker cannot adjust entries to
     match the other's.
     """
-    entered_twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
-    return Entered(valid, invalid, entered_twice - valid - invalid, account(round_id).used - entered_twice)
+    entered_twice, valid, invalid = map(
+        int, db.session.execute(*_select_entry_totals(round_id, shown=shown)).one()
+    )
+    return EntryTotals(
+        valid, invalid, entered_twice - valid - invalid, account(round_id).used - entered_twice
+    )
 
 
 @built_once
-def _entered(round_id: int, *, shown: bool) -> Select[int, int, int]:
+def _select_entry_totals(round_id: int, *, shown: bool) -> Select[int, int, int]:
     """Build the query counting twice-entered paper ballots: all, valid and invalid.
 
     With `shown`, only entries from finished passes count.
     """
-    query = _readings(round_id)
+    query = _select_final_readings(round_id)
     if shown:
         query = query.join(PaperPass, PaperPass.id == PaperEntry.pass_id)
         query = query.where(PaperPass.finished_at.is_not(None))
     readings = query.subquery()
-    return select(func.count(), _number_of(readings.c.content != ""), _number_of(readings.c.reason != ""))
+    return select(func.count(), _count_where(readings.c.content != ""), _count_where(readings.c.reason != ""))
 
 
 def contents(round_id: int) -> list[Content]:
@@ -130,10 +134,10 @@ class Reading(NamedTuple):
 
 def settled(round_id: int) -> list[Reading]:
     """Return the final reading of every ballot entered twice, sorted by serial. One query."""
-    return [Reading(*row) for row in db.session.execute(_readings(round_id).order_by("serial"))]
+    return [Reading(*row) for row in db.session.execute(_select_final_readings(round_id).order_by("serial"))]
 
 
-def _readings(round_id: int) -> Select[str, str, str]:
+def _select_final_readings(round_id: int) -> Select[str, str, str]:
     """Build the query for each twice-entered ballot's final reading: the agreed one, or else the ruling."""
     content, reason = func.min(PaperEntry.content), func.min(PaperEntry.reason)
     agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))

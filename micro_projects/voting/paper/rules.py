@@ -171,13 +171,13 @@ NO_POINTS = Refusal(
     422,
 )
 TWICE = Refusal("number_twice", N_("“%(number)s”的号码输入了两次。"), N_("每个项目只输入一次，请改正。"), 422)
-_AGAINST = {
+_INVALID_BALLOT_MESSAGES = {
     "too_many": N_("这张票选了 %(chosen)s 项，最多只能选 %(most)s 项。"),
     "over_budget": N_("这张票选的项目一共要 %(cost)s，超过了预算 %(budget)s。"),
     "too_many_points": N_("这张票一共给了 %(given)s 分，最多只能给 %(points)s 分。"),
     "nothing_chosen": N_("这张票一项也没有选。"),
 }
-_AGAINST_NEXT = N_("看错了的，请改正；选票上确实是这样，请输入代码：01 选得超过规定，0 空白票。")
+_INVALID_BALLOT_NEXT_STEP = N_("看错了的，请改正；选票上确实是这样，请输入代码：01 选得超过规定，0 空白票。")
 FINISH_FIRST = Refusal(
     "finish_pass_first",
     N_("您还有没结束的键盘录入。"),
@@ -238,7 +238,7 @@ FINISHED_ALREADY = Refusal("paper_finished", N_("录入早已结束，不能再�
 
 ABOUT_MARKS = frozenset(
     refusal.code for refusal in (NO_MARKS, NOT_A_MARK, NO_PROJECT, NO_POINTS, TWICE)
-) | frozenset(_AGAINST)
+) | frozenset(_INVALID_BALLOT_MESSAGES)
 """Codes of errors in the typed choices. The serial was valid, so the cursor stays in the choices field."""
 
 
@@ -254,6 +254,6 @@ def batches(first: int, sheets: int) -> list[tuple[int, int]]:
     ]
 
 
-def against_the_form(no: Refusal) -> Refusal:
+def reword_for_worker(no: Refusal) -> Refusal:
     """Return a ballot validation error reworded for a worker who is entering someone else's paper ballot."""
-    return Refusal(no.code, _AGAINST.get(no.code, no.why), _AGAINST_NEXT, 422)
+    return Refusal(no.code, _INVALID_BALLOT_MESSAGES.get(no.code, no.why), _INVALID_BALLOT_NEXT_STEP, 422)

@@ -11,7 +11,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.identity import phone_forms
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
-from micro_projects.community.people.roll.households import ways_of
+from micro_projects.community.people.roll.households import list_spellings
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
@@ -92,7 +92,7 @@ def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
 def by_holder(round_id: int) -> list[HolderAccount]:
     """Return each accountable worker's sheet totals and outstanding stubs, in three queries."""
     rows = db.session.execute(*_select_by_holder(round_id)).all()
-    outstanding, purposes = still_out(round_id), _purposes(round_id)
+    outstanding, purposes = still_out(round_id), _load_purposes_by_holder(round_id)
     return [
         HolderAccount(
             row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), outstanding.get(row[0], ())
@@ -134,7 +134,7 @@ def _select_still_out(round_id: int) -> Select[int, int]:
     )
 
 
-def _purposes(round_id: int) -> dict[int, tuple[str, ...]]:
+def _load_purposes_by_holder(round_id: int) -> dict[int, tuple[str, ...]]:
     """Return the purposes for which each person was issued ballot papers, by person id."""
     purposes: dict[int, tuple[str, ...]] = {}
     for holder, purpose in db.session.execute(*_select_purposes(round_id)):
@@ -149,7 +149,7 @@ def _select_purposes(round_id: int) -> Select[int, str]:
     return query.order_by(PaperIssue.purpose)
 
 
-class Found(NamedTuple):
+class VoterMatch(NamedTuple):
     """A person on the community's roll, in the counter's search results."""
 
     entry: RollEntry
@@ -160,7 +160,7 @@ class Found(NamedTuple):
     """Whether a paper ballot was handed in by them or their household. Other channels are hidden from the counter."""
 
 
-def find_voters(round_: Round, typed: str) -> list[Found]:
+def find_voters(round_: Round, typed: str) -> list[VoterMatch]:
     """Search the community's roll by ID number, mobile number, household or entry code; at most `MOST_FOUND`
     results.
     """
@@ -188,10 +188,10 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
     by_secret = select(PersonSecret.person_id).where(
         PersonSecret.kind.in_(("national_id", "phone")), PersonSecret.blind_index.in_(hashes)
     )
-    in_household = RollEntry.household.in_(ways_of(round_.place_id, typed))
+    in_household = RollEntry.household.in_(list_spellings(round_.place_id, typed))
     matching = query.where(in_household | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret))
     rows = db.session.execute(matching.order_by(RollEntry.id).limit(MOST_FOUND))
-    return [Found(row[0], row[1], row[2], row[3] is not None, row[4] == "paper") for row in rows]
+    return [VoterMatch(row[0], row[1], row[2], row[3] is not None, row[4] == "paper") for row in rows]
 
 
 def voter(round_: Round, code: str) -> RollEntry | None:

@@ -18,9 +18,9 @@ from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper import rules as paper_rules
 from micro_projects.voting.paper import run_actions as paper_run_actions
 from micro_projects.voting.paper import sheet_queries as paper_sheet_queries
-from micro_projects.voting.paper.forms import BackForm, OrderForm, SpoiledForm, StackForm
+from micro_projects.voting.paper.forms import OrderForm, ReturnSheetsForm, SpoiledForm, StackForm
 from micro_projects.voting.paper.models import PaperRun
-from micro_projects.voting.paper.pages import mine, page, round_for
+from micro_projects.voting.paper.pages import has_permission, page, round_for
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -34,10 +34,10 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @allow("paper.read")
 def paper(code: str) -> Any:
     """Show the round's sheet totals by print run and by accountable worker."""
-    return _home(round_for(code, "paper.read"), OrderForm(formdata=None), None)
+    return _render_overview(round_for(code, "paper.read"), OrderForm(formdata=None), None)
 
 
-def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
+def _render_overview(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
     """Render a round's paper ballot overview: totals, print runs, holders and the print order form."""
     return page(
         "paper.html",
@@ -49,17 +49,17 @@ def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
         by_run=paper_sheet_queries.by_run(round_.id),
         holders=paper_sheet_queries.by_holder(round_.id),
         purposes=paper_rules.PURPOSES,
-        may_print=mine("paper.print", round_) and round_.state in ("frozen", "open"),
-        may_count=mine("paper.account", round_),
-        may_enter=mine("paper.enter", round_),
-        may_settle=mine("paper.settle", round_),
-        may_finish=mine("paper.finish", round_),
+        may_print=has_permission("paper.print", round_) and round_.state in ("frozen", "open"),
+        may_count=has_permission("paper.account", round_),
+        may_enter=has_permission("paper.enter", round_),
+        may_settle=has_permission("paper.settle", round_),
+        may_finish=has_permission("paper.finish", round_),
         finish=paper_queries.finish(round_.id),
-        lacks_second=round_.state in ("frozen", "open") and _workers(round_) < 2,
+        lacks_second=round_.state in ("frozen", "open") and _count_workers(round_) < 2,
     )
 
 
-def _workers(round_: Round) -> int:
+def _count_workers(round_: Round) -> int:
     """Count the community workers in the round's area."""
     return len({holder.person_id for holder in people.holders(round_.path, now(), ("worker",))})
 
@@ -72,12 +72,12 @@ def paper_order(code: str) -> Any:
     return handle_form(
         form,
         lambda at: paper_run_actions.order(get_actor(), round_, form.sheets.data or 0, at),
-        lambda refused: _home(round_, form, refused),
+        lambda refused: _render_overview(round_, form, refused),
         lambda runs: url_for("voting.paper_run", code=code, number=runs[0].number),
     )
 
 
-def _run(code: str, number: int) -> tuple[Round, PaperRun]:
+def _load_print_run(code: str, number: int) -> tuple[Round, PaperRun]:
     """Return (round, print run). Raises `Refused` if either is missing or the user may not print."""
     round_ = round_for(code, "paper.print")
     return round_, paper_sheet_queries.run_or_404(round_.id, number)
@@ -87,7 +87,7 @@ def _run(code: str, number: int) -> tuple[Round, PaperRun]:
 @allow("paper.print")
 def paper_run(code: str, number: int) -> Any:
     """Show a print run, with its print, count and abandon actions."""
-    round_, run = _run(code, number)
+    round_, run = _load_print_run(code, number)
     return page("paper_run.html", round_, run=run)
 
 
@@ -95,20 +95,20 @@ def paper_run(code: str, number: int) -> Any:
 @allow("paper.print")
 def paper_print(code: str, number: int) -> Any:
     """Typeset a print run, record it as printed, then return its PDF. It is available once and never stored."""
-    round_, run = _run(code, number)
+    round_, run = _load_print_run(code, number)
     paper_run_actions.require_printable(round_, run)
     serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(round_.id))
     pdf = paper_printing.printed(round_, run, serials, now())
     with begin_write() as at:
         paper_run_actions.print_run(get_actor(), round_, run, serials, at)
-    return code_printing.sent(pdf, f"{code}-{number}")
+    return code_printing.build_pdf_response(pdf, f"{code}-{number}")
 
 
 @bp.post("/rounds/<code>/paper/runs/<int:number>/count")
 @allow("paper.print")
 def paper_count(code: str, number: int) -> Any:
     """Record a print run as counted and publish its size and the hash of all serials."""
-    round_, run = _run(code, number)
+    round_, run = _load_print_run(code, number)
     with publish() as at:
         paper_run_actions.count_run(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper_stacks", code=code), 303)
@@ -118,7 +118,7 @@ def paper_count(code: str, number: int) -> Any:
 @allow("paper.print")
 def paper_give_up(code: str, number: int) -> Any:
     """Abandon a print run that went wrong."""
-    round_, run = _run(code, number)
+    round_, run = _load_print_run(code, number)
     with begin_form_write() as at:
         paper_run_actions.give_up(get_actor(), round_, run, at)
     return redirect(url_for("voting.paper", code=code), 303)
@@ -131,12 +131,12 @@ def paper_give_up(code: str, number: int) -> Any:
 @allow("paper.account")
 def paper_stacks(code: str) -> Any:
     """Show the forms to hand out sheets, return unused ones and record a spoiled one."""
-    return _stacks(round_for(code, "paper.account"), {}, None)
+    return _render_stack_forms(round_for(code, "paper.account"), {}, None)
 
 
-def _stacks(round_: Round, submitted: dict[str, Any], refused: Refused | None) -> Any:
+def _render_stack_forms(round_: Round, submitted: dict[str, Any], refused: Refused | None) -> Any:
     """Render the forms for issuing, taking back and spoiling ballot papers; `submitted` holds the one submitted."""
-    form_classes = {"stack": StackForm, "back": BackForm, "spoiled": SpoiledForm}
+    form_classes = {"stack": StackForm, "back": ReturnSheetsForm, "spoiled": SpoiledForm}
     page_forms = {
         name: submitted.get(name) or form_class(formdata=None) for name, form_class in form_classes.items()
     }
@@ -172,7 +172,7 @@ def paper_out(code: str) -> Any:
     return handle_form(
         form,
         lambda at: paper_actions.hand_out(get_actor(), round_, *read_stack(), at),
-        lambda refused: _stacks(round_, {"stack": form}, refused),
+        lambda refused: _render_stack_forms(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
         within=begin_write,
     )
@@ -182,7 +182,7 @@ def paper_out(code: str) -> Any:
 @allow("paper.account")
 def paper_back(code: str) -> Any:
     """Record a stack of ballot sheets as returned unused."""
-    round_, form = round_for(code, "paper.account"), BackForm()
+    round_, form = round_for(code, "paper.account"), ReturnSheetsForm()
 
     def record_return(at: datetime) -> None:
         """Take back the submitted range of unused ballot papers."""
@@ -194,7 +194,7 @@ def paper_back(code: str) -> Any:
     return handle_form(
         form,
         record_return,
-        lambda refused: _stacks(round_, {"back": form}, refused),
+        lambda refused: _render_stack_forms(round_, {"back": form}, refused),
         url_for("voting.paper_stacks", code=code, done="back"),
         within=begin_write,
     )
@@ -214,6 +214,6 @@ def paper_spoiled(code: str) -> Any:
     return handle_form(
         form,
         record_spoiled,
-        lambda refused: _stacks(round_, {"spoiled": form}, refused),
+        lambda refused: _render_stack_forms(round_, {"spoiled": form}, refused),
         url_for("voting.paper_stacks", code=code, done="spoiled"),
     )

@@ -26,7 +26,7 @@ from micro_projects.voting.reconciliation import notifications as reconcile_lett
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation import rules as reconcile_rules
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
-from micro_projects.voting.reconciliation.rules import STEPS, Line, differing, in_question
+from micro_projects.voting.reconciliation.rules import STEPS, PileCount, count_missing_and_surplus, differing
 from micro_projects.voting.rounds import notifications, queries, rules, void_queries
 from micro_projects.voting.rounds.actions import disclose_step, drop_sealed, few_voted
 from micro_projects.voting.rounds.models import Round, VoidRequest
@@ -77,7 +77,7 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
     require(paper_queries.ready(round_), rules.BALLOTS_DIFFER)
     lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
     require(
-        reconcile_queries.same(differences, lines) and reconcile_queries.explained(differences),
+        reconcile_queries.matches_recorded(differences, lines) and reconcile_queries.explained(differences),
         rules.BALLOTS_DIFFER,
     )
     db.session.add_all(
@@ -92,7 +92,11 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
     }
     journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, **facts)
     msgid = RECONCILED_WITH if differing(lines) else RECONCILED
-    figures = {"turnout": queries.turnout(round_.id)} | _piles(lines) | code_queries.disclosed(round_)
+    figures = (
+        {"turnout": queries.turnout(round_.id)}
+        | _build_pile_facts(lines)
+        | code_queries.build_code_count_facts(round_)
+    )
     disclose_step(round_, "round.reconciled", msgid, now, figures, **facts)
     if not differing(lines) and reconcile_queries.none_valid(round_, lines):
         round_.invalid = facts["ballots"]
@@ -116,26 +120,27 @@ def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     permit(by, "round.run", round_.place_id, round_.path)
     lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
     require(
-        round_.state == "entering" and not reconcile_queries.same(differences, lines), rules.BALLOTS_DIFFER
+        round_.state == "entering" and not reconcile_queries.matches_recorded(differences, lines),
+        rules.BALLOTS_DIFFER,
     )
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     until = reconcile_queries.last_due(round_.id) or reconcile_queries.explaining_until(now)
-    _ask_why(by, round_, lines, DIFFERS, until, now)
+    _request_explanation(by, round_, lines, DIFFERS, until, now)
 
 
-def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
+def extend_explanation_deadline(by: Actor, round_: Round, now: datetime) -> bool:
     """Extend the deadline for explaining a round's ballot count discrepancy by any days lost to an outage and
     publish it again; return whether it was extended.
     """
     permit(by, "round.run", round_.place_id, round_.path)
     first_difference = reconcile_queries.first_found(round_.id)
     if new_deadline := making_up.later_end(first_difference.opened_at, first_difference.due_at, now):
-        _ask_why(by, round_, reconcile_queries.lines(round_), LONGER, new_deadline, now)
+        _request_explanation(by, round_, reconcile_queries.lines(round_), LONGER, new_deadline, now)
     return new_deadline is not None
 
 
-def _ask_why(
-    by: Actor, round_: Round, lines: Sequence[Line], msgid: str, until: datetime, now: datetime
+def _request_explanation(
+    by: Actor, round_: Round, lines: Sequence[PileCount], msgid: str, until: datetime, now: datetime
 ) -> None:
     """Replace the round's recorded discrepancies, publish any found and request an explanation by `until`."""
     for row in reconcile_queries.in_force(round_.id):
@@ -156,9 +161,9 @@ def _ask_why(
     db.session.flush()
     if not differing(lines):
         return
-    facts = _in_question(lines)
+    facts = _count_discrepancies(lines)
     journal.write_audit_entry(by, "round.differ", round_.ref, now, **facts)
-    disclose_step(round_, "round.difference", msgid, now, _piles(lines), **facts, until=until)
+    disclose_step(round_, "round.difference", msgid, now, _build_pile_facts(lines), **facts, until=until)
     reconcile_letters.explain(round_, until, now)
 
 
@@ -181,8 +186,8 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
     for row in differences:
         row.explanation = words[row.pile].strip()
         row.explained_by, row.explained_at = by.id, now
-    lines = [Line(row.pile, row.expected, row.actual) for row in differences]
-    facts = _in_question(lines)
+    lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
+    facts = _count_discrepancies(lines)
     journal.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
     explanation_facts: dict[str, Any] = {
         "explained_by": mark_person_name(by.name),
@@ -209,14 +214,14 @@ def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: date
     reconcile_letters.overdue(round_, STEPS[step], until, now)
 
 
-def judged(round_: Round) -> Verdict:
+def assess_discrepancy(round_: Round) -> Verdict:
     """Decide whether the round's missing or surplus ballots could change a winner. Its inputs are immutable.
 
     With no valid ballot, a change can never be ruled out.
     """
     if round_.ballots == 0:
         return Verdict(could=True, exact=False)
-    missing, surplus = in_question(reconcile_queries.account(round_.id))
+    missing, surplus = count_missing_and_surplus(reconcile_queries.account(round_.id))
     return count_queries.could_change(round_, missing, surplus)
 
 
@@ -232,9 +237,9 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
         round_.state == "counted" and differing(lines) and reconcile_queries.proof(round_.id) is None,
         reconcile_rules.NO_PROOF_NEEDED,
     )
-    missing, surplus = in_question(lines)
-    verdict = judged(round_) if ahead is None else ahead
-    example = _witness(verdict.witness)
+    missing, surplus = count_missing_and_surplus(lines)
+    verdict = assess_discrepancy(round_) if ahead is None else ahead
+    example = _serialize_example(verdict.witness)
     db.session.add(
         RoundProof(
             round_id=round_.id,
@@ -246,23 +251,23 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
             at=now,
         )
     )
-    facts = _in_question(lines)
+    facts = _count_discrepancies(lines)
     journal.write_audit_entry(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
     verdict_facts: dict[str, Any] = {"could_change": verdict.could, "proven": verdict.exact, "if_so": example}
-    disclose_step(round_, "round.proven", _judged(verdict), now, verdict_facts, **facts)
+    disclose_step(round_, "round.proven", _get_verdict_message(verdict), now, verdict_facts, **facts)
     if not verdict.could:
         with batch_notifications():
             notifications.counted(queries.proposals_of(round_.id), round_, now)
 
 
-def _judged(verdict: Verdict) -> str:
+def _get_verdict_message(verdict: Verdict) -> str:
     """Return the message id for whether a discrepancy is harmless, could change the winners or is undetermined."""
     if not verdict.could:
         return HARMLESS
     return COULD if verdict.exact else NOT_EXCLUDED
 
 
-def _witness(assignment: Assignment | None) -> dict[str, Any] | None:
+def _serialize_example(assignment: Assignment | None) -> dict[str, Any] | None:
     """Convert an example of how missing or surplus ballots could change the winners to its public dict: the
     supposed ballots, the number removed and the winners. None stays None.
     """
@@ -299,12 +304,12 @@ def move_void(by: Actor, round_: Round, now: datetime, ground: str = "difference
     return request
 
 
-def _piles(lines: Sequence[Line]) -> dict[str, Any]:
+def _build_pile_facts(lines: Sequence[PileCount]) -> dict[str, Any]:
     """Return the public log facts with the expected and actual count of each pile of ballots."""
     return {"piles": [reconcile_rules.figures(line) for line in lines]}
 
 
-def _in_question(lines: Sequence[Line]) -> dict[str, int]:
+def _count_discrepancies(lines: Sequence[PileCount]) -> dict[str, int]:
     """Return the numbers of surplus ("over") and missing ("short") ballots."""
-    missing, surplus = in_question(lines)
+    missing, surplus = count_missing_and_surplus(lines)
     return {"over": surplus, "short": missing}

@@ -13,7 +13,7 @@ from micro_projects.kernel.check_result import Finding
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundAccount
-from micro_projects.voting.reconciliation.rules import Line, differing, in_question
+from micro_projects.voting.reconciliation.rules import PileCount, count_missing_and_surplus, differing
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
 
 ONE_BALLOT = "4 one ballot"
@@ -23,7 +23,7 @@ def reconciled() -> Iterator[Finding]:
     """Yield a finding for each decrypted round whose numbers of voters, ballots and reconciled totals disagree
     without an explanation, or that was adopted with a discrepancy that could change a winner.
     """
-    accounts, channels = _accounts(), _channels()
+    accounts, channels = _load_pile_counts(), _count_marks_by_channel()
     query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(Round.opened_at.is_not(None), Round.imported.is_(False)).order_by(Round.id)
     for round_, code in db.session.execute(query).all():
@@ -44,21 +44,21 @@ def reconciled() -> Iterator[Finding]:
                     ONE_BALLOT, f"round {code}: {by_pile[pile]} marks, reconciled were {line.expected}"
                 )
         discrepancies = differing(lines)
-        if discrepancies and not _settled(round_, discrepancies):
+        if discrepancies and not _are_explained(round_, discrepancies):
             yield Finding(ONE_BALLOT, f"round {code}: its ballots are not its marks, and nobody explained it")
-        if discrepancies and round_.state == "adopted" and not _harmless(round_, discrepancies):
+        if discrepancies and round_.state == "adopted" and not _is_harmless(round_, discrepancies):
             yield Finding(ONE_BALLOT, f"round {code}: adopted with a difference that could change a winner")
 
 
-def _accounts() -> dict[int, list[Line]]:
+def _load_pile_counts() -> dict[int, list[PileCount]]:
     """Return every round's stored expected and actual ballot counts, by round id."""
-    by_round: dict[int, list[Line]] = {}
+    by_round: dict[int, list[PileCount]] = {}
     for row in db.session.scalars(select(RoundAccount)):
-        by_round.setdefault(row.round_id, []).append(Line(row.pile, row.expected, row.actual))
+        by_round.setdefault(row.round_id, []).append(PileCount(row.pile, row.expected, row.actual))
     return by_round
 
 
-def _channels() -> defaultdict[int, Counter[str]]:
+def _count_marks_by_channel() -> defaultdict[int, Counter[str]]:
     """Count the voters marked as having voted, by round id and channel."""
     query = select(RollMark.round_id, RollMark.channel, func.count())
     counts: defaultdict[int, Counter[str]] = defaultdict(Counter)
@@ -67,15 +67,17 @@ def _channels() -> defaultdict[int, Counter[str]]:
     return counts
 
 
-def _settled(round_: Round, discrepancies: list[Line]) -> bool:
+def _are_explained(round_: Round, discrepancies: list[PileCount]) -> bool:
     """Return whether exactly these discrepancies are on record for the round and all have been explained."""
     differences = reconcile_queries.in_force(round_.id)
-    return reconcile_queries.same(differences, discrepancies) and reconcile_queries.explained(differences)
+    return reconcile_queries.matches_recorded(differences, discrepancies) and reconcile_queries.explained(
+        differences
+    )
 
 
-def _harmless(round_: Round, discrepancies: list[Line]) -> bool:
+def _is_harmless(round_: Round, discrepancies: list[PileCount]) -> bool:
     """Recompute from stored data whether these differences cannot change a winner."""
-    return not count_queries.could_change(round_, *in_question(discrepancies)).could
+    return not count_queries.could_change(round_, *count_missing_and_surplus(discrepancies)).could
 
 
 def beside_paper() -> Iterator[Finding]:

@@ -10,16 +10,22 @@ from wtforms import SubmitField, TextAreaField
 from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.web.forms import Form, at_most, required
 
-_WRITE = _l("写明时间、地点和经过，是怎么发现的；不要写居民的姓名和选了什么。说明原文会公开。")
+_EXPLANATION_HINT = _l("写明时间、地点和经过，是怎么发现的；不要写居民的姓名和选了什么。说明原文会公开。")
 _LABELS = {pile: _l(label) for pile, label in PILES.items()}
 
 
 class ExplainForm(Form):
     """One explanation for each pile that differs; build it with `asking`."""
 
-    sealed = TextAreaField(_LABELS["sealed"], validators=[required(), at_most(2000)], description=_WRITE)
-    paper = TextAreaField(_LABELS["paper"], validators=[required(), at_most(2000)], description=_WRITE)
-    sheets = TextAreaField(_LABELS["sheets"], validators=[required(), at_most(2000)], description=_WRITE)
+    sealed = TextAreaField(
+        _LABELS["sealed"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+    )
+    paper = TextAreaField(
+        _LABELS["paper"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+    )
+    sheets = TextAreaField(
+        _LABELS["sheets"], validators=[required(), at_most(2000)], description=_EXPLANATION_HINT
+    )
     submit = SubmitField(_l("提交书面说明"))
 
     @classmethod

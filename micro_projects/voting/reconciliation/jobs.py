@@ -31,22 +31,24 @@ EXPLAINING_REMIND = "round.explaining_remind"
 def to_reconcile(now: datetime) -> Iterator[Due]:
     """Yield the rounds ready to be reconciled: counts match or are explained, or turnout was too low to decrypt."""
     entering = reconcile_queries.entering()
-    differences = reconcile_queries.known(
+    differences = reconcile_queries.load_differences(
         [pending.round.id for pending in entering if pending.ready and not pending.too_few]
     )
     for pending in entering:
-        if pending.too_few or (pending.ready and _settled(pending.round, differences[pending.round.id])):
+        if pending.too_few or (
+            pending.ready and _are_explained(pending.round, differences[pending.round.id])
+        ):
             yield Due(str(pending.round.id), pending.round.state_since)
 
 
-def _settled(round_: Round, differences: Sequence[RoundDifference]) -> bool:
+def _are_explained(round_: Round, differences: Sequence[RoundDifference]) -> bool:
     """Return whether the `differences` differences are all explained and still match the current counts.
 
     The counts are queried only once everything is explained, to keep each scheduler run cheap.
     """
     if not reconcile_queries.explained(differences):
         return False
-    return reconcile_queries.same(differences, reconcile_queries.lines(round_))
+    return reconcile_queries.matches_recorded(differences, reconcile_queries.lines(round_))
 
 
 def differing(now: datetime) -> Iterator[Due]:
@@ -54,10 +56,10 @@ def differing(now: datetime) -> Iterator[Due]:
     ready = [
         pending.round for pending in reconcile_queries.entering() if pending.ready and not pending.too_few
     ]
-    differences = reconcile_queries.known([round_.id for round_ in ready])
+    differences = reconcile_queries.load_differences([round_.id for round_ in ready])
     for round_ in ready:
         rows = differences[round_.id]
-        if reconcile_queries.same(rows, reconcile_queries.lines(round_)):
+        if reconcile_queries.matches_recorded(rows, reconcile_queries.lines(round_)):
             continue
         if not reconcile_queries.was_overdue(round_.id) and not reconcile_queries.sheets_awaited(round_, now):
             yield Due(f"{round_.id}:{max((row.id for row in rows), default=0)}", round_.state_since)
@@ -65,7 +67,7 @@ def differing(now: datetime) -> Iterator[Due]:
 
 def entering_remind(now: datetime) -> Iterator[Due]:
     """Yield the rounds due a reminder that the paper entry deadline is near."""
-    due_soon = [(round_, at) for round_, at, deadline in _entering() if at <= now < deadline]
+    due_soon = [(round_, at) for round_, at, deadline in _list_entry_deadlines() if at <= now < deadline]
     finished_keys = done_keys(ENTERING_REMIND) if due_soon else frozenset()
     for round_, at in due_soon:
         if str(round_.id) not in finished_keys:
@@ -74,14 +76,14 @@ def entering_remind(now: datetime) -> Iterator[Due]:
 
 def entering_late(now: datetime) -> Iterator[Due]:
     """Yield the rounds that have missed the paper entry deadline."""
-    late = [(round_, deadline) for round_, _at, deadline in _entering() if deadline <= now]
+    late = [(round_, deadline) for round_, _at, deadline in _list_entry_deadlines() if deadline <= now]
     finished_keys = done_keys(ENTERING_LATE) if late else frozenset()
     for round_, deadline in late:
         if str(round_.id) not in finished_keys:
             yield Due(str(round_.id), deadline)
 
 
-def _entering() -> list[tuple[Round, datetime, datetime]]:
+def _list_entry_deadlines() -> list[tuple[Round, datetime, datetime]]:
     """Return (round, reminder time, deadline) for each round whose paper ballots are still being entered."""
     rounds = [
         pending.round for pending in reconcile_queries.entering() if not pending.ready and not pending.too_few
@@ -98,7 +100,7 @@ def _entering() -> list[tuple[Round, datetime, datetime]]:
 
 def explaining_remind(now: datetime) -> Iterator[Due]:
     """Yield the rounds due a reminder that the deadline for explaining a difference is near."""
-    unexplained = list(_unexplained())
+    unexplained = list(_iter_explanation_deadlines())
     if not unexplained:
         return
     finished_keys, working_days = done_keys(EXPLAINING_REMIND), places.calendar()
@@ -110,12 +112,12 @@ def explaining_remind(now: datetime) -> Iterator[Due]:
 
 def explaining_late(now: datetime) -> Iterator[Due]:
     """Yield the rounds that have missed the deadline for explaining a difference."""
-    for round_id, deadline in _unexplained():
+    for round_id, deadline in _iter_explanation_deadlines():
         if deadline <= now:
             yield Due(f"{round_id}:{deadline.isoformat()}", deadline)
 
 
-def _unexplained() -> Iterator[tuple[int, datetime]]:
+def _iter_explanation_deadlines() -> Iterator[tuple[int, datetime]]:
     """Iterate over (round id, deadline) for the rounds with an unexplained discrepancy."""
     return iter({row.round_id: row.due_at for row in reconcile_queries.unexplained()}.items())
 
@@ -133,7 +135,7 @@ def to_void(now: datetime) -> Iterator[Due]:
     or the decryption key is lost after closing; an earlier defeat does not prevent this. A lost-key motion is
     withdrawn once the key is back or no longer needed.
     """
-    for round_, motion_count in reconcile_queries.held():
+    for round_, motion_count in reconcile_queries.list_rounds_to_void():
         yield Due(f"{round_.id}:{motion_count}", round_.state_since)
     for round_, motion_count in reconcile_queries.keyless(now):
         yield Due(f"{round_.id}:{motion_count}:key", round_.closes_at)
@@ -142,7 +144,7 @@ def to_void(now: datetime) -> Iterator[Due]:
         yield Due(f"{round_.id}:{round_.state}:found", now)
 
 
-def _round(due: Due) -> Round:
+def _load_round(due: Due) -> Round:
     """Load the round named in the job's key."""
     return queries.by_id(int(due.key.split(":")[0]))
 
@@ -151,45 +153,45 @@ def reconcile(due: Due, now: datetime) -> None:
     """Run the scheduled job that checks a closed round's ballots against its voters, marks it reconciled and
     publishes the totals.
     """
-    reconcile_actions.reconcile(CLOCK_ACTOR, _round(due), now)
+    reconcile_actions.reconcile(CLOCK_ACTOR, _load_round(due), now)
 
 
 def note_difference(due: Due, now: datetime) -> None:
     """Record and publish the due round's count differences."""
-    round_ = _round(due)
+    round_ = _load_round(due)
     require_due(paper_queries.ready(round_) and not reconcile_queries.sheets_awaited(round_, now))
     reconcile_actions.note_difference(CLOCK_ACTOR, round_, now)
 
 
 def remind_to_enter(due: Due, now: datetime) -> None:
     """Remind the due round's workers to enter its paper ballots."""
-    round_ = _round(due)
+    round_ = _load_round(due)
     reconcile_letters.enter(round_, reconcile_queries.entering_until(round_), now)
 
 
 def remind_to_explain(due: Due, now: datetime) -> None:
     """Remind the due round's staff to explain its count differences."""
-    round_ = _round(due)
-    reconcile_letters.explain(round_, _to_explain_by(round_), now)
+    round_ = _load_round(due)
+    reconcile_letters.explain(round_, _require_explanation_deadline(round_), now)
 
 
 def note_entering_late(due: Due, now: datetime) -> None:
     """Publish that the due round's paper entry is overdue."""
-    round_ = _round(due)
+    round_ = _load_round(due)
     require_due(round_.state == "entering" and not paper_queries.ready(round_))
     reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "entering", due.due_at, now)
 
 
 def note_explaining_late(due: Due, now: datetime) -> None:
     """Publish that the due round's explanation is overdue, unless an outage extends the deadline."""
-    round_ = _round(due)
-    deadline = _to_explain_by(round_)
+    round_ = _load_round(due)
+    deadline = _require_explanation_deadline(round_)
     require_due(deadline <= now)
-    if not reconcile_actions.lengthen(CLOCK_ACTOR, round_, now):
+    if not reconcile_actions.extend_explanation_deadline(CLOCK_ACTOR, round_, now):
         reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", deadline, now)
 
 
-def _to_explain_by(round_: Round) -> datetime:
+def _require_explanation_deadline(round_: Round) -> datetime:
     """Return the deadline for explaining the round's discrepancies, aborting the job if none is outstanding."""
     differences = reconcile_queries.in_force(round_.id)
     require_due(round_.state == "entering" and not reconcile_queries.explained(differences))
@@ -198,12 +200,12 @@ def _to_explain_by(round_: Round) -> datetime:
 
 def prove(due: Due, now: datetime, ahead: Verdict) -> None:
     """Store and publish the verdict `ahead` on whether the due round's difference could change a winner."""
-    reconcile_actions.prove(CLOCK_ACTOR, _round(due), now, ahead)
+    reconcile_actions.prove(CLOCK_ACTOR, _load_round(due), now, ahead)
 
 
 def move_void(due: Due, now: datetime) -> None:
     """File the system's motion to void the due round, or withdraw it if the lost key is back."""
-    round_ = _round(due)
+    round_ = _load_round(due)
     if due.key.endswith(":found"):
         require_due(round_ in reconcile_queries.key_found())
         reconcile_actions.withdraw_void(CLOCK_ACTOR, round_, now)
@@ -227,7 +229,7 @@ JOBS = (
         "round.prove",
         to_prove,
         prove,
-        ahead=lambda due: reconcile_actions.judged(_round(due)),
+        ahead=lambda due: reconcile_actions.assess_discrepancy(_load_round(due)),
         among=Round.state == "counted",
     ),
     Job(

@@ -91,12 +91,16 @@ append_only("round_account")
 append_only("round_proof")
 never_deleted("round_difference")
 
-_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
-add_check_trigger("round_account_before", "round_account", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'")
+_ROUND_STATE = "(SELECT state FROM round WHERE id = NEW.round_id)"
 add_check_trigger(
-    "round_difference_before", "round_difference", when="INSERT", sqlite_if=f"{_STATE} <> 'entering'"
+    "round_account_before", "round_account", when="INSERT", sqlite_if=f"{_ROUND_STATE} <> 'entering'"
 )
-add_check_trigger("round_proof_counted", "round_proof", when="INSERT", sqlite_if=f"{_STATE} <> 'counted'")
+add_check_trigger(
+    "round_difference_before", "round_difference", when="INSERT", sqlite_if=f"{_ROUND_STATE} <> 'entering'"
+)
+add_check_trigger(
+    "round_proof_counted", "round_proof", when="INSERT", sqlite_if=f"{_ROUND_STATE} <> 'counted'"
+)
 add_check_trigger(
     "round_difference_fixed",
     "round_difference",
@@ -105,7 +109,7 @@ add_check_trigger(
     "OR NEW.actual <> OLD.actual OR NEW.opened_at <> OLD.opened_at OR NEW.due_at <> OLD.due_at "
     "OR OLD.superseded_at IS NOT NULL OR (OLD.explained_at IS NOT NULL AND (NEW.explanation <> OLD.explanation "
     "OR NEW.explained_at IS NULL OR NEW.explained_at <> OLD.explained_at)) "
-    f"OR {_STATE} <> 'entering'",
+    f"OR {_ROUND_STATE} <> 'entering'",
 )
 # A result with a difference can be adopted only if the proof says that no winner could change.
 _DIFFERS = "EXISTS (SELECT 1 FROM round_account a WHERE a.round_id = NEW.id AND a.expected <> a.actual)"

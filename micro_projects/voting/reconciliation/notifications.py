@@ -21,12 +21,12 @@ WITHDRAWN = N_("%(round)s不再缺开票钥匙，系统已撤回作废动议，�
 
 def enter(round_: Round, until: datetime, now: datetime) -> None:
     """Remind the workers to enter the paper ballots by `until`."""
-    _tell(round_, ("worker",), build_message(ENTER, round=round_.code, until=until), "", now)
+    _notify_roles(round_, ("worker",), build_message(ENTER, round=round_.code, until=until), "", now)
 
 
 def explain(round_: Round, until: datetime, now: datetime) -> None:
     """Ask the workers and the moderator to explain a count difference by `until`."""
-    _tell(
+    _notify_roles(
         round_,
         ("worker", "moderator"),
         build_message(EXPLAIN, round=round_.code, until=until),
@@ -38,20 +38,20 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
 def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
     """Notify the workers, the moderator and the sub-district officer that `step` is overdue."""
     message = build_message(OVERDUE, round=round_.code, step=step, until=until)
-    _tell(round_, ("worker", "moderator", "officer"), message, "", now)
+    _notify_roles(round_, ("worker", "moderator", "officer"), message, "", now)
 
 
 def void_moved(round_: Round, now: datetime) -> None:
     """Ask the moderator to convene the council on the system's motion to void the round."""
-    _tell(round_, ("moderator",), build_message(VOID, round=round_.code), "", now)
+    _notify_roles(round_, ("moderator",), build_message(VOID, round=round_.code), "", now)
 
 
 def void_withdrawn(round_: Round, now: datetime) -> None:
     """Notify the moderator that the system withdrew its motion to void the round."""
-    _tell(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
+    _notify_roles(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
 
 
-def _tell(round_: Round, roles: tuple[str, ...], message: Sentence, page: str, now: datetime) -> None:
+def _notify_roles(round_: Round, roles: tuple[str, ...], message: Sentence, page: str, now: datetime) -> None:
     """Immediately notify the holders of `roles` in the round's area, linking to `page` under the round."""
     recipients = {holder.person_id for holder in people.holders(round_.path, now, roles)}
     send_notification(recipients, message, f"/rounds/{round_.code}{page}", now, at_once=True)

@@ -14,13 +14,13 @@ from markupsafe import Markup
 from micro_projects.community.people import queries as people
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
-from micro_projects.kernel.desk import DeskItem
+from micro_projects.kernel.desk import TaskItem
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation import queries as reconcile_queries
 from micro_projects.voting.reconciliation.models import RoundDifference, RoundProof
-from micro_projects.voting.reconciliation.rules import ACTUAL, EXPECTED, PILES, Line, differing
+from micro_projects.voting.reconciliation.rules import ACTUAL, EXPECTED, PILES, PileCount, differing
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 
@@ -31,7 +31,7 @@ EXPLAINERS = frozenset({"worker", "moderator"})
 class Page:
     """The reconciliation page's data. `lines` is empty until there is something to compare."""
 
-    lines: list[Line]
+    lines: list[PileCount]
     rows: list[dict[str, Any]]
     known: Sequence[RoundDifference]
     said_by: dict[int, str]
@@ -48,7 +48,7 @@ class Page:
     """No paper ballot was handed in, but blank sheets are still out."""
 
     @property
-    def differs(self) -> list[Line]:
+    def differs(self) -> list[PileCount]:
         """The reconciliation counts (electronic ballots, paper ballots, blank sheets) whose expected and actual
         numbers differ.
         """
@@ -69,7 +69,7 @@ def page(round_: Round) -> Page:
     differences = reconcile_queries.in_force(round_.id)
     lines = reconcile_queries.account(round_.id)
     if not lines and differences:
-        lines = [Line(row.pile, row.expected, row.actual) for row in differences]
+        lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
     proof = reconcile_queries.proof(round_.id) if differing(lines) and round_.opened_at else None
     waits_for_sheets = (
         entering
@@ -82,11 +82,11 @@ def page(round_: Round) -> Page:
     explainer_ids = [row.explained_by for row in differences if row.explained_by]
     return Page(
         lines=lines,
-        rows=[_row(line) for line in lines],
+        rows=[_build_pile_row(line) for line in lines],
         known=differences,
         said_by=people.names(explainer_ids) if explainer_ids else {},
         proof=proof,
-        witness=_witness(round_, proof),
+        witness=_describe_example(round_, proof),
         waits_for_paper=waits_for_paper,
         until=until,
         finish=finish,
@@ -95,7 +95,7 @@ def page(round_: Round) -> Page:
     )
 
 
-def _row(line: Line) -> dict[str, Any]:
+def _build_pile_row(line: PileCount) -> dict[str, Any]:
     """Return the display row comparing the expected and actual number of one kind of ballot (electronic, paper or
     blank sheets).
     """
@@ -113,7 +113,7 @@ def _row(line: Line) -> dict[str, Any]:
     }
 
 
-def _witness(round_: Round, proof: RoundProof | None) -> dict[str, Any] | None:
+def _describe_example(round_: Round, proof: RoundProof | None) -> dict[str, Any] | None:
     """Return display data for the example showing how a discrepancy could change the winners, or None."""
     if proof is None or not proof.witness:
         return None
@@ -139,14 +139,14 @@ def difference(round_: Round, actor: Actor | None) -> Markup:
     """Render the round page's panel on a count difference, its explanation and its effect. Two queries."""
     differences = reconcile_queries.in_force(round_.id)
     proof = reconcile_queries.proof(round_.id) if round_.opened_at else None
-    lines = [Line(row.pile, row.expected, row.actual) for row in differences]
+    lines = [PileCount(row.pile, row.expected, row.actual) for row in differences]
     explained = reconcile_queries.explained(differences)
     may_explain = actor is not None and actor.holds(EXPLAINERS, round_.path)
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "voting/_reconcile.html",
             round=round_,
-            rows=[_row(line) for line in lines],
+            rows=[_build_pile_row(line) for line in lines],
             explained=explained,
             overdue=any(row.overdue_at for row in differences),
             until=min(row.due_at for row in differences),
@@ -156,7 +156,7 @@ def difference(round_: Round, actor: Actor | None) -> Markup:
     )
 
 
-def desk(actor: Actor, now: datetime) -> list[DeskItem]:
+def list_tasks(actor: Actor, now: datetime) -> list[TaskItem]:
     """Return a worker's or moderator's tasks to explain count differences. One query."""
     paths = [holding.path for holding in actor.holdings if holding.role in EXPLAINERS]
     items = []
@@ -165,7 +165,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             if any(round_.path.startswith(path) for path in paths):
                 facts = {"round": round_.code}
                 items.append(
-                    DeskItem(
+                    TaskItem(
                         N_("书面说明%(round)s的票数差异"),
                         "voting.reconciliation",
                         {"code": round_.code},

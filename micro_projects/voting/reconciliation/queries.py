@@ -18,7 +18,7 @@ from micro_projects.voting.entry import queries as paper_entry_queries
 from micro_projects.voting.paper import queries as paper_queries
 from micro_projects.voting.paper.models import PaperFinish
 from micro_projects.voting.reconciliation.models import RoundAccount, RoundDifference, RoundProof
-from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, Line, differing
+from micro_projects.voting.reconciliation.rules import EXPLAIN_DAYS, REMIND_DAYS, PileCount, differing
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot, VoidRequest
 
@@ -32,10 +32,10 @@ _UNEXPLAINED = (
 def too_few(round_: Round) -> bool:
     """Return whether turnout was too low even after the extension; no ballot is then decrypted or entered."""
     extended = round_.extended_from is not None
-    return _too_few(round_, sum(queries.turnout(round_.id).values()) if extended else None)
+    return _is_turnout_too_low(round_, sum(queries.turnout(round_.id).values()) if extended else None)
 
 
-def _too_few(round_: Round, voted: int | None) -> bool:
+def _is_turnout_too_low(round_: Round, voted: int | None) -> bool:
     """Return whether `voted` is below the minimum turnout.
 
     `voted` is None, giving False, if voting was not extended.
@@ -43,41 +43,41 @@ def _too_few(round_: Round, voted: int | None) -> bool:
     return voted is not None and not rules.enough(voted, round_.roll_size, round_.min_turnout)
 
 
-def lines(round_: Round) -> list[Line]:
+def lines(round_: Round) -> list[PileCount]:
     """Compute the expected and actual number of electronic ballots and, if used, of paper ballots and blank sheets,
     for a closed round that is not yet decrypted.
     """
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
-    piles = [Line("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
+    piles = [PileCount("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
     if "paper" in round_.channels.split():
         entered, sheets = paper_queries.entered(round_.id), paper_queries.account(round_.id)
         accounted_for = sheets.used + sheets.spoiled + sheets.returned
-        piles.append(Line("paper", on_paper, entered.valid + entered.invalid))
-        piles.append(Line("sheets", sheets.handed_out, accounted_for))
+        piles.append(PileCount("paper", on_paper, entered.valid + entered.invalid))
+        piles.append(PileCount("sheets", sheets.handed_out, accounted_for))
     return piles
 
 
-def none_valid(round_: Round, found: Sequence[Line]) -> bool:
+def none_valid(round_: Round, found: Sequence[PileCount]) -> bool:
     """Return whether the round has no valid ballot: none sealed (those are always valid) and no valid paper."""
     sealed = any(line.actual for line in found if line.pile == "sealed")
     return not sealed and not paper_queries.entered(round_.id).valid
 
 
-def account(round_id: int) -> list[Line]:
+def account(round_id: int) -> list[PileCount]:
     """Return the expected and actual numbers of the round's electronic ballots, paper ballots and blank sheets, as
     stored at reconciliation; empty before it.
     """
     query = select(RoundAccount).where(RoundAccount.round_id == round_id).order_by(RoundAccount.pile.desc())
-    return [Line(row.pile, row.expected, row.actual) for row in db.session.scalars(query)]
+    return [PileCount(row.pile, row.expected, row.actual) for row in db.session.scalars(query)]
 
 
 def in_force(round_id: int) -> Sequence[RoundDifference]:
     """Return the round's recorded discrepancies between expected and actual ballot counts, excluding superseded
     ones.
     """
-    return known([round_id])[round_id]
+    return load_differences([round_id])[round_id]
 
 
 def first_due(round_id: int) -> datetime | None:
@@ -110,15 +110,15 @@ def was_overdue(round_id: int) -> bool:
     """Return whether the explanation of a ballot count discrepancy was published as overdue; the round can then
     only be voided.
     """
-    return bool(db.session.scalar(select(_overdue(round_id))))
+    return bool(db.session.scalar(select(_match_overdue_difference(round_id))))
 
 
-def _overdue(round_id: object) -> Exists:
+def _match_overdue_difference(round_id: object) -> Exists:
     """Return the SQL condition that the round has a discrepancy whose explanation became overdue."""
     return exists().where(RoundDifference.round_id == round_id, RoundDifference.overdue_at.is_not(None))
 
 
-def same(rows: Sequence[RoundDifference], found: Sequence[Line]) -> bool:
+def matches_recorded(rows: Sequence[RoundDifference], found: Sequence[PileCount]) -> bool:
     """Return whether the recorded ballot count discrepancies `rows` are exactly those in the current counts
     `found`.
     """
@@ -204,12 +204,12 @@ def entering() -> list[Entering]:
     )
     query = select(Round, voted, ready).where(Round.state == "entering", Round.imported.is_(False))
     return [
-        Entering(row[0], _too_few(row[0], row[1]), bool(row[2]))
+        Entering(row[0], _is_turnout_too_low(row[0], row[1]), bool(row[2]))
         for row in db.session.execute(query.order_by(Round.id))
     ]
 
 
-def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
+def load_differences(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
     """Return the recorded ballot count discrepancies that are not superseded, by round id, in at most one query."""
     by_round: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
     query = select(RoundDifference).where(
@@ -223,24 +223,28 @@ def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
 def unproven() -> Sequence[Round]:
     """Return the counted rounds that have a difference but no verdict on its effect."""
     query = select(Round).where(
-        Round.state == "counted", _differs(), ~exists().where(RoundProof.round_id == Round.id)
+        Round.state == "counted", _match_differing_counts(), ~exists().where(RoundProof.round_id == Round.id)
     )
     return db.session.scalars(query.order_by(Round.id)).all()
 
 
-def held() -> Sequence[tuple[Round, int]]:
+def list_rounds_to_void() -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions to void it) for rounds with no pending motion that can only be
     voided: a ballot count discrepancy could change a winner or went unexplained.
     """
     may_change_winners = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
-    return _unmoved(Round.state.in_(("entering", "counted")), or_(may_change_winners, _overdue(Round.id)))
+    return _list_without_void_motion(
+        Round.state.in_(("entering", "counted")), or_(may_change_winners, _match_overdue_difference(Round.id))
+    )
 
 
 def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions) for rounds past closing with a lost key and no pending motion to
     void.
     """
-    past_closing = _unmoved(Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now)
+    past_closing = _list_without_void_motion(
+        Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now
+    )
     return [(round_, motion_count) for round_, motion_count in past_closing if keys.is_lost(round_)]
 
 
@@ -259,7 +263,7 @@ def key_found() -> Sequence[Round]:
     return [round_ for round_ in rounds if not keys.is_lost(round_)]
 
 
-def _unmoved(*conditions: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
+def _list_without_void_motion(*conditions: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
     """Return the matching rounds with no pending motion to void, each with its number of earlier such motions."""
     motion_count = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
     has_pending_motion = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
@@ -284,11 +288,11 @@ def unexplained() -> Sequence[RoundDifference]:
 
 def to_explain() -> dict[Round, datetime]:
     """Map each round with an unexplained ballot count discrepancy to the deadline for explaining it. One query."""
-    return {row[0]: row[1] for row in db.session.execute(*_to_explain())}
+    return {row[0]: row[1] for row in db.session.execute(*_select_unexplained())}
 
 
 @built_once
-def _to_explain() -> Select[Round, datetime]:
+def _select_unexplained() -> Select[Round, datetime]:
     """Build the query for rounds with unexplained discrepancies, and their deadlines."""
     return (
         select(Round, RoundDifference.due_at)
@@ -298,6 +302,6 @@ def _to_explain() -> Select[Round, datetime]:
     )
 
 
-def _differs() -> Exists:
+def _match_differing_counts() -> Exists:
     """Return the SQL condition that a round's expected and actual ballot counts differ."""
     return exists().where(RoundAccount.round_id == Round.id, RoundAccount.expected != RoundAccount.actual)

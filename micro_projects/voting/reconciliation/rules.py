@@ -65,7 +65,7 @@ NO_PROOF_NEEDED = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class PileCount:
     """One pile's expected and actual count."""
 
     pile: str
@@ -88,12 +88,12 @@ class Line:
         return self.expected != self.actual
 
 
-def differing(lines: Collection[Line]) -> list[Line]:
+def differing(lines: Collection[PileCount]) -> list[PileCount]:
     """Return the ballot reconciliation lines whose actual count differs from the expected one."""
     return [line for line in lines if line.differs]
 
 
-def in_question(lines: Collection[Line]) -> tuple[int, int]:
+def count_missing_and_surplus(lines: Collection[PileCount]) -> tuple[int, int]:
     """Return upper bounds (missing, surplus) on the ballots absent from, or wrongly included in, the count.
 
     A sheet that is unaccounted for counts as a missing ballot.
@@ -101,7 +101,7 @@ def in_question(lines: Collection[Line]) -> tuple[int, int]:
     return sum(line.missing for line in lines), sum(line.surplus for line in lines)
 
 
-def figures(line: Line) -> dict[str, str | int]:
+def figures(line: PileCount) -> dict[str, str | int]:
     """Return one ballot reconciliation line as a dict for the public log: what was counted (``pile``), expected and
     actual.
     """

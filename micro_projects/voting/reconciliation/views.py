@@ -31,13 +31,13 @@ from micro_projects.web.preview import publish
 @allow("round.read")
 def reconciliation(code: str) -> Any:
     """Show the round's compared counts, differences, explanations and proof."""
-    return _page(queries.round_or_404(code), None, None)
+    return _render_reconciliation(queries.round_or_404(code), None, None)
 
 
-def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
+def _render_reconciliation(round_: Round, form: ExplainForm | None, refused: Refused | None) -> Any:
     """Render a round's reconciliation page, with the explanation form if the viewer may use it."""
     page = reconcile_pages.page(round_)
-    record_version(_figures(page.known))
+    record_version(_encode_version(page.known))
     if not page.open:
         form = None
     if form is None and page.open and may(get_actor_or_none(), "round.explain", round_.place_id, round_.path):
@@ -56,7 +56,7 @@ def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> A
     )
 
 
-def _figures(differences: Sequence[RoundDifference]) -> str:
+def _encode_version(differences: Sequence[RoundDifference]) -> str:
     """Encode the discrepancies' counts as a page version, to detect changes before an explanation is saved."""
     return " ".join(f"{row.pile}:{row.expected}:{row.actual}" for row in differences)
 
@@ -71,13 +71,13 @@ def explain(code: str) -> Any:
     def save_explanation(at: datetime) -> None:
         """Save the explanation, unless the discrepancies changed after the page was loaded."""
         permit(by, "round.explain", round_.place_id, round_.path)
-        require_unchanged(_figures(reconcile_queries.in_force(round_.id)))
+        require_unchanged(_encode_version(reconcile_queries.in_force(round_.id)))
         reconcile_actions.explain(by, round_, form.words(), at)
 
     return handle_form(
         form,
         save_explanation,
-        lambda refused: _page(round_, form, refused),
+        lambda refused: _render_reconciliation(round_, form, refused),
         url_for("voting.reconciliation", code=code),
         within=publish,
     )
@@ -94,5 +94,5 @@ def recount(code: str) -> Any:
         round=round_,
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
-        recount=recounting.of(round_),
+        recount=recounting.recount_round(round_),
     )

@@ -23,9 +23,14 @@ from micro_projects.kernel.refusal import N_, require
 from micro_projects.kernel.subject import Subject
 from micro_projects.proposals.proposal.machine import MACHINE as PROPOSAL
 from micro_projects.proposals.proposal.models import Proposal
-from micro_projects.proposals.proposal.moving import disclose_not_voted_again, take_each
+from micro_projects.proposals.proposal.moving import disclose_not_voted_again, transition_each
 from micro_projects.voting import hookspecs as voting_hooks
-from micro_projects.voting.freezing.queries import in_standing_round, lacks_money, never_rewritten, roll_until
+from micro_projects.voting.freezing.queries import (
+    filter_in_non_void_round,
+    lacks_money,
+    never_rewritten,
+    roll_until,
+)
 from micro_projects.voting.groups import queries as group_queries
 from micro_projects.voting.opening import actions as count_actions
 from micro_projects.voting.reconciliation import queries as reconcile_queries
@@ -94,17 +99,17 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
     require(reconcile_queries.may_be_adopted(round_), reconcile_rules.NOT_SETTLED)
     journal.apply_transition(round_, MACHINE, "adopt", by=by, at=now)
     by_office = decided_in_office("result.adopt", [round_.id], now)
-    _adopted(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
+    _publish_adoption(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
 
 
-def _adopted(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
+def _publish_adoption(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
     """Publish that the round's result was adopted and emit the `result_adopted` hook."""
-    winners, spent = _outcome(round_)
+    winners, spent = _total_funded_projects(round_)
     disclose_step(round_, "round.adopted", msgid, now, winners=winners, spent=spent)
     voting_hooks.result_adopted.emit(round_, by, now)
 
 
-def _outcome(round_: Round) -> tuple[int, Money]:
+def _total_funded_projects(round_: Round) -> tuple[int, Money]:
     """Return the number of funded projects in the round and their total cost."""
     funded = [
         line.project for line in queries.result(round_.id) if line.allocation and line.allocation.funded
@@ -126,7 +131,7 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     line, round_ = row[0].project, row[1]
     require(MACHINE.can(round_.state, "resolve") and round_.resolve_by == "council", rules.NOT_COUNTED)
     lines = queries.result(round_.id)
-    _, spent = _outcome(round_)
+    _, spent = _total_funded_projects(round_)
     decided_count = sum(other.allocation is not None for other in lines)
     taken_groups = {
         other.project.exclusive_group for other in lines if other.allocation and other.allocation.funded
@@ -139,10 +144,12 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     if decided_count + 1 == len(lines):
         enrolment.finish(round_)
         journal.apply_transition(round_, MACHINE, "resolve", by=by, at=now)
-        _adopted(by, round_, RESOLVED_WITH_OFFICE if _by_office(round_) else RESOLVED, now)
+        _publish_adoption(
+            by, round_, RESOLVED_WITH_OFFICE if _count_decided_by_office(round_) else RESOLVED, now
+        )
 
 
-def _by_office(round_: Round) -> int:
+def _count_decided_by_office(round_: Round) -> int:
     """Count the round's projects that the sub-district decided because too few council members were eligible."""
     ids = [line.project.proposal_id for line in queries.result(round_.id) if line.project.proposal_id]
     return decided_in_office("proposal.resolve", ids, entries_of(round_.ref)[0].issued_at)
@@ -208,7 +215,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     round_.void_ground = ground
     if has_few_ballots:
         drop_sealed(round_)
-    outcome, unrewritten = _put_back(by, round_, now)
+    outcome, unrewritten = _return_proposals_to_ballot(by, round_, now)
     telling.voided(round_, outcome in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
         notifications.put_roll_right(round_, until, now)
@@ -225,7 +232,7 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     voting_hooks.round_voided.emit(round_, by, now)
 
 
-def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
+def _return_proposals_to_ballot(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Proposal]]:
     """Return a void round's proposals to the ballot and notify their authors.
 
     Returns the message id for the log entry, and the proposals ended instead because they cannot be approved.
@@ -241,13 +248,13 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
     ]
     owing_rewrite = never_rewritten([candidate.id for candidate in proposals])
     with batch_notifications():
-        take_each(to_return, "void", by=by, at=now, round=round_.code)
+        transition_each(to_return, "void", by=by, at=now, round=round_.code)
         unrewritten = [
             candidate
             for candidate in proposals
             if candidate.state == "on_ballot" and candidate.id in owing_rewrite
         ]
-        _end(by, unrewritten, now)
+        _mark_not_funded(by, unrewritten, now)
         returned_count = sum(candidate.state == "on_ballot" for candidate in proposals)
         may_lack_money = returned_count > 0 and lacks_money(round_)
         for proposal in proposals:
@@ -266,9 +273,9 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
     If no proposal is left, publish and announce that the round is not repeated.
     """
-    on_live_ballot = in_standing_round([proposal.id for proposal in proposals])
+    on_live_ballot = filter_in_non_void_round([proposal.id for proposal in proposals])
     if waiting := [proposal for proposal in proposals if proposal.id not in on_live_ballot]:
-        _end(by, waiting, now)
+        _mark_not_funded(by, waiting, now)
         disclose_not_voted_again(waiting, now)
         assert waiting[0].cycle_id is not None
         last_round = queries.list_by_procedure(waiting[0].cycle_id, waiting[0].simplified)[-1]
@@ -280,12 +287,12 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
             telling.not_repeated(last_round, now)
 
 
-def _end(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
+def _mark_not_funded(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
     """Mark as not funded the proposals that were never rewritten after an upheld objection, and notify their
     authors.
     """
     with batch_notifications():
-        take_each(unrewritten, "not_fund", by=by, at=now, holder=rules.COUNT)
+        transition_each(unrewritten, "not_fund", by=by, at=now, holder=rules.COUNT)
         for proposal in unrewritten:
             notifications.not_rewritten(proposal, now)
 
@@ -326,8 +333,8 @@ def post_result(
     assert round_.cycle_id is not None
     owner = db.session.get_one(SubjectRow, round_.cycle_id)
     lines = queries.result(round_.id)
-    with_office = round_.resolve_by == "council" and _by_office(round_) > 0
-    telling.result(round_, _outcome(round_)[0], now, with_office=with_office)
+    with_office = round_.resolve_by == "council" and _count_decided_by_office(round_) > 0
+    telling.result(round_, _total_funded_projects(round_)[0], now, with_office=with_office)
     subjects = [round_.ref] + [
         Subject("proposal", line.project.proposal_id) for line in lines if line.project.proposal_id
     ]
@@ -337,9 +344,9 @@ def post_result(
         "D3",
         owner,
         subjects,
-        _sentence(round_),
+        _build_result_message(round_),
         now,
-        facts=_facts(round_, lines) | ({"correction": mark_user_text(answer)} if answer else {}),
+        facts=_build_result_facts(round_, lines) | ({"correction": mark_user_text(answer)} if answer else {}),
         attachments=round_files.attachments(round_) if attachments is None else attachments,
         supersedes=supersedes,
         reason_code=reason_code,
@@ -347,9 +354,9 @@ def post_result(
     )
 
 
-def _sentence(round_: Round) -> Sentence:
+def _build_result_message(round_: Round) -> Sentence:
     """Build the sentence summarising a round's result for its public result notice (D3)."""
-    winners, spent = _outcome(round_)
+    winners, spent = _total_funded_projects(round_)
     facts: dict[str, Any] = {
         "round": round_.code,
         "winners": winners,
@@ -357,7 +364,7 @@ def _sentence(round_: Round) -> Sentence:
         "budget": round_.budget,
     }
     if round_.ballots is None:
-        decided_by_office = _by_office(round_)
+        decided_by_office = _count_decided_by_office(round_)
         return (
             build_message(RESULT_WITH_OFFICE, **facts, few=decided_by_office)
             if decided_by_office
@@ -367,7 +374,7 @@ def _sentence(round_: Round) -> Sentence:
     return build_message(msgid, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
 
 
-def _facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
+def _build_result_facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
     """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
     discrepancies = reconcile_rules.differing(reconcile_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})

@@ -12,8 +12,8 @@ from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
 from micro_projects.web.formatting import ZONE
 
-_DAY = "%d.%m.%Y"
-_KEPT = frozenset(
+_DATE_FORMAT = "%d.%m.%Y"
+_PRESERVED_KEYS = frozenset(
     """description country unit district subunit instance min_length max_length min_sum_cost
     max_sum_cost min_points max_points min_sum_points max_sum_points edition language currency""".split()
 )
@@ -29,12 +29,12 @@ def meta(round_: Round) -> dict[str, str]:
     return metadata
 
 
-def about(round_: Round) -> dict[str, str]:
+def build_metadata(round_: Round) -> dict[str, str]:
     """Return the round's descriptive metadata, under Pabulib's META keys."""
-    return _imported(round_) if round_.imported else _ours(round_)
+    return _build_imported_metadata(round_) if round_.imported else _build_local_metadata(round_)
 
 
-def _dated(round_: Round) -> dict[str, str]:
+def _build_base_metadata(round_: Round) -> dict[str, str]:
     """Return the Pabulib metadata for a round's place, dates and currency."""
     place = queries.place_of(round_)
     return {
@@ -42,15 +42,15 @@ def _dated(round_: Round) -> dict[str, str]:
         "country": "China",
         "unit": place.name,
         "instance": round_.code,
-        "date_begin": round_.opens_at.astimezone(ZONE).strftime(_DAY),
-        "date_end": (round_.closes_at - timedelta(minutes=1)).astimezone(ZONE).strftime(_DAY),
+        "date_begin": round_.opens_at.astimezone(ZONE).strftime(_DATE_FORMAT),
+        "date_end": (round_.closes_at - timedelta(minutes=1)).astimezone(ZONE).strftime(_DATE_FORMAT),
         "currency": round_.currency,
     }
 
 
-def _ours(round_: Round) -> dict[str, str]:
+def _build_local_metadata(round_: Round) -> dict[str, str]:
     """Return the Pabulib metadata for a round held in this system, including its ballot limits."""
-    metadata = _dated(round_) | {"language": "zh", "min_length": "1"}
+    metadata = _build_base_metadata(round_) | {"language": "zh", "min_length": "1"}
     if round_.form in ("approval", "ranked"):
         metadata["max_length"] = str(round_.most)
     if round_.form == "budgeted":
@@ -60,10 +60,12 @@ def _ours(round_: Round) -> dict[str, str]:
     return metadata
 
 
-def _imported(round_: Round) -> dict[str, str]:
+def _build_imported_metadata(round_: Round) -> dict[str, str]:
     """Return an imported round's metadata: its file's valid values, with defaults for the rest."""
     declared = {
-        key: value for key, value in meta(round_).items() if key in _KEPT and key in META_KEYS and value
+        key: value
+        for key, value in meta(round_).items()
+        if key in _PRESERVED_KEYS and key in META_KEYS and value
     }
     declared = {
         key: value for key, value in declared.items() if key not in WHOLE or re.fullmatch(r"-?\d{1,9}", value)
@@ -73,5 +75,5 @@ def _imported(round_: Round) -> dict[str, str]:
             del declared[key]
     if meta(round_).get("vote_type") == "choose-1":
         declared |= {"min_length": "1", "max_length": "1"}
-    defaults = {key: value for key, value in _dated(round_).items() if key not in DATES}
+    defaults = {key: value for key, value in _build_base_metadata(round_).items() if key not in DATES}
     return defaults | declared | dates_of(meta(round_))

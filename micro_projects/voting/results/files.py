@@ -14,9 +14,14 @@ from micro_projects.kernel.refusal import N_, Refused, require
 from micro_projects.proposals.proposal.page_queries import decided_by_office
 from micro_projects.tables import rows as csv_file
 from micro_projects.voting.counting import Count
-from micro_projects.voting.counting.pabulib.writer import Cast, write
+from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
 from micro_projects.voting.counting.round_json import Record, write_json
-from micro_projects.voting.counting.words.texts import Translate, Voice, how, told
+from micro_projects.voting.counting.words.texts import (
+    Formatter,
+    Translate,
+    describe_method,
+    describe_projects,
+)
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.opening import queries as count_queries
 from micro_projects.voting.results import file_about, noticed
@@ -57,7 +62,7 @@ def records_csv(round_: Round) -> str:
             " ".join(parsed.ballot.projects),
             " ".join(str(points) for points in parsed.ballot.points),
         ]
-        writer.writerow([*map(csv_file.quoted, row), *([parsed.receipt] if round_.receipts else [])])
+        writer.writerow([*map(csv_file.escape_formula, row), *([parsed.receipt] if round_.receipts else [])])
     return out.getvalue()
 
 
@@ -67,8 +72,12 @@ def records_pb(round_: Round, counted: Count | None = None) -> str:
     Raises `Refused` if the format cannot express it.
     """
     require_records(round_)
-    records = [Cast(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)]
-    return write(counted or count_queries.counted(round_), file_about.about(round_), records, unit=FEN)
+    records = [
+        BallotRecord(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)
+    ]
+    return write(
+        counted or count_queries.counted(round_), file_about.build_metadata(round_), records, unit=FEN
+    )
 
 
 def round_json(round_: Round, counted: Count | None = None) -> str:
@@ -88,7 +97,7 @@ def round_json(round_: Round, counted: Count | None = None) -> str:
         "invalid": round_.invalid,
     }
     counted = counted or count_queries.counted(round_)
-    return write_json(counted, file_about.about(round_), records, unit=FEN, more=extra_fields)
+    return write_json(counted, file_about.build_metadata(round_), records, unit=FEN, more=extra_fields)
 
 
 def result_json(round_: Round) -> str:
@@ -122,14 +131,16 @@ def result_json(round_: Round) -> str:
     return json.dumps(value, ensure_ascii=False, indent=1)
 
 
-def explanations(lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
+def explanations(lines: Sequence[queries.ResultRow], said: Formatter) -> dict[str, str]:
     """Return each project's stored explanation as a paragraph, by project code."""
     stored = [line.allocation.explanation for line in lines if line.allocation]
     parsed = [explaining.read(text) for text in stored if text]
-    return {project: said.text(sentences) for project, sentences in told(parsed, said).items()}
+    return {project: said.text(sentences) for project, sentences in describe_projects(parsed, said).items()}
 
 
-def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
+def explain_council_outcomes(
+    round_: Round, lines: Sequence[queries.ResultRow], said: Formatter
+) -> dict[str, str]:
     """Return the reason for each project's outcome in a council-decided round, by project code.
 
     A project that could not be funded anyway gets that reason, whatever the vote.
@@ -154,19 +165,21 @@ def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> 
     return reasons
 
 
-def voice(translate: Translate, lines: Sequence[queries.ResultRow], money: type[Money] = Money) -> Voice:
+def build_formatter(
+    translate: Translate, lines: Sequence[queries.ResultRow], money: type[Money] = Money
+) -> Formatter:
     """Build the formatter for a round's result explanations, from a translation function, the money format and the
     project titles.
     """
     titles = {line.project.code: line.project.title for line in lines}
-    return Voice(translate, lambda fen: str(money(int(fen))), titles)
+    return Formatter(translate, lambda fen: str(money(int(fen))), titles)
 
 
-def explained(round_: Round, counted: Count) -> str:
+def build_explanation_text(round_: Round, counted: Count) -> str:
     """Return the binding Chinese explanation text: the counting method, then one line per project."""
     lines = queries.result(round_.id)
-    formatter = voice(str, lines)
-    method_text = how(counted, formatter, round_.frozen_hash.hex())
+    formatter = build_formatter(str, lines)
+    method_text = describe_method(counted, formatter, round_.frozen_hash.hex())
     return "\n".join([method_text, *explanations(lines, formatter).values()])
 
 
@@ -181,12 +194,12 @@ def attachments(round_: Round) -> Attachments:
     """
     if round_.ballots is None:
         lines = queries.result(round_.id)
-        reasons = resolved(round_, lines, voice(str, lines))
+        reasons = explain_council_outcomes(round_, lines, build_formatter(str, lines))
         text = "\n".join(f"“{line.project.title}”：{reasons[line.project.code]}" for line in lines)  # zh only
         return {"explanations": ("text/plain", text.encode())}
     counted = count_queries.counted(round_)
     parts = {
-        "explanations": ("text/plain", explained(round_, counted).encode()),
+        "explanations": ("text/plain", build_explanation_text(round_, counted).encode()),
         "result.json": ("application/json", result_json(round_).encode()),
     }
     if records_public(round_):

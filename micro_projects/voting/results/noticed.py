@@ -18,7 +18,7 @@ from micro_projects.voting.rounds.models import Round
 
 
 @unpacks_until("withheld")
-class Noticed(NamedTuple):
+class ResultNotice(NamedTuple):
     """A round's latest D3 notice, and the names of the parts redacted in it or an earlier one."""
 
     notice: Notice | None
@@ -27,20 +27,20 @@ class Noticed(NamedTuple):
     """The outages not yet accounted for."""
 
 
-def of(round_: Round) -> Noticed:
+def load_result_notice(round_: Round) -> ResultNotice:
     """Return the round's latest result notice (D3), the names of its redacted attachments and any system outages
     not yet made up for.
 
     One query; empty, with no query, unless the result is adopted.
     """
-    rows = db.session.execute(*_of(round_.id)).all() if round_.state == "adopted" else []
+    rows = db.session.execute(*_select_result_notices(round_.id)).all() if round_.state == "adopted" else []
     withheld = {name for _notice, name, _outage in rows if name}
     outages = frozenset(outage for _notice, _name, outage in rows if outage)
-    return Noticed(rows[0][0] if rows else None, withheld, outages)
+    return ResultNotice(rows[0][0] if rows else None, withheld, outages)
 
 
 @built_once
-def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
+def _select_result_notices(round_id: int) -> Select[Notice, str | None, Outage | None]:
     """Build the query for a round's result notices (D3), newest first, with the names of redacted attachments and
     system outages not yet made up for.
     """
@@ -58,4 +58,4 @@ def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
 
 def require_public(round_: Round, part: str) -> None:
     """Raise `Refused` (410) if the attachment named `part` is redacted in the round's result notice."""
-    require(part not in of(round_).withheld, WITHHELD)
+    require(part not in load_result_notice(round_).withheld, WITHHELD)

@@ -17,9 +17,16 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require_found
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.counting.ties import TieRule
-from micro_projects.voting.counting.why.explained import Explanation, Shares
+from micro_projects.voting.counting.why.explained import Explanation, SharesFigures
 from micro_projects.voting.counting.words.shares import votes
-from micro_projects.voting.counting.words.texts import Method, Voice, bought_in, how, sentences, tie_sentence
+from micro_projects.voting.counting.words.texts import (
+    Formatter,
+    Method,
+    describe_method,
+    index_by_purchase,
+    sentences,
+    tie_sentence,
+)
 from micro_projects.voting.opening import explaining
 from micro_projects.voting.results import files as round_files
 from micro_projects.voting.rounds import queries, rules
@@ -63,7 +70,7 @@ class Row:
     bar: Bar | None = None
 
     @property
-    def shares(self) -> Shares | None:
+    def shares(self) -> SharesFigures | None:
         """The project's Method of Equal Shares figures, or None under other counting rules."""
         return self.plain.shares if self.plain else None
 
@@ -79,7 +86,7 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class ResultPage:
     """The result page's data."""
 
     rows: list[Row]
@@ -114,36 +121,38 @@ def amount(round_: Round) -> Callable[[Number], Money]:
     return lambda value: money_type(int(value))
 
 
-def shown(round_: Round) -> Shown:
+def build_result_page(round_: Round) -> ResultPage:
     """Build the result page's data from the round's stored count."""
     lines = queries.result(round_.id)
-    formatter = round_files.voice(_, lines, amounts(round_.currency))
-    rows = _rows(round_, lines, formatter)
+    formatter = round_files.build_formatter(_, lines, amounts(round_.currency))
+    rows = _build_rows(round_, lines, formatter)
     explanations = [row.plain for row in rows if row.plain]
     official_outcomes = [line.project.official for line in lines if line.project.official]
     threshold = explaining.figure(round_.least) if round_.least is not None else None
     by_shares = any(explanation.shares for explanation in explanations)
-    return Shown(
+    return ResultPage(
         rows=rows,
         budget=amounts(round_.currency)(round_.budget.fen),
         spent=amounts(round_.currency)(sum(row.cost.fen for row in rows if row.funded)),
         threshold=threshold,
         most=max([*(row.score for row in rows), threshold or 0, 1]),
-        unit=_unit(round_),
-        how=_how(round_, explanations, formatter),
-        ties=_ties(explanations, formatter, by_shares),
+        unit=_get_score_suffix(round_),
+        how=_describe_method(round_, explanations, formatter),
+        ties=_describe_ties(explanations, formatter, by_shares),
         agrees=not any(row.differs for row in rows) if official_outcomes else None,
         by_shares=by_shares,
         rounds=[row for row in rows if row.funded] if by_shares else [],
     )
 
 
-def _rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Voice) -> list[Row]:
+def _build_rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Formatter) -> list[Row]:
     """Build the result table's rows: each project's rank, score, cumulative spending and explanation."""
     money_type, rows, spent = amounts(round_.currency), [], 0
-    explanations = {line.project.code: _plain(line) for line in lines}
-    winners = bought_in(explanation for explanation in explanations.values() if explanation)
-    council_reasons = {} if all(explanations.values()) else round_files.resolved(round_, lines, formatter)
+    explanations = {line.project.code: _read_explanation(line) for line in lines}
+    winners = index_by_purchase(explanation for explanation in explanations.values() if explanation)
+    council_reasons = (
+        {} if all(explanations.values()) else round_files.explain_council_outcomes(round_, lines, formatter)
+    )
     for rank, line in enumerate(lines, start=1):
         explanation, cost = explanations[line.project.code], line.project.cost.fen
         funded = bool(line.allocation and line.allocation.funded)
@@ -158,41 +167,41 @@ def _rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Voice) -
                 rank=rank,
                 code=line.project.code,
                 title=line.project.title,
-                url=_url(line),
+                url=_build_proposal_url(line),
                 score=explaining.figure(line.tally.score) if line.tally else 0,
                 cost=money_type(cost),
                 spent=money_type(spent),
                 funded=funded,
-                why=_without_name(texts[0], line.project.title),
+                why=_strip_project_name(texts[0], line.project.title),
                 rest=tuple(texts[1:]),
                 official=line.project.official or "",
                 plain=explanation,
-                bar=_bar(round_, explanation, spent_before, cost, funded),
+                bar=_build_bar(round_, explanation, spent_before, cost, funded),
             )
         )
     return rows
 
 
-def _without_name(sentence: str, name: str) -> str:
+def _strip_project_name(sentence: str, name: str) -> str:
     """Remove the project's name from the start of a sentence that is displayed below that name."""
     rest = sentence.removeprefix(f"“{name}”").strip()
     return sentence if rest == sentence else str(_("%(how_it_fared)s", how_it_fared=rest))
 
 
-def _plain(line: queries.ResultRow) -> Explanation | None:
+def _read_explanation(line: queries.ResultRow) -> Explanation | None:
     """Return a result row's stored explanation, or None if the council decided."""
     stored = line.allocation.explanation if line.allocation else ""
     return explaining.read(stored) if stored else None
 
 
-def _url(line: queries.ResultRow) -> str:
+def _build_proposal_url(line: queries.ResultRow) -> str:
     """Return the URL of a result row's proposal, or "" if it has none."""
     if line.project.proposal_id is None:
         return ""
     return str(url_for("proposals.proposal", code=line.project.code))
 
 
-def _bar(
+def _build_bar(
     round_: Round, explanation: Explanation | None, spent_before: int, cost: int, funded: bool
 ) -> Bar | None:
     """Return a project's bar chart, or None if it has none.
@@ -217,12 +226,12 @@ def _bar(
     return None
 
 
-def _unit(round_: Round) -> str:
+def _get_score_suffix(round_: Round) -> str:
     """Return the translated "points" suffix for scores, or "" if the round counts votes."""
     return _(" 分") if round_.in_points else ""
 
 
-def _ties(explanations: Sequence[Explanation], formatter: Voice, by_shares: bool) -> list[str]:
+def _describe_ties(explanations: Sequence[Explanation], formatter: Formatter, by_shares: bool) -> list[str]:
     """Return a sentence for each tie that affected the winners."""
     return [
         tie_sentence(tie, None if by_shares else explanation.form, formatter)
@@ -231,7 +240,7 @@ def _ties(explanations: Sequence[Explanation], formatter: Voice, by_shares: bool
     ]
 
 
-def _how(round_: Round, explanations: Sequence[Explanation], formatter: Voice) -> str:
+def _describe_method(round_: Round, explanations: Sequence[Explanation], formatter: Formatter) -> str:
     """Describe the round's counting rule, tie-breaking and frozen hash; empty if no ballots were counted."""
     if round_.ballots is None or not explanations:
         return ""
@@ -246,14 +255,14 @@ def _how(round_: Round, explanations: Sequence[Explanation], formatter: Voice) -
         overshoot=Fraction(round_.overshoot, 10_000),
         start=first.shares.start if first.shares else None,
     )
-    return how(method, formatter, round_.frozen_hash.hex())
+    return describe_method(method, formatter, round_.frozen_hash.hex())
 
 
 # One project's page
 
 
 @dataclass(frozen=True, slots=True)
-class One:
+class ProjectDetail:
     """The data for one project's detailed explanation page."""
 
     row: Row
@@ -264,14 +273,16 @@ class One:
     together: Money | None
 
 
-def one(round_: Round, number: int) -> One:
+def build_project_detail(round_: Round, number: int) -> ProjectDetail:
     """Build the detailed explanation of the project ranked `number`. Raises `Refused` (404) if there is none."""
-    page = shown(round_)
+    page = build_result_page(round_)
     row = require_found(next((row for row in page.rows if row.rank == number), None), rules.NO_PLACE)
-    return One(row, _course(page, row), *_money(round_, page, row))
+    return ProjectDetail(
+        row, _compare_effective_votes(page, row), *_list_supporter_spending(round_, page, row)
+    )
 
 
-def _course(page: Shown, row: Row) -> list[dict[str, Any]]:
+def _compare_effective_votes(page: ResultPage, row: Row) -> list[dict[str, Any]]:
     """Compare a project's effective votes with the winner's in each Equal Shares round until its fate was decided."""
     shares = row.shares
     if shares is None:
@@ -295,7 +306,9 @@ def _course(page: Shown, row: Row) -> list[dict[str, Any]]:
     return rows
 
 
-def _money(round_: Round, page: Shown, row: Row) -> tuple[list[dict[str, Any]], Money | None]:
+def _list_supporter_spending(
+    round_: Round, page: ResultPage, row: Row
+) -> tuple[list[dict[str, Any]], Money | None]:
     """Return how a project's supporters spent their Equal Shares budget, and its total; ([], None) if unknown."""
     shares, money_type = row.shares, amounts(round_.currency)
     if shares is None or shares.left is None:

@@ -23,7 +23,7 @@ def record(round_id: int, receipt: str) -> tuple[str, str] | None:
     return (row[0], row[1]) if row else None
 
 
-class Recorded(NamedTuple):
+class Participation(NamedTuple):
     """A round in which a person may vote, with the channel of their recorded ballot, or None."""
 
     round: Round
@@ -31,7 +31,7 @@ class Recorded(NamedTuple):
     channel: str | None
 
 
-def recorded(person_id: int) -> Sequence[Recorded]:
+def list_participation(person_id: int) -> Sequence[Participation]:
     """Return (round, community name, channel of their ballot or None) for the latest 100 rounds in which this
     person could vote. One query.
     """
@@ -44,4 +44,4 @@ def recorded(person_id: int) -> Sequence[Recorded]:
         .order_by(Round.id.desc())
         .limit(100)
     )
-    return [Recorded(*row) for row in db.session.execute(query)]
+    return [Participation(*row) for row in db.session.execute(query)]

@@ -44,7 +44,7 @@ class FindForm(Form):
 @allow("round.read")
 def find(code: str) -> Any:
     """Show the page for finding a cast-vote record by its receipt. No sign-in is needed."""
-    return _page(queries.round_or_404(code), FindForm(formdata=None), None)
+    return _render_lookup_page(queries.round_or_404(code), FindForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/find")
@@ -53,15 +53,15 @@ def look_up(code: str) -> Any:
     """Look up a cast-vote record by receipt on the server, for browsers without JavaScript."""
     round_, form = queries.round_or_404(code), FindForm()
     if not form.validate():
-        return _page(round_, form, None, 422)
+        return _render_lookup_page(round_, form, None, 422)
     round_files.require_records(round_)
-    if not receipts.is_whole(form.code.data):
-        return _page(round_, form, None, mistyped=True)
+    if not receipts.is_well_formed(form.code.data):
+        return _render_lookup_page(round_, form, None, mistyped=True)
     record = receipt_queries.record(round_.id, receipts.hash_of(form.code.data, form.word.data or ""))
-    return _page(round_, form, _shown(round_, record))
+    return _render_lookup_page(round_, form, _describe_ballot(round_, record))
 
 
-def _shown(round_: Round, record: tuple[str, str] | None) -> dict[str, Any]:
+def _describe_ballot(round_: Round, record: tuple[str, str] | None) -> dict[str, Any]:
     """Return the template data for a ballot looked up by its receipt: the record id (empty if none was found) and
     the chosen titles with points.
     """
@@ -80,7 +80,7 @@ def _shown(round_: Round, record: tuple[str, str] | None) -> dict[str, Any]:
     }
 
 
-def _page(
+def _render_lookup_page(
     round_: Round, form: FindForm, result: dict[str, Any] | None, status: int = 200, *, mistyped: bool = False
 ) -> Response:
     """Render the page for finding a ballot record by its receipt, as an uncacheable response."""
@@ -94,17 +94,17 @@ def _page(
         crumbs=pages.breadcrumbs(round_),
         counted=round_.state in rules.COUNTED,
         public=round_.receipts and not round_.imported and round_files.records_public(round_),
-        withheld="records.csv" in noticed.of(round_).withheld,
+        withheld="records.csv" in noticed.load_result_notice(round_).withheld,
         lines=queries.projects(round_.id),
     )
-    return _unkept(page, status)
+    return _build_uncached_response(page, status)
 
 
 @bp.get("/rounds/mine")
 @allow("round.mine")
 def mine() -> Any:
     """List the user's rounds, with whether and by which channel a ballot is recorded. Never shows its content."""
-    participations = receipt_queries.recorded(get_actor().id)
+    participations = receipt_queries.list_participation(get_actor().id)
     rows = [
         {
             "title": f"{participation.place} {pages.title_of(participation.round)}",
@@ -112,7 +112,7 @@ def mine() -> Any:
             "closes": get_closing_time(participation.round, context.now()),
             "cast": bool(participation.channel),
             "state": pages.state_of(participation.round),
-            "recorded": _recorded(participation),
+            "recorded": _describe_participation(participation),
         }
         for participation in participations
     ]
@@ -120,10 +120,12 @@ def mine() -> Any:
         participation.round.on_paper and participation.round.state == "open"
         for participation in participations
     )
-    return _unkept(render_template("voting/results/mine.html", rows=rows, paper=has_open_paper_round))
+    return _build_uncached_response(
+        render_template("voting/results/mine.html", rows=rows, paper=has_open_paper_round)
+    )
 
 
-def _recorded(participation: receipt_queries.Recorded) -> str:
+def _describe_participation(participation: receipt_queries.Participation) -> str:
     """Describe whether a ballot is recorded for the voter or household, and through which channel."""
     if not participation.channel:
         return str(_("没有"))
@@ -154,7 +156,7 @@ def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
     )
 
 
-def _unkept(page: str, status: int = 200) -> Response:
+def _build_uncached_response(page: str, status: int = 200) -> Response:
     """Wrap HTML in a response that must not be cached."""
     response = Response(page, status, mimetype="text/html")
     response.headers["Cache-Control"] = "no-store"

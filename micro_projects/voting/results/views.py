@@ -32,7 +32,7 @@ def result(code: str) -> Any:
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
     is_counted = round_.state in rules.COUNTED
-    result_notice = noticed.of(round_)
+    result_notice = noticed.load_result_notice(round_)
     return render_template(
         "voting/results/result.html",
         round=round_,
@@ -44,7 +44,7 @@ def result(code: str) -> Any:
         amount=result_pages.amount(round_),
         at=now(),
         closes=get_closing_time(round_, now()),
-        shown=result_pages.shown(round_) if is_counted else None,
+        shown=result_pages.build_result_page(round_) if is_counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),
         notice=result_notice.notice,
@@ -62,7 +62,7 @@ def why(code: str, number: int) -> Any:
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     noticed.require_public(round_, "explanations")
-    detail = result_pages.one(round_, number)
+    detail = result_pages.build_project_detail(round_, number)
     crumbs = [*pages.breadcrumbs(round_), (_("投票结果"), url_for("voting.result", code=code))]
     return render_template(
         "voting/results/why.html", round=round_, title=pages.title_of(round_), crumbs=crumbs, told=detail
@@ -73,22 +73,29 @@ def why(code: str, number: int) -> Any:
 @allow("round.read")
 def records_csv(code: str) -> Any:
     """Download a counted round's cast-vote records as CSV."""
-    return _file(round_files.records_csv(_with(code, "records.csv")), "text/csv", f"{code}.csv")
+    return _send_file(
+        round_files.records_csv(_require_public_part(code, "records.csv")), "text/csv", f"{code}.csv"
+    )
 
 
 @bp.get("/rounds/<code>/records.pb")
 @allow("round.read")
 def records_pb(code: str) -> Any:
     """Download a counted round in Pabulib's format."""
-    return _counted_anew(_with(code, "records.pb"), round_files.records_pb, "text/plain", f"{code}.pb")
+    return _send_recounted_file(
+        _require_public_part(code, "records.pb"), round_files.records_pb, "text/plain", f"{code}.pb"
+    )
 
 
 @bp.get("/rounds/<code>/round.json")
 @allow("round.read")
 def round_json(code: str) -> Any:
     """Download the complete round as JSON, for recounting with ``micro-projects tally``."""
-    return _counted_anew(
-        _with(code, "round.json"), round_files.round_json, "application/json", f"{code}.round.json"
+    return _send_recounted_file(
+        _require_public_part(code, "round.json"),
+        round_files.round_json,
+        "application/json",
+        f"{code}.round.json",
     )
 
 
@@ -96,24 +103,26 @@ def round_json(code: str) -> Any:
 @allow("round.read")
 def result_json(code: str) -> Any:
     """Download the round's result as JSON."""
-    return _file(round_files.result_json(_with(code, "result.json")), "application/json", f"{code}.json")
+    return _send_file(
+        round_files.result_json(_require_public_part(code, "result.json")), "application/json", f"{code}.json"
+    )
 
 
-def _with(code: str, part: str) -> Round:
+def _require_public_part(code: str, part: str) -> Round:
     """Return the round with this code. Raises `Refused` (410) if the file `part` is redacted in its notice."""
     round_ = queries.round_or_404(code)
     noticed.require_public(round_, part)
     return round_
 
 
-def _counted_anew(round_: Round, render: Callable[[Round], str], media: str, name: str) -> Response:
+def _send_recounted_file(round_: Round, render: Callable[[Round], str], media: str, name: str) -> Response:
     """Return a download whose generation recounts the round, under the concurrency limit."""
     round_files.require_records(round_)
     with concurrency_limit.acquire_slot():
-        return _file(render(round_), media, name)
+        return _send_file(render(round_), media, name)
 
 
-def _file(body: str, media: str, name: str) -> Response:
+def _send_file(body: str, media: str, name: str) -> Response:
     """Return `body` as a download with this media type and file name."""
     response = Response(body, mimetype=media)
     save_as(response, name)

@@ -33,8 +33,8 @@ from micro_projects.voting.rounds.casting_queries import with_epochs
 from micro_projects.voting.rounds.household_words import IN_HOUSEHOLDS
 from micro_projects.voting.rounds.lost_days import after_outages
 from micro_projects.voting.rounds.models import Round, SealedBallot
-from micro_projects.voting.rounds.queries import NOBODY, Casting
-from micro_projects.voting.rounds.roots import Roots, still
+from micro_projects.voting.rounds.queries import NOBODY, CastingRound
+from micro_projects.voting.rounds.roots import Roots, refresh_roots
 from micro_projects.voting.rounds.rules import MACHINE
 from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import build_message
@@ -51,7 +51,7 @@ FEW = 500
 
 
 def cast(
-    by: Actor, round_: Round | Casting, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
+    by: Actor, round_: Round | CastingRound, ballot: Ballot, word: str, now: datetime, *, sheet: str = ""
 ) -> receipts.Receipt | None:
     """Cast a signed-in voter's ballot, replacing any earlier one (invariant 4), and return the receipt if there is
     one.
@@ -60,14 +60,14 @@ def cast(
     the lock before closing.
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
-    voter_status = queries.mine_of(round_.id, by.id)
+    voter_status = queries.get_voter_status(round_.id, by.id)
     sealed = casting.seal(round_, voter_status, "web", ballot, word, now, sheet=sheet)
     casting.write([sealed])
     journal.write_at_once([(by, "ballot.cast", round_.ref)], now)
     return sealed.receipt
 
 
-class Sent(NamedTuple):
+class BallotSubmission(NamedTuple):
     """A submitted web ballot awaiting a batch. `read` parses it for the round's ballot form."""
 
     by: Actor
@@ -79,7 +79,7 @@ class Sent(NamedTuple):
     """The session epoch, if the sign-in has yet to be verified."""
 
 
-def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Refused | None]:
+def cast_all(sent: Sequence[BallotSubmission], now: datetime) -> list[receipts.Receipt | Refused | None]:
     """Cast a batch of web ballots with as few queries as one; return a receipt, None or `Refused` for each, in
     order.
     """
@@ -142,7 +142,7 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         round_.closes_at = new_closing
         journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts, reason="outage")
         disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=new_closing)
-        telling.longer(round_, now)
+        telling.announce_extension(round_, now)
         notifications.leave_box_shut(round_, now)
         return
     if round_.extended_from is None and not rules.enough(voted, round_.roll_size, round_.min_turnout):
@@ -163,7 +163,7 @@ def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
     """Store on the round the Merkle roots of who voted and of the encrypted ballots, before any ballot is
     decrypted. `ahead` is reused if still current.
     """
-    current_roots = still(round_, ahead)
+    current_roots = refresh_roots(round_, ahead)
     round_.mark_root, round_.sealed_root = current_roots.marks, current_roots.ballots
     db.session.flush()
 
@@ -211,7 +211,7 @@ def disclose_step(
     """
     message_params = {name: value for name, value in facts.items() if not isinstance(value, dict)}
     msgid = IN_HOUSEHOLDS.get(msgid, msgid) if round_.unit == "household" else msgid
-    serialized = {name: _plain(value) for name, value in facts.items()}
+    serialized = {name: _serialize_fact(value) for name, value in facts.items()}
     disclose_about(
         round_,
         kind,
@@ -221,7 +221,7 @@ def disclose_step(
     )
 
 
-def _plain(value: Any) -> Any:
+def _serialize_fact(value: Any) -> Any:
     """Convert a fact for the log: a datetime to ISO text and money to fen."""
     if isinstance(value, Money):
         return value.fen

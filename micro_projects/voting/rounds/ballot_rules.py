@@ -79,14 +79,14 @@ def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
     return FORMS[terms.form](terms, ballot)
 
 
-def _approval(terms: Terms, ballot: Ballot) -> Ballot:
+def _validate_approval(terms: Terms, ballot: Ballot) -> Ballot:
     """Return an approval ballot in canonical form; raises `Refused` if it names too many projects."""
     codes = tuple(sorted(set(ballot.projects)))
     require(len(codes) <= terms.most, TOO_MANY, chosen=len(codes), most=terms.most)
     return Ballot(codes)
 
 
-def _budgeted(terms: Terms, ballot: Ballot) -> Ballot:
+def _validate_budgeted(terms: Terms, ballot: Ballot) -> Ballot:
     """Return a budgeted ballot in canonical form; raises `Refused` if its projects exceed the budget."""
     codes = tuple(sorted(set(ballot.projects)))
     cost = sum(terms.costs[code] for code in codes)
@@ -94,14 +94,14 @@ def _budgeted(terms: Terms, ballot: Ballot) -> Ballot:
     return Ballot(codes)
 
 
-def _ranked(terms: Terms, ballot: Ballot) -> Ballot:
+def _validate_ranked(terms: Terms, ballot: Ballot) -> Ballot:
     """Return a ranked ballot in canonical form; raises `Refused` if it repeats a project or ranks too many."""
     require(len(set(ballot.projects)) == len(ballot.projects), RANKED_TWICE)
     require(len(ballot.projects) <= terms.most, TOO_MANY, chosen=len(ballot.projects), most=terms.most)
     return Ballot(ballot.projects)
 
 
-def _points(terms: Terms, ballot: Ballot) -> Ballot:
+def _validate_points(terms: Terms, ballot: Ballot) -> Ballot:
     """Return a points ballot in canonical form; raises `Refused` if its points are invalid, all zero or too many."""
     require(len(set(ballot.projects)) == len(ballot.projects) == len(ballot.points), WRONG_POINTS)
     require(all(isinstance(points, int) and points >= 0 for points in ballot.points), WRONG_POINTS)
@@ -120,7 +120,7 @@ def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
 
     Raises `Refused` for an invalid or repeated rank.
     """
-    ranks = {code: _number(text) for code, text in typed.items() if text.strip()}
+    ranks = {code: _parse_integer(text) for code, text in typed.items() if text.strip()}
     invalid = [typed[code] for code, rank in ranks.items() if not rank]
     require(not invalid, WRONG_PLACE, typed=invalid[0].strip()[:20] if invalid else "")
     require(len(set(ranks.values())) == len(ranks), RANKED_TWICE)
@@ -129,23 +129,28 @@ def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
 
 def points_as_typed(typed: Mapping[str, str]) -> Ballot:
     """Build a points ballot from project code → typed points, skipping blanks. Raises `Refused` for a non-integer."""
-    points_by_code = {code: _number(text) for code, text in typed.items() if text.strip()}
+    points_by_code = {code: _parse_integer(text) for code, text in typed.items() if text.strip()}
     require(None not in points_by_code.values(), WRONG_POINTS)
     return Ballot(tuple(points_by_code), tuple(points or 0 for points in points_by_code.values()))
 
 
-def _number(text: str) -> int | None:
+def _parse_integer(text: str) -> int | None:
     """Parse a typed non-negative integer, including full-width digits; None if it is not one."""
     stripped = text.strip()
-    return int(stripped) if stripped.isdecimal() and len(stripped) <= _DIGITS else None
+    return int(stripped) if stripped.isdecimal() and len(stripped) <= _MAX_DIGITS else None
 
 
-_DIGITS = 9
+_MAX_DIGITS = 9
 """Maximum length of a typed rank or number of points."""
 
 Form = Callable[[Terms, Ballot], Ballot]
 
 FORMS: Mapping[str, Form] = MappingProxyType(
-    {"approval": _approval, "budgeted": _budgeted, "ranked": _ranked, "points": _points}
+    {
+        "approval": _validate_approval,
+        "budgeted": _validate_budgeted,
+        "ranked": _validate_ranked,
+        "points": _validate_points,
+    }
 )
 """The validator for each form: approval (up to `most`), budgeted approval, ranked (up to `most`) and points."""

@@ -24,11 +24,11 @@ from micro_projects.voting.counting import Ballot
 from micro_projects.voting.rounds import ballot_rules, queries, receipts, record_content, rules
 from micro_projects.voting.rounds.lost_days import require_in_time
 from micro_projects.voting.rounds.models import RollMark, Round, SealedBallot
-from micro_projects.voting.rounds.queries import Casting, Mine
+from micro_projects.voting.rounds.queries import CastingRound, VoterStatus
 
 
 def put_ballot(
-    round_: Round | Casting,
+    round_: Round | CastingRound,
     entry_id: int,
     channel: str,
     ballot: Ballot,
@@ -42,7 +42,9 @@ def put_ballot(
     `word` is the voter's check word, which prevents showing two voters the same record. `sheet` is the review
     page's token: submitting that page twice gives the same receipt.
     """
-    sealed = seal(round_, queries.mine(round_.id, entry_id), channel, ballot, word, now, sheet=sheet)
+    sealed = seal(
+        round_, queries.get_entry_status(round_.id, entry_id), channel, ballot, word, now, sheet=sheet
+    )
     write([sealed])
     return sealed.receipt
 
@@ -59,8 +61,8 @@ class Sealed(NamedTuple):
 
 
 def seal(
-    round_: Round | Casting,
-    mine: Mine,
+    round_: Round | CastingRound,
+    mine: VoterStatus,
     channel: str,
     ballot: Ballot,
     word: str,
@@ -73,15 +75,17 @@ def seal(
 
     Raises `Refused` if it cannot be cast.
     """
-    entry_id = _permitted(round_, mine, channel, now)
+    entry_id = _require_may_vote(round_, mine, channel, now)
     normalized = ballot_rules.require_ballot(queries.terms(round_), ballot)
-    receipt = receipts.new(word, _repeated(round_.id, entry_id, sheet)) if round_.receipts else None
+    receipt = (
+        receipts.new(word, _derive_receipt_code(round_.id, entry_id, sheet)) if round_.receipts else None
+    )
     content = record_content.Content(normalized, receipt.hash if receipt else "")
     assert round_.public_key is not None
     payload = record_content.payload(round_.frozen_hash, content)
     sealed, salt = sealing.seal(round_.public_key, payload, round_.ballot_size), os.urandom(32)
     if receipt:
-        receipt = replace(receipt, seal=_seal(salt))
+        receipt = replace(receipt, seal=_hash_salt(salt))
     return Sealed(round_.id, entry_id, channel, sealed, salt, receipt)
 
 
@@ -94,40 +98,42 @@ def write(ballots: Iterable[Sealed]) -> None:
     rows = [
         ballot._asdict() for ballot in sorted(ballots, key=lambda sealed: (sealed.round_id, sealed.entry_id))
     ]
-    _put(RollMark, [_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows])
-    _put(SealedBallot, [{name: row[name] for name in _SEALED} for row in rows])
+    _upsert_rows(
+        RollMark, [_build_roll_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows]
+    )
+    _upsert_rows(SealedBallot, [{name: row[name] for name in _SEALED_COLUMNS} for row in rows])
 
 
-_SEALED = ("round_id", "entry_id", "sealed", "salt")
+_SEALED_COLUMNS = ("round_id", "entry_id", "sealed", "salt")
 
 
-def _repeated(round_id: int, entry_id: int, sheet: str) -> str:
+def _derive_receipt_code(round_id: int, entry_id: int, sheet: str) -> str:
     """Derive a ballot receipt code from the voter and the review page's token `sheet`, so that a resubmission gets
     the same one; "" if there is no token.
     """
     key: str = current_app.extensions["settings"].secret_key
-    return receipts.repeated(key, round_id, entry_id, sheet) if sheet else ""
+    return receipts.derive_code(key, round_id, entry_id, sheet) if sheet else ""
 
 
 def recall_receipt(round_: Round, person_id: int, sheet: str, seal: str) -> str | None:
     """Return the receipt code of the ballot cast with `sheet`; None once it is replaced or the round has closed."""
     entry_id = queries.voter_of(round_.id, person_id) if seal and round_.state == "open" else None
-    if entry_id is None or not stands(round_.id, entry_id, seal):
+    if entry_id is None or not is_current_ballot(round_.id, entry_id, seal):
         return None
-    return receipts.new("", _repeated(round_.id, entry_id, sheet)).code
+    return receipts.new("", _derive_receipt_code(round_.id, entry_id, sheet)).code
 
 
-def stands(round_id: int, entry_id: int, seal: str) -> bool:
+def is_current_ballot(round_id: int, entry_id: int, seal: str) -> bool:
     """Return whether the ballot identified by a receipt's `seal` is still the voter's, not replaced by a later or
     paper one.
     """
     salt = db.session.scalar(
         select(SealedBallot.salt).where(SealedBallot.round_id == round_id, SealedBallot.entry_id == entry_id)
     )
-    return salt is not None and _seal(salt) == seal
+    return salt is not None and _hash_salt(salt) == seal
 
 
-def _seal(salt: bytes) -> str:
+def _hash_salt(salt: bytes) -> str:
     """Return a short hash of a sealed ballot's salt, used to tell whether it is still the voter's current ballot."""
     return hashlib.sha256(b"ballot" + salt).hexdigest()[:16]
 
@@ -135,7 +141,7 @@ def _seal(salt: bytes) -> str:
 def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
     """Mark the voter as having handed in a paper ballot, which is final, and delete their sealed ballot."""
     require_voter(round_, entry_id, now)
-    _put(RollMark, [_mark(round_.id, entry_id, "paper")])
+    _upsert_rows(RollMark, [_build_roll_mark(round_.id, entry_id, "paper")])
     db.session.execute(
         delete(SealedBallot).where(SealedBallot.round_id == round_.id, SealedBallot.entry_id == entry_id)
     )
@@ -143,10 +149,12 @@ def hand_in(round_: Round, entry_id: int, now: datetime) -> None:
 
 def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
     """Raise `Refused` unless voting is open, the entry is on the frozen roll and no paper ballot was handed in."""
-    _permitted(round_, queries.mine(round_.id, entry_id), "paper", now)
+    _require_may_vote(round_, queries.get_entry_status(round_.id, entry_id), "paper", now)
 
 
-def _permitted(round_: Round | Casting, voter_status: Mine, channel: str, now: datetime) -> int:
+def _require_may_vote(
+    round_: Round | CastingRound, voter_status: VoterStatus, channel: str, now: datetime
+) -> int:
     """Return the voter's roll entry id; raises `Refused` if voting is closed or they may not vote in this channel."""
     require_in_time(round_, now)
     entry_id = require_found(voter_status.entry_id, rules.NOT_VOTER)
@@ -155,11 +163,11 @@ def _permitted(round_: Round | Casting, voter_status: Mine, channel: str, now: d
     return entry_id
 
 
-def _mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
+def _build_roll_mark(round_id: int, entry_id: int, channel: str) -> dict[str, Any]:
     """Return the column values, with a random salt, for the row that marks a voter as having voted."""
     return {"round_id": round_id, "entry_id": entry_id, "channel": channel, "salt": os.urandom(32)}
 
 
-def _put(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
+def _upsert_rows(table: type[RollMark | SealedBallot], rows: list[dict[str, Any]]) -> None:
     """Upsert rows by (round, voter), so that simultaneous submissions leave one row."""
     insert_few(db.session.connection(), table.__table__, rows, key=("round_id", "entry_id"))

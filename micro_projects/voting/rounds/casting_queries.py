@@ -28,7 +28,7 @@ HALF_IMPORTED = Round.imported & (Round.state == "frozen")
 """Condition: the round's import is incomplete, so it is hidden."""
 
 
-class Casting(NamedTuple):
+class CastingRound(NamedTuple):
     """The columns of a round that casting needs: its state, dates and frozen ballot terms."""
 
     id: int
@@ -54,28 +54,30 @@ class Casting(NamedTuple):
         return Subject(Round.KIND, self.id)
 
 
-def casting_of(code: str) -> Casting | None:
+def casting_of(code: str) -> CastingRound | None:
     """Return the casting data of the round with this code, or None."""
     row = db.session.connection().execute(_CASTING, {"code": code}).first()
-    return Casting(*row) if row else None
+    return CastingRound(*row) if row else None
 
 
-_OF_SUBJECT = ("code", "place_id", "path")
+_SUBJECT_COLUMNS = ("code", "place_id", "path")
 _CASTING = (
-    select(*(getattr(SubjectRow if name in _OF_SUBJECT else Round, name) for name in Casting._fields))
+    select(
+        *(getattr(SubjectRow if name in _SUBJECT_COLUMNS else Round, name) for name in CastingRound._fields)
+    )
     .join(SubjectRow, SubjectRow.id == Round.id)
     .where(SubjectRow.kind == "round", SubjectRow.code == bindparam("code"), ~HALF_IMPORTED)
 )
 
 
-def terms(round_: Round | Casting) -> Terms:
+def terms(round_: Round | CastingRound) -> Terms:
     """Return the round's frozen ballot terms. Project costs are read from the frozen JSON once per process."""
-    costs = _frozen_costs(round_.id, round_.frozen_hash)
+    costs = _load_frozen_costs(round_.id, round_.frozen_hash)
     return Terms(round_.form, costs, round_.most, round_.points, round_.budget.fen)
 
 
 @lru_cache(maxsize=64)
-def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
+def _load_frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
     """Return project code → cost from the frozen JSON.
 
     The hash in the cache key prevents stale hits across databases.
@@ -86,7 +88,7 @@ def _frozen_costs(round_id: int, frozen_hash: bytes) -> Mapping[str, int]:
 
 
 @unpacks_until("channel")
-class Mine(NamedTuple):
+class VoterStatus(NamedTuple):
     """A person's status in a round: whether they are on its roll, and the channel of their recorded ballot, if any."""
 
     voter: bool
@@ -95,19 +97,19 @@ class Mine(NamedTuple):
     """The roll entry under which they vote; the household's, in a household round."""
 
 
-NOBODY = Mine(False, None)
+NOBODY = VoterStatus(False, None)
 """The status of a person who is not on the round's roll."""
 
 
-def mine(round_id: int, entry_id: int) -> Mine:
+def get_entry_status(round_id: int, entry_id: int) -> VoterStatus:
     """Return whether a roll entry may vote in the round, and the channel of its recorded ballot, if any.
 
     One query.
     """
-    return _mine(_MINE, {"round_id": round_id, "entry_id": entry_id})
+    return _fetch_voter_status(_STATUS_BY_ENTRY, {"round_id": round_id, "entry_id": entry_id})
 
 
-def mine_of(round_id: int, person_id: int | None) -> Mine:
+def get_voter_status(round_id: int, person_id: int | None) -> VoterStatus:
     """Return whether a person may vote in the round, the channel of their recorded ballot, if any, and the roll
     entry they vote under.
 
@@ -115,43 +117,48 @@ def mine_of(round_id: int, person_id: int | None) -> Mine:
     """
     if person_id is None:
         return NOBODY
-    return _mine(_MINE_OF, {"round_id": round_id, "person_id": person_id})
+    return _fetch_voter_status(_STATUS_BY_PERSON, {"round_id": round_id, "person_id": person_id})
 
 
-def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
+def get_voter_statuses(round_id: int, person_ids: Iterable[int]) -> dict[int, VoterStatus]:
     """Return the voting status of several people by person id, omitting those not on the round's roll."""
     return {person_id: status for person_id, (status, _epoch) in with_epochs(round_id, person_ids).items()}
 
 
-def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[Mine, int | None]]:
+def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[VoterStatus, int | None]]:
     """Map each person on the round's roll to (voting status, session epoch); the epoch is None without an open
     account.
     """
     params = {"round_id": round_id, "person_ids": list(person_ids)}
-    rows = db.session.connection().execute(_MINE_OF_EACH, params)
-    return {person_id: (Mine(True, channel, entry_id), epoch) for entry_id, channel, person_id, epoch in rows}
+    rows = db.session.connection().execute(_STATUS_BY_PEOPLE, params)
+    return {
+        person_id: (VoterStatus(True, channel, entry_id), epoch)
+        for entry_id, channel, person_id, epoch in rows
+    }
 
 
 def voter_of(round_id: int, person_id: int) -> int | None:
     """Return the id of the roll entry under which the person votes (their household's, in a household round), or
     None.
     """
-    return mine_of(round_id, person_id).entry_id
+    return get_voter_status(round_id, person_id).entry_id
 
 
-def _mine(query: Executable, params: Mapping[str, int]) -> Mine:
+def _fetch_voter_status(query: Executable, params: Mapping[str, int]) -> VoterStatus:
     """Run a voter lookup query and return the person's voting status, or `NOBODY` if it finds no row."""
     row = db.session.connection().execute(query, params).first()
-    return Mine(True, row[1], row[0]) if row else NOBODY
+    return VoterStatus(True, row[1], row[0]) if row else NOBODY
 
 
-_PLACE = select(RoundVoter.entry_id, channel_of(RoundVoter.round_id, RoundVoter.entry_id)).where(
+_VOTER_STATUS = select(RoundVoter.entry_id, channel_of(RoundVoter.round_id, RoundVoter.entry_id)).where(
     RoundVoter.round_id == bindparam("round_id"), VOTES
 )
-_MINE = _PLACE.where(RoundVoter.entry_id == bindparam("entry_id"))
-_OF_PEOPLE = _PLACE.join(RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id)
-_MINE_OF = _OF_PEOPLE.where(RollEntry.person_id == bindparam("person_id"))
+_STATUS_BY_ENTRY = _VOTER_STATUS.where(RoundVoter.entry_id == bindparam("entry_id"))
+_STATUS_WITH_ROLL = _VOTER_STATUS.join(
+    RollEntry, row_of(bindparam("round_id"), RollEntry.id) == RoundVoter.entry_id
+)
+_STATUS_BY_PERSON = _STATUS_WITH_ROLL.where(RollEntry.person_id == bindparam("person_id"))
 _EPOCH = select(Account.epoch).where(Account.person_id == RollEntry.person_id, Account.closed_at.is_(None))
-_MINE_OF_EACH = _OF_PEOPLE.add_columns(
+_STATUS_BY_PEOPLE = _STATUS_WITH_ROLL.add_columns(
     RollEntry.person_id, _EPOCH.correlate(RollEntry).scalar_subquery()
 ).where(RollEntry.person_id.in_(bindparam("person_ids", expanding=True)))

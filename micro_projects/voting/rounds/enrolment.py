@@ -31,7 +31,7 @@ UNDER_WAY = Refusal(
 )
 
 
-class Listed(NamedTuple):
+class RollSnapshot(NamedTuple):
     """A snapshot of a community's roll."""
 
     since: int
@@ -41,7 +41,7 @@ class Listed(NamedTuple):
     voters: int
 
 
-def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
+def read(unit: str, place_id: int, ahead: RollSnapshot | None = None) -> RollSnapshot:
     """Snapshot the community's roll, grouped by household if `unit` requires. Slow: best called before the
     transaction.
 
@@ -61,15 +61,15 @@ def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
     )
     query = select(entries.c.part, func.aggregate_strings(entries.c.said, " ")).group_by(entries.c.part)
     parts = {row[0]: row[1] for row in db.session.execute(query)}
-    return Listed(last_audit_id, parts, sum(map(_voters, parts.values())))
+    return RollSnapshot(last_audit_id, parts, sum(map(_count_voters, parts.values())))
 
 
-def _voters(entries: str) -> int:
+def _count_voters(entries: str) -> int:
     """Count the voters in a serialised part of the roll, excluding members listed under another voter's entry."""
     return sum(len(set(entry.split(":"))) == 1 for entry in entries.split())
 
 
-def note(round_: Round, roll: Listed) -> None:
+def store_snapshot(round_: Round, roll: RollSnapshot) -> None:
     """Store the snapshot of eligible voters as the round's roll; for a small roll, write the individual voter rows
     immediately.
     """
@@ -80,7 +80,7 @@ def note(round_: Round, roll: Listed) -> None:
         finish(round_)
 
 
-def write_some(round_: Round) -> bool:
+def write_next_batch(round_: Round) -> bool:
     """Expand the next batch of a round's voter roll snapshot into individual voter rows; return True, or False if
     no batch was left.
 
@@ -104,7 +104,7 @@ def write_some(round_: Round) -> bool:
 
 def finish(round_: Round) -> None:
     """Write all remaining voter rows of a frozen round. Must run before any state transition."""
-    while round_.state == "frozen" and write_some(round_):
+    while round_.state == "frozen" and write_next_batch(round_):
         pass
 
 
@@ -118,11 +118,11 @@ def waiting() -> dict[int, int]:
     """Return, by round id, the number of voters in the snapshot whose rows are not yet written."""
     counts: dict[int, int] = {}
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
-        counts[round_id] = counts.get(round_id, 0) + _voters(entries)
+        counts[round_id] = counts.get(round_id, 0) + _count_voters(entries)
     return counts
 
 
-def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
+def list_voting_rights(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
     """Return the person's right to vote in each round not yet closed, by round code.
 
     Each is (their roll entry id, the entry id it votes under, whether the ballot is shared with a household,
@@ -133,7 +133,7 @@ def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
         for round_ in queries.of_place(entry.place_id, "frozen", "open"):
             require_whole(round_)
             member = db.session.get(RoundMember, (round_.id, entry.id))
-            voter_status = queries.mine(round_.id, member.voter_id if member else entry.id)
+            voter_status = queries.get_entry_status(round_.id, member.voter_id if member else entry.id)
             if voter_status.entry_id:
                 shared = people_of(round_.id, [voter_status.entry_id]) != [person_id]
                 rights[round_.code] = (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from micro_projects.kernel.refusal import N_
 
-_COUNTED = (
+_HOUSEHOLD_MESSAGES = (
     N_(
         "%(place)s%(year)d年第%(number)d轮居民投票已定：%(projects)d个项目，预算%(budget)s，名册%(roll)d户，"
         "从%(opens)s投到%(closes)s。"
@@ -24,5 +24,5 @@ _COUNTED = (
         "对结果有异议的，可以在公示期内提出。"
     ),
 )
-IN_HOUSEHOLDS = {text.replace("户", "人"): text for text in _COUNTED}
+IN_HOUSEHOLDS = {text.replace("户", "人"): text for text in _HOUSEHOLD_MESSAGES}
 """Message id that counts residents → the one that counts households."""

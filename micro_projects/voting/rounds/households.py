@@ -12,7 +12,7 @@ from typing import Any
 
 from sqlalchemy import ColumnElement, func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.rules import VOTE_JOINED
@@ -20,7 +20,7 @@ from micro_projects.db.query_cache import get_alias
 from micro_projects.extensions import db
 from micro_projects.voting.rounds.models import RollMark, RoundMember, RoundVoter
 
-_AT_ONCE = 10_000
+_BATCH_SIZE = 10_000
 """Voters per query. Each id is bound three times; SQLite allows 32,766 parameters and PostgreSQL 65,535."""
 
 
@@ -41,13 +41,15 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
     return query.correlate_except(RollMark).scalar_subquery()
 
 
-_OWN = get_alias(RollEntry, "own in a household")
-_JOINED = select(_OWN.id).where(_OWN.id == RoundVoter.entry_id, _OWN.removed_reason == VOTE_JOINED)
-VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
+_OWN_ENTRY = get_alias(RollEntry, "own in a household")
+_JOINED = select(_OWN_ENTRY.id).where(
+    _OWN_ENTRY.id == RoundVoter.entry_id, _OWN_ENTRY.removed_reason == VOTE_JOINED
+)
+VOTES = _JOINED.correlate_except(_OWN_ENTRY).scalar_subquery().is_(None)
 """Condition: this frozen-roll row can vote, that is, it is not a merged duplicate registration."""
 
 
-def of_its_place(round_id: int) -> ColumnElement[bool]:
+def match_round_community(round_id: int) -> ColumnElement[bool]:
     """Return a SQL condition that a `RollEntry` is in the round's community, so that PostgreSQL skips other rolls."""
     place_id = select(SubjectRow.place_id).where(SubjectRow.id == round_id).correlate(None)
     return RollEntry.place_id == place_id.scalar_subquery()
@@ -59,8 +61,8 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     """
     entries, voter_id = list(entry_ids), row_of(round_id, RollEntry.id)
     people: dict[int, int] = {}
-    for start in range(0, len(entries), _AT_ONCE):
-        batch = entries[start : start + _AT_ONCE]
+    for start in range(0, len(entries), _BATCH_SIZE):
+        batch = entries[start : start + _BATCH_SIZE]
         member_entries = select(RoundMember.entry_id).where(
             RoundMember.round_id == round_id, RoundMember.voter_id.in_(batch)
         )
@@ -75,7 +77,7 @@ def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     return [people[entry] for entry in sorted(people)]
 
 
-def who_stayed(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry]:
+def find_remaining_members(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry]:
     """Return, by voter id, the household's first member still on the roll, preferring one who has not moved since
     freezing.
     """
@@ -100,15 +102,15 @@ def _moved_since_freezing(round_id: int) -> set[int]:
     """Return the ids of roll entries whose household changed since freezing, from the audit trail; the roll has no
     history.
     """
-    conditions = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
+    conditions = (AuditEntry.subject_id == round_id, AuditEntry.subject_kind == "round")
     freeze_audit_id = (
-        db.session.scalar(select(JournalEntry.id).where(*conditions).order_by(JournalEntry.id).limit(1)) or 0
+        db.session.scalar(select(AuditEntry.id).where(*conditions).order_by(AuditEntry.id).limit(1)) or 0
     )
-    query = select(JournalEntry.facts).where(
+    query = select(AuditEntry.facts).where(
         # Uses the index to skip votes and all other entries with a subject.
-        JournalEntry.subject_id.is_(None),
-        JournalEntry.id > freeze_audit_id,
-        JournalEntry.act == "people.mend_resident",
+        AuditEntry.subject_id.is_(None),
+        AuditEntry.id > freeze_audit_id,
+        AuditEntry.act == "people.mend_resident",
     )
     corrections = map(json.loads, db.session.scalars(query))
     return {facts["entry"] for facts in corrections if {"household", MOVED} & set(facts.get("what", ()))}

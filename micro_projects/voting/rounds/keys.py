@@ -54,8 +54,8 @@ def note_end(round_: Round) -> None:
     detected.
     """
     if round_.keepers and round_.public_key is not None:
-        _end(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        atomic_file.write_atomically(_end(round_), _roots(round_))
+        _get_end_marker_path(round_).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+        atomic_file.write_atomically(_get_end_marker_path(round_), _join_roots(round_))
 
 
 def is_lost(round_: Round) -> bool:
@@ -65,15 +65,17 @@ def is_lost(round_: Round) -> bool:
     if round_.public_key is None or round_.resolve_by != "residents" or round_.ballots is not None:
         return False
     if round_.keepers:
-        if _end(round_).exists() and _end(round_).read_bytes() != _roots(round_):
+        if _get_end_marker_path(round_).exists() and _get_end_marker_path(round_).read_bytes() != _join_roots(
+            round_
+        ):
             return True
         split = db.session.get(KeySplit, round_.id)
         if split is None or split.restored_at is None:
             return False  # The key is still on the trustees' paper shares.
-    return not _may_be(path(round_.code), round_.public_key)
+    return not _may_hold_key(path(round_.code), round_.public_key)
 
 
-def _may_be(file: Path, public_key: bytes) -> bool:
+def _may_hold_key(file: Path, public_key: bytes) -> bool:
     """Return whether the file may hold the private key for `public_key`.
 
     An unreadable file does not count as lost.
@@ -87,12 +89,12 @@ def _may_be(file: Path, public_key: bytes) -> bool:
     return len(key_bytes) == PrivateKey.SIZE and bytes(PrivateKey(key_bytes).public_key) == public_key
 
 
-def _end(round_: Round) -> Path:
+def _get_end_marker_path(round_: Round) -> Path:
     """Return the path of the file that records the Merkle roots with which a round with key trustees ended."""
     folder: Path = current_app.extensions["settings"].keys / "ended"
     return folder / (round_.public_key or b"").hex()
 
 
-def _roots(round_: Round) -> bytes:
+def _join_roots(round_: Round) -> bytes:
     """Return the round's Merkle roots of who voted and of the encrypted ballots, concatenated."""
     return (round_.mark_root or b"") + (round_.sealed_root or b"")

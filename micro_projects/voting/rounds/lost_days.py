@@ -11,7 +11,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.keepers import queries as keeper_queries
 from micro_projects.voting.rounds import keys, queries, rules
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.queries import Casting
+from micro_projects.voting.rounds.queries import CastingRound
 from micro_projects.web.formatting import ZONE
 
 
@@ -29,7 +29,7 @@ def after_outages(round_: Round, now: datetime) -> datetime | None:
     return making_up.later_end(round_.opens_at + delay, closes + delay, now, calendar)
 
 
-def seems_closed(round_: Round | Casting, now: datetime) -> bool:
+def seems_closed(round_: Round | CastingRound, now: datetime) -> bool:
     """Return whether the round is past its closing time but is about to be extended for an outage."""
     if round_.state != "open" or now < round_.closes_at:
         return False
@@ -39,7 +39,7 @@ def seems_closed(round_: Round | Casting, now: datetime) -> bool:
         return True
 
 
-def require_in_time(round_: Round | Casting, now: datetime) -> None:
+def require_in_time(round_: Round | CastingRound, now: datetime) -> None:
     """Raise `Refused` unless the round accepts ballots now; a pending outage extension is not reported as closed."""
     require(not seems_closed(round_, now), DAYS_OWED)
     rules.require_in_time(round_.state, round_.opens_at, round_.closes_at, now)

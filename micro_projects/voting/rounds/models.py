@@ -285,17 +285,17 @@ add_check_trigger("round_project_fixed", "round_project", when="UPDATE", sqlite_
 add_check_trigger("round_voter_fixed", "round_voter", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 add_check_trigger("round_member_fixed", "round_member", when="UPDATE", sqlite_if="1=1", postgres_if="TRUE")
 
-_STATE = "(SELECT state FROM round WHERE id = {row}.round_id)"
-_OF_NEW, _OF_OLD = _STATE.format(row="NEW"), _STATE.format(row="OLD")
+_ROUND_STATE = "(SELECT state FROM round WHERE id = {row}.round_id)"
+_OF_NEW, _OF_OLD = _ROUND_STATE.format(row="NEW"), _ROUND_STATE.format(row="OLD")
 # The frozen terms (projects, roll, budget, rule, key) cannot change. Only the closing time may move later.
-_TERMS = " OR ".join(
+_TERMS_CHANGED = " OR ".join(
     f"NEW.{name} <> OLD.{name}"
     for name in (
         "form most points overshoot add_step tie_rule number_source unit channels min_turnout records_from "
         "extension_days entering_days receipts keepers"
     ).split()
 )
-add_check_trigger("round_terms_frozen", "round", when="UPDATE", sqlite_if=_TERMS)
+add_check_trigger("round_terms_frozen", "round", when="UPDATE", sqlite_if=_TERMS_CHANGED)
 add_check_trigger(
     "round_frozen",
     "round",

@@ -12,7 +12,7 @@ from micro_projects.proposals.conditions.rules import LACKS
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds import queries
 from micro_projects.voting.rounds.models import Round
-from micro_projects.voting.rounds.rules import Standing
+from micro_projects.voting.rounds.rules import BallotReadiness
 from micro_projects.web.i18n.messages import build_message
 
 ON_BALLOT = N_("您的提案“%(title)s”交由居民投票：从%(opens)s投到%(closes)s，名册上的居民都可以投。")
@@ -58,7 +58,10 @@ def leave_box_shut(round_: Round, now: datetime) -> None:
     if round_.on_paper:
         workers = {holder.person_id for holder in people.holders(round_.path, now, ("worker",))}
         send_notification(
-            workers, build_message(BOX, round=round_.code, closes=round_.closes_at), _url(round_), now
+            workers,
+            build_message(BOX, round=round_.code, closes=round_.closes_at),
+            _build_round_url(round_),
+            now,
         )
 
 
@@ -91,7 +94,7 @@ def no_money(proposal: Proposal, now: datetime, *, some_left: bool = False) -> N
     send_notification([proposal.author_id], text, f"/proposals/{proposal.code}", now)
 
 
-def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: bool = False) -> None:
+def deferred(proposal: Proposal, standing: BallotReadiness, now: datetime, *, no_list: bool = False) -> None:
     """Notify the author that their proposal missed the ballot, and why. `no_list`: no round follows the void one."""
     if standing.excluded:
         excluded(proposal, now)
@@ -108,7 +111,7 @@ def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
     """Notify each author that their proposal is in a newly frozen round."""
-    url = _url(round_)
+    url = _build_round_url(round_)
     by_council = round_.resolve_by == "council"
     for proposal in proposals:
         text = (
@@ -138,8 +141,10 @@ def resolved(proposal: Proposal, round_: Round, now: datetime, *, by_office: boo
     text = SELECTED if proposal.state == "selected" else NOT_FUNDED
     send_notification(
         [proposal.author_id],
-        build_message(BY_OFFICE[text] if by_office else _as_resolved(text, round_), title=proposal.title),
-        _url(round_, "/result"),
+        build_message(
+            BY_OFFICE[text] if by_office else _choose_message_variant(text, round_), title=proposal.title
+        ),
+        _build_round_url(round_, "/result"),
         now,
     )
 
@@ -150,16 +155,18 @@ def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = 
     `in_doubt`: there may be no money to repeat it.
     """
     text = build_message(
-        IN_DOUBT if in_doubt else _as_resolved(AGAIN, round_), round=round_.code, title=proposal.title
+        IN_DOUBT if in_doubt else _choose_message_variant(AGAIN, round_),
+        round=round_.code,
+        title=proposal.title,
     )
-    send_notification([proposal.author_id], text, _url(round_), now)
+    send_notification([proposal.author_id], text, _build_round_url(round_), now)
 
 
-def _as_resolved(msgid: str, round_: Round) -> str:
+def _choose_message_variant(msgid: str, round_: Round) -> str:
     """Return the message id, or its council variant if the council decided the round."""
     return BY_COUNCIL[msgid] if round_.resolve_by == "council" else msgid
 
 
-def _url(round_: Round, page: str = "") -> str:
+def _build_round_url(round_: Round, page: str = "") -> str:
     """Return the URL path of the round's page, or of `page` under it."""
     return f"/rounds/{round_.code}{page}"

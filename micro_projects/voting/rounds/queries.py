@@ -27,7 +27,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import in_or_below
 from micro_projects.db.query_cache import built_once
-from micro_projects.disclosure.log.models import Lot, Notice, NoticeSubject
+from micro_projects.disclosure.log.models import Notice, NoticeSubject, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.batch import Slug, slug_to_ordinal
 from micro_projects.kernel.refusal import require_found
@@ -35,12 +35,12 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.casting_queries import (
     HALF_IMPORTED,
     NOBODY,
-    Casting,
-    Mine,
+    CastingRound,
+    VoterStatus,
     casting_of,
-    mine,
-    mine_of,
-    mine_of_each,
+    get_entry_status,
+    get_voter_status,
+    get_voter_statuses,
     terms,
     voter_of,
 )
@@ -65,7 +65,17 @@ from micro_projects.voting.rounds.void_queries import request_or_refuse as reque
 from micro_projects.voting.rounds.void_queries import void_requests as void_requests
 from micro_projects.voting.rounds.void_queries import voided_before as voided_before
 
-__all__ = ["NOBODY", "Casting", "Mine", "casting_of", "mine", "mine_of", "mine_of_each", "terms", "voter_of"]
+__all__ = [
+    "NOBODY",
+    "CastingRound",
+    "VoterStatus",
+    "casting_of",
+    "get_entry_status",
+    "get_voter_status",
+    "get_voter_statuses",
+    "terms",
+    "voter_of",
+]
 
 
 def round_or_404(code: str) -> Round:
@@ -144,11 +154,11 @@ def _select_of_cycle(cycle_id: int) -> Select[Round]:
 
 def of_place(place_id: int, *states: str) -> Sequence[Round]:
     """Return a community's rounds in these states, newest first, excluding imported ones."""
-    return db.session.scalars(*_of_place(place_id, states)).all()
+    return db.session.scalars(*_select_for_place(place_id, states)).all()
 
 
 @built_once
-def _of_place(place_id: int, states: Sequence[str]) -> Select[Round]:
+def _select_for_place(place_id: int, states: Sequence[str]) -> Select[Round]:
     """Build the query for a community's non-imported rounds in the given states, newest first."""
     query = select(Round).join(SubjectRow, SubjectRow.id == Round.id)
     query = query.where(SubjectRow.place_id == place_id, Round.state.in_(states), Round.imported.is_(False))
@@ -194,12 +204,12 @@ def _select_projects(round_id: int) -> Select[RoundProject]:
 
 def turnout(round_id: int) -> dict[str, int]:
     """Return the number of voters by channel, omitting unused channels. This is public at all times."""
-    counts = db.session.execute(*_turnout(round_id)).one()._asdict()
+    counts = db.session.execute(*_select_turnout(round_id)).one()._asdict()
     return {channel: voted for channel, voted in counts.items() if voted}
 
 
 @built_once
-def _turnout(round_id: int) -> Executable:
+def _select_turnout(round_id: int) -> Executable:
     """Build the turnout query with filtered counts; GROUP BY would make SQLite sort all the marks."""
     counts = (func.count().filter(RollMark.channel == channel).label(channel) for channel in sorted(CHANNELS))
     return select(*counts).where(RollMark.round_id == round_id)
@@ -257,11 +267,11 @@ class ResultRow(NamedTuple):
 
 def result(round_id: int) -> Sequence[ResultRow]:
     """Return every project with its tally and allocation, in the counting rule's order."""
-    return [ResultRow(*row) for row in db.session.execute(*_result(round_id))]
+    return [ResultRow(*row) for row in db.session.execute(*_select_result(round_id))]
 
 
 @built_once
-def _result(round_id: int) -> Executable:
+def _select_result(round_id: int) -> Executable:
     """Build the query for a round's projects with their tallies and allocations, in result order."""
     return (
         select(RoundProject, Tally, Allocation)
@@ -315,12 +325,12 @@ def _select_resolved(proposal_id: int) -> Select[RoundProject, Allocation]:
 
 def on_ballot_of(proposal_id: int) -> tuple[ResultRow, Round] | None:
     """Return a proposal's result row and the latest round that had it on the ballot, or None. One query."""
-    row = db.session.execute(*_on_ballot_of(proposal_id)).first()
+    row = db.session.execute(*_select_latest_ballot_row(proposal_id)).first()
     return (ResultRow(row[0], row[1], row[2]), row[3]) if row else None
 
 
 @built_once
-def _on_ballot_of(proposal_id: int) -> Executable:
+def _select_latest_ballot_row(proposal_id: int) -> Executable:
     """Build the query for a proposal's latest round, with its ballot entry, tally and allocation."""
     query = (
         select(RoundProject, Tally, Allocation, Round)
@@ -335,11 +345,11 @@ def _on_ballot_of(proposal_id: int) -> Executable:
 
 def notice_of(round_id: int) -> Notice | None:
     """Return the round's latest result notice (D3), or None."""
-    return db.session.scalars(*_notice_of(round_id)).first()
+    return db.session.scalars(*_select_result_notice(round_id)).first()
 
 
 @built_once
-def _notice_of(round_id: int) -> Select[Notice]:
+def _select_result_notice(round_id: int) -> Select[Notice]:
     """Build the query for a round's latest result notice (D3)."""
     query = select(Notice).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     query = query.where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
@@ -363,10 +373,12 @@ def _select_noticed_by(proposal_id: int, notice_id: int) -> Select[int]:
     )
 
 
-def tie_lot(round_id: int) -> Lot | None:
+def tie_lot(round_id: int) -> RandomDraw | None:
     """Return the round's tie-breaking draw, or None if none was needed."""
-    query = select(Lot).where(Lot.subject_id == round_id, Lot.subject_kind == "round", Lot.purpose == "tie")
-    return db.session.scalar(query.order_by(Lot.id.desc()).limit(1))
+    query = select(RandomDraw).where(
+        RandomDraw.subject_id == round_id, RandomDraw.subject_kind == "round", RandomDraw.purpose == "tie"
+    )
+    return db.session.scalar(query.order_by(RandomDraw.id.desc()).limit(1))
 
 
 def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
@@ -384,7 +396,7 @@ def select_to_vote(entry_ids: Sequence[int], now: datetime) -> Select[Round]:
     return query.order_by(Round.closes_at)
 
 
-def for_desk(
+def list_for_tasks(
     paths: Sequence[str], since: datetime | None = None
 ) -> Sequence[tuple[Round, VoidRequest | None]]:
     """Return (round, pending motion to void) for rounds under these area paths that are running or were voided
@@ -405,12 +417,12 @@ def for_desk(
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
     """Return the given roll entry ids that need no reminder: they or their household voted, or they have no vote."""
-    yet_to_vote = db.session.scalars(*_select_need_not_vote(round_id, entries))
+    yet_to_vote = db.session.scalars(*_select_yet_to_vote(round_id, entries))
     return set(entries) - set(yet_to_vote)
 
 
 @built_once
-def _select_need_not_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
+def _select_yet_to_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """Build the query for those of the roll entries that may vote in the round and have no vote recorded yet."""
     voters = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
         RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries)

@@ -42,20 +42,20 @@ def new(word: str, code: str = "") -> Receipt:
     return Receipt(base32.grouped(raw_code, 4), hash_of(raw_code, word))
 
 
-def repeated(key: str, *parts: object) -> str:
+def derive_code(key: str, *parts: object) -> str:
     """Derive a receipt code deterministically from `key` and `said`, so that a ballot submitted twice has one
     receipt.
     """
     message = "\x00".join(str(part) for part in parts).encode()
     for attempt in range(1000):
         digest = hmac.digest(key.encode(), _TAG + bytes([attempt >> 8, attempt & 255]) + message, "sha256")
-        code = base32.written(int.from_bytes(digest, "big") >> (256 - 5 * (LENGTH - 1)), LENGTH - 1)
+        code = base32.encode(int.from_bytes(digest, "big") >> (256 - 5 * (LENGTH - 1)), LENGTH - 1)
         if (check := base32.check_of(code)) in base32.ALPHABET:
             return code + check
     raise AssertionError
 
 
-def is_whole(code: str) -> bool:
+def is_well_formed(code: str) -> bool:
     """Return whether a typed receipt code is well formed, in the current or the earlier format."""
     normalized = base32.normalize_code(code)
     return base32.is_valid_code(normalized, LENGTH) or (

@@ -9,10 +9,10 @@ from typing import Any
 
 from micro_projects.kernel import canonical
 from micro_projects.voting.counting import Ballot
-from micro_projects.voting.counting.figures import exact
+from micro_projects.voting.counting.figures import parse_exact
 
-_BLOCK = 64
-_HASH = 64
+_BLOCK_SIZE = 64
+_HASH_LENGTH = 64
 """The length of a receipt's SHA-256 in hex."""
 
 
@@ -29,7 +29,7 @@ def payload(round_hash: bytes, content: Content) -> bytes:
 
     It includes the round's hash, so that a ballot cannot be moved to another round.
     """
-    return canonical.dump(_value(content) | {"round": round_hash.hex()})
+    return canonical.dump(_serialize_content(content) | {"round": round_hash.hex()})
 
 
 def opened(payload: bytes, round_hash: bytes) -> Content:
@@ -37,24 +37,24 @@ def opened(payload: bytes, round_hash: bytes) -> Content:
     value: Any = canonical.load(payload)
     if value["round"] != round_hash.hex():
         raise ValueError("a ballot of another round")
-    return _content(value)
+    return _parse_content(value)
 
 
 def size_for(round_hash: bytes, codes: Sequence[str], points: int) -> int:
     """Return the padded size in bytes that fits any ballot of the round. `points` is the points limit, or 0."""
     largest_ballot = Ballot(tuple(codes), (points,) * len(codes) if points else ())
-    size = len(payload(round_hash, Content(largest_ballot, "0" * _HASH))) + 4
-    return -(-size // _BLOCK) * _BLOCK
+    size = len(payload(round_hash, Content(largest_ballot, "0" * _HASH_LENGTH))) + 4
+    return -(-size // _BLOCK_SIZE) * _BLOCK_SIZE
 
 
 def record(content: Content) -> str:
     """Serialise a ballot and its receipt hash as the content of a cast-vote record."""
-    return canonical.dump(_value(content)).decode()
+    return canonical.dump(_serialize_content(content)).decode()
 
 
 def read(text: str) -> Content:
     """Parse a cast-vote record's content into its ballot and receipt hash."""
-    return _content(canonical.load(text.encode()))
+    return _parse_content(canonical.load(text.encode()))
 
 
 def ballot(text: str) -> Ballot:
@@ -62,7 +62,7 @@ def ballot(text: str) -> Ballot:
     return read(text).ballot
 
 
-def _value(content: Content) -> dict[str, Any]:
+def _serialize_content(content: Content) -> dict[str, Any]:
     """Convert a ballot's content to a JSON-ready dict, with points as exact strings."""
     value: dict[str, Any] = {"choices": list(content.ballot.projects)}
     if content.ballot.points:
@@ -72,12 +72,12 @@ def _value(content: Content) -> dict[str, Any]:
     return value
 
 
-def _content(value: Any) -> Content:
+def _parse_content(value: Any) -> Content:
     """Rebuild a ballot's content from its parsed JSON."""
-    points = tuple(_number(amount) for amount in value.get("points", ()))
+    points = tuple(_parse_number(amount) for amount in value.get("points", ()))
     return Content(Ballot(tuple(value["choices"]), points), value.get("receipt", ""))
 
 
-def _number(text: str) -> int | Fraction:
+def _parse_number(text: str) -> int | Fraction:
     """Parse a fraction or decimal string exactly."""
-    return Fraction(text) if "/" in text else exact(text)
+    return Fraction(text) if "/" in text else parse_exact(text)

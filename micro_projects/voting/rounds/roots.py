@@ -26,29 +26,31 @@ class Roots:
     salts: Salts
 
 
-def figure(round_: Round) -> Roots:
+def compute_roots(round_: Round) -> Roots:
     """Compute the round's current Merkle roots of who voted and of the encrypted ballots.
 
     The rows' salts are read first and returned too, so that any later change can be detected.
     """
-    salts = _salts(round_.id)
-    marks = _root(
+    salts = _load_salts(round_.id)
+    marks = _compute_root(
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": code})).digest()
         for code, channel, salt in queries.marks_for_root(round_.id)
     )
-    ballots = _root(hashlib.sha256(salt + sealed).digest() for sealed, salt in queries.sealed(round_.id))
+    ballots = _compute_root(
+        hashlib.sha256(salt + sealed).digest() for sealed, salt in queries.sealed(round_.id)
+    )
     return Roots(marks, ballots, salts)
 
 
-def still(round_: Round, ahead: Roots | None) -> Roots:
+def refresh_roots(round_: Round, ahead: Roots | None) -> Roots:
     """Return the round's precomputed Merkle roots `ahead` if no ballot has changed since, else recompute them.
 
     Every ballot cast or handed in draws a new salt, so equal salts mean that nothing changed.
     """
-    return ahead if ahead is not None and ahead.salts == _salts(round_.id) else figure(round_)
+    return ahead if ahead is not None and ahead.salts == _load_salts(round_.id) else compute_roots(round_)
 
 
-def _salts(round_id: int) -> Salts:
+def _load_salts(round_id: int) -> Salts:
     """Return the salts of a round's who-voted records and of its encrypted ballots, each in roll entry order."""
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
@@ -57,6 +59,6 @@ def _salts(round_id: int) -> Salts:
     return fetch_scalars(marks).all(), fetch_scalars(ballots.order_by(SealedBallot.entry_id)).all()
 
 
-def _root(digests: Iterable[bytes]) -> bytes:
+def _compute_root(digests: Iterable[bytes]) -> bytes:
     """Return the Merkle root (RFC 6962) of salted hashes, sorted so that their order reveals nothing."""
     return merkle.root_of(merkle.leaf_hash(digest) for digest in sorted(digests))

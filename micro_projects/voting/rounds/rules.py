@@ -218,7 +218,7 @@ def extended_until(closes_at: datetime, days: int, now: datetime) -> datetime:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class BallotReadiness:
     """A proposal's readiness for the ballot (P10).
 
     `gate`: released from D2 with no open objection.
@@ -257,7 +257,7 @@ class Standing:
 CONDITIONS = frozenset(P10)
 
 
-def may_freeze(standings: Collection[Standing], must_at: datetime | None, now: datetime) -> bool:
+def may_freeze(standings: Collection[BallotReadiness], must_at: datetime | None, now: datetime) -> bool:
     """Return whether a round may freeze (P10): a proposal is ready, and none is awaited or `must_at` has passed."""
     any_ready = any(readiness.ready for readiness in standings)
     any_waiting = any(readiness.waits for readiness in standings)

@@ -48,18 +48,22 @@ def began(round_: Round, now: datetime) -> None:
     without_counter = {"web": BEGAN_ON_WEB, "web booth": BEGAN_WITH_BOOTHS}
     text = without_counter.get(round_.channels, BEGAN if round_.on_web else BEGAN_AT_COUNTER)
     sentence = build_message(text, place=place.name, closes=round_.closes_at)
-    delivery.announce(place, round_.ref, FIRST, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
+    delivery.announce(
+        place, round_.ref, FIRST, sentence, _build_vote_url(round_), round_.closes_at, now, VOTERS
+    )
 
 
-def longer(round_: Round, now: datetime) -> None:
+def announce_extension(round_: Round, now: datetime) -> None:
     """Announce to those who have not voted that voting is extended because of an outage."""
     place = db.session.get_one(Place, round_.place_id)
     sentence = build_message(LONGER, place=place.name, closes=round_.closes_at)
     occasion = f"until-{round_.closes_at:%Y%m%d}"
-    delivery.announce(place, round_.ref, occasion, sentence, _to_vote(round_), round_.closes_at, now, VOTERS)
+    delivery.announce(
+        place, round_.ref, occasion, sentence, _build_vote_url(round_), round_.closes_at, now, VOTERS
+    )
 
 
-def _to_vote(round_: Round) -> str:
+def _build_vote_url(round_: Round) -> str:
     """Return the URL to announce: the ballot or, without web voting, the round's page."""
     return f"/rounds/{round_.code}/vote" if round_.on_web else f"/rounds/{round_.code}"
 
@@ -77,15 +81,15 @@ def result(round_: Round, winners: int, now: datetime, *, with_office: bool = Fa
 
 def voided(round_: Round, again: bool, now: datetime) -> None:
     """Announce to the whole roll that the round is void and, with `again`, that it will be repeated."""
-    _instead(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
+    _replace_announcements(round_, "void", VOIDED_AGAIN if again else VOIDED, now)
 
 
 def not_repeated(round_: Round, now: datetime) -> None:
     """Announce to the whole roll that a void round will not be repeated."""
-    _instead(round_, "not-repeated", NOT_REPEATED, now)
+    _replace_announcements(round_, "not-repeated", NOT_REPEATED, now)
 
 
-def _instead(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
+def _replace_announcements(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
     """Expire the round's earlier announcements and, if residents were to vote in it, announce `msgid` instead."""
     earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
     db.session.execute(earlier.values(until=now))
@@ -98,7 +102,7 @@ def _instead(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
     )
 
 
-def _ends(round_: Round) -> str:
+def _build_reminder_key(round_: Round) -> str:
     """Return the occasion key of the closing reminder. It includes the date, because an extended vote ends twice."""
     return f"ends-{round_.closes_at:%Y%m%d}"
 
@@ -109,21 +113,30 @@ def ending(now: datetime) -> Iterator[Due]:
         round_ for round_ in queries.in_states("open") if round_.closes_at - A_DAY <= now < round_.closes_at
     ]
     sent_keys = (
-        announced([f"{round_.id}-{_ends(round_)}" for round_ in closing_soon]) if closing_soon else set()
+        announced([f"{round_.id}-{_build_reminder_key(round_)}" for round_ in closing_soon])
+        if closing_soon
+        else set()
     )
     for round_ in closing_soon:
-        if f"{round_.id}-{_ends(round_)}" not in sent_keys:
-            yield Due(f"{round_.id}:{_ends(round_)}", round_.closes_at - A_DAY)
+        if f"{round_.id}-{_build_reminder_key(round_)}" not in sent_keys:
+            yield Due(f"{round_.id}:{_build_reminder_key(round_)}", round_.closes_at - A_DAY)
 
 
-def tell(due: Due, now: datetime) -> None:
+def send_closing_reminder(due: Due, now: datetime) -> None:
     """Remind those who have not voted that the due round is about to close."""
     round_ = queries.by_id(int(due.key.partition(":")[0]))
     require_due(round_.state == "open")
     place = db.session.get_one(Place, round_.place_id)
     sentence = build_message(LAST, place=place.name, closes=round_.closes_at)
-    url = _to_vote(round_)
-    delivery.announce(place, round_.ref, _ends(round_), sentence, url, round_.closes_at, now, VOTERS)
+    url = _build_vote_url(round_)
+    delivery.announce(
+        place, round_.ref, _build_reminder_key(round_), sentence, url, round_.closes_at, now, VOTERS
+    )
 
 
-JOB = Job("round.remind", ending, tell, among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY))
+JOB = Job(
+    "round.remind",
+    ending,
+    send_closing_reminder,
+    among=(Round.state == "open") & (Round.closes_at <= NOW + A_DAY),
+)

@@ -14,7 +14,7 @@ from micro_projects.community.letters.actions import send_notification
 from micro_projects.community.people import independence
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import lots
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.disclosure.log.population import Population
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -94,7 +94,7 @@ def draw(
     return sample
 
 
-def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+def drawn(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Record the first `size` drawn `members` as the sample's voters and ask them whether they voted."""
     sample = sample_queries.of_lot(lot.id)
     round_ = queries.by_id(sample.round_id)
@@ -119,9 +119,9 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
     require(given in ("yes", "no"), rules.UNKNOWN_ANSWER)
     own_rows = sample_queries.asked_of(round_.id, by.id)
     require(own_rows, rules.NOT_ASKED)
-    unanswered = [row for row in own_rows if sample_queries.waits(*row[:2])]
+    unanswered = [row for row in own_rows if sample_queries.can_answer(*row[:2])]
     for sample, sampled_voter, _channel in unanswered or own_rows[:1]:
-        _record(by, round_, sample, sampled_voter, given, now)
+        _record_answer(by, round_, sample, sampled_voter, given, now)
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
@@ -133,10 +133,10 @@ def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: da
     require(given in rules.ANSWERS, rules.UNKNOWN_ANSWER)
     sample = sample_queries.sample(round_.id, number)
     rows = {row.rank: row for row in sample_queries.asked(sample.id)}
-    _record(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)
+    _record_answer(by, round_, sample, require_found(rows.get(rank), rules.NO_SAMPLE), given, now)
 
 
-def _record(
+def _record_answer(
     by: Actor, round_: Round, sample: MarkSample, sampled_voter: MarkAsked, reply: str, now: datetime
 ) -> None:
     """Record a sampled voter's answer; raises `Refused` if they have answered or the sample has been reported."""
@@ -161,7 +161,7 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     rows = sample_queries.asked(sample.id)
     unasked = sample.size - sum(row.answer is not None for row in rows)
     require(unasked == 0, rules.NOT_ALL_ASKED, left=unasked)
-    figures = {name: sum(row.answer == code for row in rows) for code, name in _NAMES.items()}
+    figures = {name: sum(row.answer == code for row in rows) for code, name in _FACT_BY_ANSWER.items()}
     sample.reported_at = now
     journal.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
     report_msgid, denial_msgid = (
@@ -170,7 +170,7 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     if figures["denied"]:
         message = denial_msgid % {"round": round_.code, "number": number, "denied": figures["denied"]}
         voting_hooks.vote_denied.emit(round_.subject, message, by, now)
-    random_draw = db.session.get_one(Lot, sample.lot_id)
+    random_draw = db.session.get_one(RandomDraw, sample.lot_id)
     disclose_step(
         round_,
         "round.marks_sampled",
@@ -183,7 +183,7 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     )
 
 
-_NAMES = {"yes": "confirmed", "no": "denied", "unreached": "unreached"}
+_FACT_BY_ANSWER = {"yes": "confirmed", "no": "denied", "unreached": "unreached"}
 
 
 def for_auditor(by: Actor, round_: Round, number: int) -> MarkSample:

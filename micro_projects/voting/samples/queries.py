@@ -11,7 +11,7 @@ from sqlalchemy import func, select
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import get_alias
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import require_found
@@ -36,25 +36,25 @@ def fingerprint(entry: str, channel: str, salt: bytes) -> str:
     return hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).hexdigest()
 
 
-class Counts(NamedTuple):
+class SampleTotals(NamedTuple):
     """An audit sample with its draw and answer totals."""
 
     sample: MarkSample
-    lot: Lot
+    lot: RandomDraw
     answers: dict[str | None, int]
     """Answer → count; None counts those not yet asked."""
 
 
-def samples(round_id: int) -> list[Counts]:
+def samples(round_id: int) -> list[SampleTotals]:
     """Return a round's audit samples with their answer totals, oldest first. Two queries."""
-    query = select(MarkSample, Lot).join(Lot, Lot.id == MarkSample.lot_id)
+    query = select(MarkSample, RandomDraw).join(RandomDraw, RandomDraw.id == MarkSample.lot_id)
     rows = db.session.execute(query.where(MarkSample.round_id == round_id).order_by(MarkSample.number)).all()
     counts: dict[int, dict[str | None, int]] = {}
     grouped = select(MarkAsked.sample_id, MarkAsked.answer, func.count())
     grouped = grouped.where(MarkAsked.sample_id.in_([row[0].id for row in rows]))
     for sample, answer, count in db.session.execute(grouped.group_by(MarkAsked.sample_id, MarkAsked.answer)):
         counts.setdefault(sample, {})[answer] = count
-    return [Counts(sample, draw, counts.get(sample.id, {})) for sample, draw in rows]
+    return [SampleTotals(sample, draw, counts.get(sample.id, {})) for sample, draw in rows]
 
 
 def sample(round_id: int, number: int) -> MarkSample:
@@ -74,7 +74,7 @@ def asked(sample_id: int) -> Sequence[MarkAsked]:
     return db.session.scalars(query.order_by(MarkAsked.rank)).all()
 
 
-class Drawn(NamedTuple):
+class SampledVoter(NamedTuple):
     """A sampled voter as the auditor sees them: masked name, grid, household, marked channel and answer."""
 
     rank: int
@@ -85,7 +85,7 @@ class Drawn(NamedTuple):
     answer: str | None
 
 
-def drawn(sample: MarkSample) -> list[Drawn]:
+def drawn(sample: MarkSample) -> list[SampledVoter]:
     """Return the sample's voters with the details needed to find them, in draw order. One query."""
     grid = get_alias(Place, "grid")
     query = (
@@ -104,7 +104,7 @@ def drawn(sample: MarkSample) -> list[Drawn]:
         .where(MarkAsked.sample_id == sample.id)
         .order_by(MarkAsked.rank)
     )
-    return [Drawn(*row) for row in db.session.execute(query)]
+    return [SampledVoter(*row) for row in db.session.execute(query)]
 
 
 def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
@@ -128,7 +128,7 @@ def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
     return members_by_rank
 
 
-def waits(sample: MarkSample, asked: MarkAsked) -> bool:
+def can_answer(sample: MarkSample, asked: MarkAsked) -> bool:
     """Return whether the voter can still answer: the sample is unreported and they have not said yes or no."""
     return sample.reported_at is None and asked.answer in (None, "unreached")
 
@@ -149,4 +149,4 @@ def asked_of(round_id: int, person_id: int) -> Sequence[tuple[MarkSample, MarkAs
         .order_by(MarkSample.number.desc())
     )
     rows = [(row[0], row[1], row[2]) for row in db.session.execute(query)]
-    return sorted(rows, key=lambda row: not waits(row[0], row[1]))
+    return sorted(rows, key=lambda row: not can_answer(row[0], row[1]))

@@ -49,10 +49,10 @@ class AnswerForm(Form):
 @allow("round.read")
 def samples(code: str) -> Any:
     """Show the totals of the round's audit samples."""
-    return _samples(queries.round_or_404(code), SampleForm(formdata=None))
+    return _render_samples(queries.round_or_404(code), SampleForm(formdata=None))
 
 
-def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
+def _render_samples(round_: Round, form: SampleForm, refused: Refused | None = None) -> Any:
     """Render a round's audit samples and the form for drawing one; return the page and HTTP status."""
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
@@ -85,7 +85,7 @@ def draw(code: str) -> Any:
     return handle_form(
         form,
         lambda at: sample_actions.draw(by, round_, form.size.data, at, marks),
-        lambda refused: _samples(round_, form, refused),
+        lambda refused: _render_samples(round_, form, refused),
         url_for("voting.samples", code=code),
         within=publish,
     )
@@ -95,10 +95,10 @@ def draw(code: str) -> Any:
 @allow("sample.draw")
 def sample(code: str, number: int) -> Any:
     """Show the auditor the voters drawn in a sample."""
-    return _drawn(queries.round_or_404(code), number)
+    return _render_sampled_voters(queries.round_or_404(code), number)
 
 
-def _drawn(round_: Round, number: int, refused: Refused | None = None) -> Response:
+def _render_sampled_voters(round_: Round, number: int, refused: Refused | None = None) -> Response:
     """Render the auditor's list of voters drawn for a sample, as an uncacheable response."""
     by = get_actor()
     sample_ = sample_actions.for_auditor(by, round_, number)
@@ -125,7 +125,7 @@ def record(code: str, number: int, rank: int, answer: str) -> Any:
     return handle_form(
         None,
         lambda at: sample_actions.record(by, round_, number, rank, answer, at),
-        lambda refused: _drawn(round_, number, refused),
+        lambda refused: _render_sampled_voters(round_, number, refused),
         url_for("voting.sample", code=code, number=number) + f"#n{rank}",
     )
 
@@ -138,7 +138,7 @@ def report(code: str, number: int) -> Any:
     return handle_form(
         None,
         lambda at: sample_actions.report(by, round_, number, at),
-        lambda refused: _drawn(round_, number, refused),
+        lambda refused: _render_sampled_voters(round_, number, refused),
         url_for("voting.samples", code=code),
         within=publish,
     )
@@ -148,10 +148,10 @@ def report(code: str, number: int) -> Any:
 @allow("sample.answer")
 def asked(code: str) -> Any:
     """Ask a sampled voter whether they voted."""
-    return _asked(queries.round_or_404(code), AnswerForm(formdata=None))
+    return _render_question(queries.round_or_404(code), AnswerForm(formdata=None))
 
 
-def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
+def _render_question(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
     """Render the page asking a sampled voter whether they voted, as an uncacheable response."""
     own_rows = sample_queries.asked_of(round_.id, get_actor().id)
     if round_.unit == "household":
@@ -181,6 +181,6 @@ def answer(code: str) -> Any:
     return handle_form(
         form,
         lambda at: sample_actions.answer(by, round_, form.answer.data, at),
-        lambda refused: _asked(round_, form, refused),
+        lambda refused: _render_question(round_, form, refused),
         url_for("voting.asked", code=code),
     )

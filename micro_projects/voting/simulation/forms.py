@@ -8,7 +8,7 @@ from flask_babel import lazy_gettext as _l
 from flask_wtf.file import FileField
 from wtforms import SelectField, StringField, SubmitField, ValidationError
 
-from micro_projects.voting.counting.figures import exact
+from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.simulation.running import MOST_THRESHOLDS
 from micro_projects.web.forms import Form, MoneyField, at_most, to_half_width
@@ -43,4 +43,4 @@ class SimulationForm(Form):
     def least(self) -> list[Number]:
         """Parse the typed score thresholds. Raises ValueError if one is not a number."""
         normalized = (self.thresholds.data or "").replace(",", " ").replace(",", " ").replace("、", " ")
-        return [exact(text) for text in normalized.split()]
+        return [parse_exact(text) for text in normalized.split()]

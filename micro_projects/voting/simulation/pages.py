@@ -11,8 +11,8 @@ from flask_babel import gettext as _
 from micro_projects.kernel.money import Money
 from micro_projects.voting.counting.comparing import Outcome
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.words.comparing import beside, headline, rule_name
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.words.comparing import describe_difference, headline, rule_name
+from micro_projects.voting.counting.words.voice import Formatter
 from micro_projects.voting.rounds.pages import amounts
 from micro_projects.voting.simulation.running import Source
 
@@ -21,7 +21,7 @@ ELSEWHERE = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Side:
+class RuleColumn:
     """One rule's name, formatted figures and difference from the base rule."""
 
     name: str
@@ -37,12 +37,12 @@ class Side:
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class ComparisonPage:
     """The comparison page's data. `rows` (by project) and `spread` (by grid) have one column per distinct result."""
 
     first: str
     source: Source
-    sides: list[Side]
+    sides: list[RuleColumn]
     rows: list[dict[str, Any]]
     spread: list[dict[str, Any]]
     budget: Money
@@ -70,33 +70,35 @@ class Compared:
         return [row for row in self.rows if not any(row["marks"])]
 
 
-def compared(source: Source, outcomes: Sequence[Outcome]) -> Compared:
+def build_comparison_page(source: Source, outcomes: Sequence[Outcome]) -> ComparisonPage:
     """Build the comparison page's data from each rule's outcome."""
     data = outcomes[0].counted.data
-    amount_formatter = _Amounts(source)
+    amount_formatter = _AmountFormatter(source)
     names = {project.id: project.name for project in data.projects}
-    formatter = Voice(_, amount_formatter.text, names)
+    formatter = Formatter(_, amount_formatter.text, names)
     rules_by_result: dict[int, list[int]] = {}
     for index, outcome in enumerate(outcomes):
         rules_by_result.setdefault(outcome.like, []).append(index + 1)
     distinct_outcomes = [outcomes[index] for index in rules_by_result]
-    columns = [_side(outcomes, index, amount_formatter, formatter) for index in range(len(outcomes))]
-    return Compared(
+    columns = [
+        _build_rule_column(outcomes, index, amount_formatter, formatter) for index in range(len(outcomes))
+    ]
+    return ComparisonPage(
         first=headline(outcomes, formatter),
         source=source,
         sides=columns,
-        rows=_rows(distinct_outcomes, amount_formatter, names),
-        spread=_spread(distinct_outcomes, amount_formatter),
+        rows=_build_project_rows(distinct_outcomes, amount_formatter, names),
+        spread=_build_grid_rows(distinct_outcomes, amount_formatter),
         budget=amount_formatter.money(data.budget),
         ballots=data.cast,
-        turnout=_percent(data.cast * 10_000 // source.roll) if source.roll else "",
+        turnout=_format_percent(data.cast * 10_000 // source.roll) if source.roll else "",
         notes=[note.say(_) for note in source.notes],
         results=list(rules_by_result.values()),
     )
 
 
 @dataclass(frozen=True, slots=True)
-class _Amounts:
+class _AmountFormatter:
     """Converts a source's amounts to money in its currency."""
 
     source: Source
@@ -110,31 +112,33 @@ class _Amounts:
         return str(self.money(value))
 
 
-def _percent(basis_points: int) -> str:
+def _format_percent(basis_points: int) -> str:
     """Format basis points as a percentage rounded down to one decimal: ``41.2 %``."""
     return f"{basis_points // 100}.{basis_points % 100 // 10} %"
 
 
-def _side(outcomes: Sequence[Outcome], index: int, amount_formatter: _Amounts, formatter: Voice) -> Side:
+def _build_rule_column(
+    outcomes: Sequence[Outcome], index: int, amount_formatter: _AmountFormatter, formatter: Formatter
+) -> RuleColumn:
     """Build the comparison column for the counting rule at index `index`; the first rule is the baseline."""
     outcome = outcomes[index]
     ballot_count = outcome.counted.data.cast
-    return Side(
+    return RuleColumn(
         name=rule_name(outcome.rule, outcome.counted.data.form, formatter),
         base=index == 0,
-        says=beside(outcomes, index, formatter),
+        says=describe_difference(outcomes, index, formatter),
         funded=len(outcome.counted.winners),
         spent=amount_formatter.money(outcome.spent),
         left=amount_formatter.money(outcome.left),
         over=outcome.spent > outcome.counted.data.budget,
-        served=_percent(outcome.served * 10_000 // ballot_count) if ballot_count else "",
-        realised="" if outcome.realised is None else _percent(outcome.realised),
+        served=_format_percent(outcome.served * 10_000 // ballot_count) if ballot_count else "",
+        realised="" if outcome.realised is None else _format_percent(outcome.realised),
         lot=bool(outcome.counted.needs_lot),
     )
 
 
-def _rows(
-    outcomes: Sequence[Outcome], amount_formatter: _Amounts, names: Mapping[str, str]
+def _build_project_rows(
+    outcomes: Sequence[Outcome], amount_formatter: _AmountFormatter, names: Mapping[str, str]
 ) -> list[dict[str, Any]]:
     """Return a row per project, in the first rule's order, flagging the outcomes that fund it."""
     costs = {project.id: project.cost for project in outcomes[0].counted.data.projects}
@@ -150,7 +154,7 @@ def _rows(
     ]
 
 
-def _spread(outcomes: Sequence[Outcome], amount_formatter: _Amounts) -> list[dict[str, Any]]:
+def _build_grid_rows(outcomes: Sequence[Outcome], amount_formatter: _AmountFormatter) -> list[dict[str, Any]]:
     """Return a row per grid with each outcome's funded count and cost; projects without a grid come last."""
     grids = sorted(outcomes[0].spread, key=lambda grid: (grid == ELSEWHERE, grid))
     return [

@@ -18,10 +18,10 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refusal, require
 from micro_projects.voting.ballots import queries as ballot_queries
-from micro_projects.voting.ballots.list import names
+from micro_projects.voting.ballots.list import mentions_grid
 from micro_projects.voting.counting import RoundData, Rule, Ties
 from micro_projects.voting.counting.comparing import Outcome, compare, variants
-from micro_projects.voting.counting.file_count import named, read_file
+from micro_projects.voting.counting.file_count import read_declared_rules, read_file
 from micro_projects.voting.counting.pabulib.problems import Note
 from micro_projects.voting.counting.round_data import Number
 from micro_projects.voting.freezing import terms as frozen_terms
@@ -108,7 +108,7 @@ class Source:
     notes: Sequence[Note] = ()
 
 
-def require_quiet(by: Actor, place_id: int, path: str) -> None:
+def require_may_simulate(by: Actor, place_id: int, path: str) -> None:
     """Raise `Refused` if the actor may not compare counting rules here, or a round of the community is between the
     start of voting and the count.
     """
@@ -144,22 +144,24 @@ def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
         unit=round_files.FEN,
         least=[threshold],
         roll=round_.roll_size,
-        parts=_parts(round_) if not round_.imported else None,
+        parts=_map_project_grids(round_) if not round_.imported else None,
     )
 
 
-def _parts(round_: Round) -> dict[str, str]:
+def _map_project_grids(round_: Round) -> dict[str, str]:
     """Map each project code to the grid named in its location, or to an empty string."""
     grids = [grid.name for grid in places.grids(round_.place_id)]
     lines = ballot_queries.lines(round_.id)
-    return {line.code: next((name for name in grids if names(line.location, name)), "") for line in lines}
+    return {
+        line.code: next((name for name in grids if mentions_grid(line.location, name)), "") for line in lines
+    }
 
 
 def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
     """Parse an uploaded round file as simulation input. Raises `Refused` if it is unreadable."""
     require(not _is_table(source), A_TABLE)
     file = read_file(source)
-    rule, ties, notes = named(file)
+    rule, ties, notes = read_declared_rules(file)
     data = file.data()
     floor, share = (cycle.pack.min_score_floor, cycle.pack.min_score_share) if cycle else (0, 500)
     return Source(
@@ -200,10 +202,10 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
     return compare(data, variants(source.rule, min_scores), source.ties, source.parts)
 
 
-def looked(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
+def record_simulation(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:
     """Write an audit entry that the actor compared counting rules on `source`, a round code or "file".
 
     Raises `Refused` if a vote is under way.
     """
-    require_quiet(by, cycle.place_id, cycle.path)
+    require_may_simulate(by, cycle.place_id, cycle.path)
     journal.write_audit_entry(by, "round.simulate", cycle.ref, now, source=source)

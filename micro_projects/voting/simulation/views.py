@@ -32,10 +32,10 @@ def simulation_page(place: str, year: Slug) -> Any:
     """Show the form for choosing a round or file to simulate."""
     cycle = cycles.cycle(place, year)
     try:
-        simulation.require_quiet(get_actor(), cycle.place_id, cycle.path)
+        simulation.require_may_simulate(get_actor(), cycle.place_id, cycle.path)
     except Refused as refused:
-        return _page(place, cycle, None, None, refused), refused.refusal.status
-    return _page(place, cycle, SimulationForm(formdata=None), None, None)
+        return _render_simulation(place, cycle, None, None, refused), refused.refusal.status
+    return _render_simulation(place, cycle, SimulationForm(formdata=None), None, None)
 
 
 @bp.post("/c/<place>/<cycle:year>/simulation")
@@ -43,16 +43,16 @@ def simulation_page(place: str, year: Slug) -> Any:
 def simulate(place: str, year: Slug) -> Any:
     """Count the chosen round or file under every rule and show the comparison. Only an audit entry is stored."""
     cycle, form, by = cycles.cycle(place, year), SimulationForm(), get_actor()
-    simulation.require_quiet(by, cycle.place_id, cycle.path)
+    simulation.require_may_simulate(by, cycle.place_id, cycle.path)
     if not form.validate():
-        return _page(place, cycle, form, None, None), 422
+        return _render_simulation(place, cycle, form, None, None), 422
     try:
-        comparison, source = _counted(cycle, form)
+        comparison, source = _run_simulation(cycle, form)
     except Refused as refused:
-        return _page(place, cycle, form, None, refused), refused.refusal.status
+        return _render_simulation(place, cycle, form, None, refused), refused.refusal.status
     with begin_write() as at:
-        simulation.looked(by, cycle, source, at)
-    return _page(place, cycle, form, comparison, None)
+        simulation.record_simulation(by, cycle, source, at)
+    return _render_simulation(place, cycle, form, comparison, None)
 
 
 @bp.get("/c/<place>/<cycle:year>/simulation/sample.pb")
@@ -64,7 +64,7 @@ def simulation_sample(place: str, year: Slug) -> Response:
     return response
 
 
-def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compared, str]:
+def _run_simulation(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.ComparisonPage, str]:
     """Run the simulation outside any write transaction; return the comparison and its source (a round code or
     "file").
     """
@@ -79,14 +79,14 @@ def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compa
             source = simulation.of_round(cycle.place_id, source_name, cycle)
         simulation.require_bounded(source.data)
         outcomes = simulation.simulate(source, form.least(), form.budget.data)
-        return simulation_pages.compared(source, outcomes), source_name
+        return simulation_pages.build_comparison_page(source, outcomes), source_name
 
 
-def _page(
+def _render_simulation(
     code: str,
     cycle: Cycle,
     form: SimulationForm | None,
-    comparison: simulation_pages.Compared | None,
+    comparison: simulation_pages.ComparisonPage | None,
     refused: Refused | None,
 ) -> Any:
     """Render the page for comparing counting rules on a chosen round, with the results if there are any."""

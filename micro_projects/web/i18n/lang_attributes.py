@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 
 _HAN = "\u3400-\u9fff"
-_MARKS = "\u3000-\u303f\uff00-\uffef“”‘’…·—0-9 "
+_PUNCTUATION = "\u3000-\u303f\uff00-\uffef“”‘’…·—0-9 "
 _TEXT = rf"[^<>{_HAN}]*+[{_HAN}][^<>]*+"
-_PIECE = re.compile(
+_HTML_FRAGMENT = re.compile(
     r"<(script|style|svg|textarea|title|select)\b.*?</\1(?=>)"
     rf"|<([a-z][a-z0-9]*+)([^<>]*+)>({_TEXT})(?=</\2>)"
     rf"|>{_TEXT}",
@@ -17,16 +17,16 @@ _PIECE = re.compile(
 
 Each branch starts at a bracket and avoids backtracking, because every English page is scanned in full.
 """
-_RUN = re.compile(rf"[{_HAN}](?:[{_HAN}{_MARKS}]*[{_HAN}。！？；：，、）”])?")
+_CHINESE_RUN = re.compile(rf"[{_HAN}](?:[{_HAN}{_PUNCTUATION}]*[{_HAN}。！？；：，、）”])?")
 _LATIN = re.compile(r"[A-Za-z]{2}")
 
 
-def marked(html: str) -> str:
+def mark_chinese_text(html: str) -> str:
     """Return `html` with its Chinese text marked ``lang="zh"``."""
-    return _PIECE.sub(_mark, html)
+    return _HTML_FRAGMENT.sub(_mark_fragment, html)
 
 
-def _mark(match: re.Match[str]) -> str:
+def _mark_fragment(match: re.Match[str]) -> str:
     """Return one regex match of an HTML element or text with its Chinese marked ``lang="zh"``; scripts and already
     marked elements are unchanged.
     """
@@ -36,4 +36,4 @@ def _mark(match: re.Match[str]) -> str:
     if tag and not _LATIN.search(text):
         return f'<{tag}{attributes} lang="zh">{text}'
     opening_tag = f"<{tag}{attributes}>" if tag else ""
-    return opening_tag + _RUN.sub(r'<span lang="zh">\g<0></span>', text if tag else match[0])
+    return opening_tag + _CHINESE_RUN.sub(r'<span lang="zh">\g<0></span>', text if tag else match[0])

@@ -17,7 +17,7 @@ from flask_babel import Babel, Domain
 from micro_projects.kernel.thread_safety import made_once
 from micro_projects.web import sole_community
 from micro_projects.web.i18n.compiler import load_compiled
-from micro_projects.web.i18n.lang_attributes import marked
+from micro_projects.web.i18n.lang_attributes import mark_chinese_text
 from micro_projects.web.i18n.standalone import reword_chinese, reword_english
 
 LOCALES = {"zh": "zh_Hans_CN", "en": "en"}
@@ -25,10 +25,10 @@ COOKIE = "lang"
 _FOLDER = Path(__file__).parents[2] / "translations"
 
 
-_COUNTED = re.compile(r"%\((\w+)\)[ds]|\{([^{|}]*)\|([^{|}]*)\}")
+_PLACEHOLDER_OR_PLURAL = re.compile(r"%\((\w+)\)[ds]|\{([^{|}]*)\|([^{|}]*)\}")
 
 
-class Counted(str):
+class PluralMessage(str):
     """An English message with inline plurals: ``%(n)d {person has|people have}``.
 
     Its plain value is the plural form.
@@ -39,7 +39,7 @@ class Counted(str):
 
     def agreeing(self, values: Mapping[str, object]) -> str:
         """Return the message with singular or plural chosen for `values`; placeholders remain unfilled."""
-        return _agreeing(self.written, values)
+        return _resolve_plurals(self.written, values)
 
     def __mod__(self, values: Any) -> str:
         """Fill the message's placeholders with `values`, choosing singular or plural wording to match."""
@@ -47,7 +47,7 @@ class Counted(str):
         return filled
 
 
-def _agreeing(template: str, values: Mapping[str, object]) -> str:
+def _resolve_plurals(template: str, values: Mapping[str, object]) -> str:
     """Resolve each ``{singular|plural}`` by the value of the placeholder before it."""
     is_singular = False
 
@@ -61,38 +61,42 @@ def _agreeing(template: str, values: Mapping[str, object]) -> str:
             return match[0]
         return match[2] if is_singular else match[3]
 
-    return _COUNTED.sub(choose_form, template)
+    return _PLACEHOLDER_OR_PLURAL.sub(choose_form, template)
 
 
 @cache
-def _counted(template: str) -> Counted:
-    """Return a cached `Counted` message for text with inline plurals."""
-    message = Counted(_agreeing(template, {}))
+def _build_plural_message(template: str) -> PluralMessage:
+    """Return a cached `PluralMessage` message for text with inline plurals."""
+    message = PluralMessage(_resolve_plurals(template, {}))
     message.written = template
     return message
 
 
-class _English(Translations):
+class _EnglishTranslations(Translations):
     """The English catalogue, with inline plurals because one message may count several things."""
 
     def gettext(self, message: str) -> str:
-        """Return the English translation, as `Counted` if it has inline plurals."""
+        """Return the English translation, as `PluralMessage` if it has inline plurals."""
         translated = super().gettext(message)
-        return _counted(translated) if "|" in translated and translated is not message else translated
+        return (
+            _build_plural_message(translated)
+            if "|" in translated and translated is not message
+            else translated
+        )
 
     ugettext = gettext
 
 
-def _read(pattern: str) -> Translations:
+def _load_catalogue(pattern: str) -> Translations:
     """Merge the English ``.po`` files that match a glob into one catalogue."""
-    catalogue = _English()
+    catalogue = _EnglishTranslations()
     for path in sorted((_FOLDER / "en").glob(pattern)):
         catalogue.merge(Translations(BytesIO(load_compiled(path))))
     return catalogue
 
 
-_english = made_once(lambda: _read("**/*.po"))
-_english_of = cache(_read)
+_get_english_catalogue = made_once(lambda: _load_catalogue("**/*.po"))
+_get_file_catalogue = cache(_load_catalogue)
 
 
 def in_english(msgid: str, file: str = "") -> str:
@@ -100,19 +104,19 @@ def in_english(msgid: str, file: str = "") -> str:
 
     `file` restricts loading to that file under translations/en; loading all takes 4 MiB and half a second.
     """
-    translated: str = (_english_of(file) if file else _english()).gettext(msgid)
+    translated: str = (_get_file_catalogue(file) if file else _get_english_catalogue()).gettext(msgid)
     return translated
 
 
 @lru_cache(maxsize=8192)
-def _names_authority(message: str) -> bool:
+def _mentions_authority(message: str) -> bool:
     """Return whether a text mentions the sub-district or the district."""
     return reword_chinese(message) != message
 
 
 def adapt_chinese(message: str) -> str:
     """Return a message id in a standalone council's words. Other installations and user text are unaffected."""
-    if sole_community.get().standalone and _names_authority(message) and in_english(message) != message:
+    if sole_community.get().standalone and _mentions_authority(message) and in_english(message) != message:
         return reword_chinese(message)
     return message
 
@@ -122,7 +126,7 @@ def get_wording_key() -> str:
     return f"{language()}-standalone" if sole_community.get().standalone else language()
 
 
-class _Standalone(NullTranslations):
+class _StandaloneTranslations(NullTranslations):
     """The messages of either language in a standalone council's words."""
 
     def gettext(self, message: str) -> str:
@@ -130,11 +134,11 @@ class _Standalone(NullTranslations):
         if language() == "zh":
             return adapt_chinese(message)
         translated = in_english(message)
-        if translated == message or not _names_authority(message):
+        if translated == message or not _mentions_authority(message):
             return translated
         return (
-            _counted(reword_english(translated.written))
-            if isinstance(translated, Counted)
+            _build_plural_message(reword_english(translated.written))
+            if isinstance(translated, PluralMessage)
             else reword_english(translated)
         )
 
@@ -142,17 +146,17 @@ class _Standalone(NullTranslations):
         """Translate and reword a message with plural forms."""
         if language() == "zh":
             return reword_chinese(msgid1)
-        translated = _english().ngettext(msgid1, msgid2, n)
-        return reword_english(translated) if _names_authority(msgid1) else translated
+        translated = _get_english_catalogue().ngettext(msgid1, msgid2, n)
+        return reword_english(translated) if _mentions_authority(msgid1) else translated
 
     def pgettext(self, context: str, message: str) -> str:
         """Translate a message within a context."""
-        return message if language() == "zh" else str(_english().pgettext(context, message))
+        return message if language() == "zh" else str(_get_english_catalogue().pgettext(context, message))
 
     ugettext, ungettext, upgettext = gettext, ngettext, pgettext
 
 
-_AS_WRITTEN, _STANDALONE = NullTranslations(), _Standalone()
+_AS_WRITTEN, _STANDALONE = NullTranslations(), _StandaloneTranslations()
 _g: Callable[[], Any] = g._get_current_object  # bypasses the proxy, as this runs for every message
 
 
@@ -168,7 +172,7 @@ def catalogue() -> NullTranslations:
     """Return the translations for the request's language."""
     if sole_community.get().standalone:
         return _STANDALONE
-    return _english() if language() == "en" else _AS_WRITTEN
+    return _get_english_catalogue() if language() == "en" else _AS_WRITTEN
 
 
 def language() -> str:
@@ -180,12 +184,12 @@ def language() -> str:
     code: str | None = _g().get("language")
     if code is None:
         cookie = request.cookies.get(COOKIE, "")
-        code = cookie if cookie in LOCALES else _asked_for()
+        code = cookie if cookie in LOCALES else _negotiate_language()
         g.language = code
     return code
 
 
-def _asked_for() -> str:
+def _negotiate_language() -> str:
     """Return the first supported Accept-Language, ignoring regions; Werkzeug would prefer a later ``en`` to
     ``zh-CN``.
     """
@@ -220,5 +224,5 @@ def init(app: Any) -> None:
             response.status_code != 303 and response.mimetype == "text/html" and not response.is_streamed
         )
         if is_html_page and language() == "en":
-            response.set_data(marked(response.get_data(as_text=True)))
+            response.set_data(mark_chinese_text(response.get_data(as_text=True)))
         return response

@@ -27,7 +27,7 @@ class Sentence:
 
     def kept(self) -> dict[str, Any]:
         """Return the placeholder values in canonical JSON form, for storage."""
-        return {name: _keep(value) for name, value in self.facts.items()}
+        return {name: _serialize_value(value) for name, value in self.facts.items()}
 
     def chinese(self) -> str:
         """Render the message in Chinese, the binding text."""
@@ -58,23 +58,23 @@ def build_message(msgid: str, **facts: Any) -> Sentence:
 def format_message(text: str, kept: Mapping[str, Any], lang: str) -> str:
     """Fill the already translated `text` with stored values (see `Sentence.kept`), formatted for `lang`."""
     text = adapt_chinese(text) if lang == "zh" else text
-    return text % {name: _show(value, lang) for name, value in kept.items()} if kept else text
+    return text % {name: _format_value(value, lang) for name, value in kept.items()} if kept else text
 
 
-def _keep(value: Any) -> Any:
+def _serialize_value(value: Any) -> Any:
     """Convert a placeholder value to its stored JSON form."""
     if isinstance(value, Money):
         return {"money": value.fen}
     if isinstance(value, datetime):
         return {"instant": value.isoformat()}
     if isinstance(value, Sentence):
-        return _keep([value])
+        return _serialize_value([value])
     if isinstance(value, list) and all(isinstance(message, Sentence) for message in value):
         return {"said": [{"facts": message.kept(), "msgid": message.msgid} for message in value]}
     return value
 
 
-def _show(value: Any, lang: str) -> Any:
+def _format_value(value: Any, lang: str) -> Any:
     """Format a stored placeholder value for the language `lang`."""
     if not isinstance(value, dict):
         return value

@@ -29,7 +29,7 @@ def run(job: Mapping[str, Any]) -> bytes:
     if not own_process:
         import typst
 
-        output = typst.compile(**job, font_paths=_fonts())
+        output = typst.compile(**job, font_paths=_load_fonts())
         assert isinstance(output, bytes)
         return output
     command = [sys.executable, "-P", __file__]
@@ -42,7 +42,7 @@ def run(job: Mapping[str, Any]) -> bytes:
 
 
 @cache
-def _fonts() -> typst.Fonts:
+def _load_fonts() -> typst.Fonts:
     """Load only the packaged Chinese fonts."""
     import typst
 

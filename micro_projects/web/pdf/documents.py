@@ -128,7 +128,7 @@ def signatures(labels: Sequence[str]) -> Data:
 def listing(title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Sequence[str]]) -> Data:
     """Return a table's template data, with computed column widths; `columns` are (label, kind)."""
     texts = [[str(label), *(row[index] for row in rows)] for index, (label, _kind) in enumerate(columns)]
-    weights = [_share(kind, texts[index]) for index, (_label, kind) in enumerate(columns)]
+    weights = [_compute_column_width(kind, texts[index]) for index, (_label, kind) in enumerate(columns)]
     min_widths = [
         max(map(width, texts[index])) if weight == "auto" else LEAST for index, weight in enumerate(weights)
     ]
@@ -142,7 +142,7 @@ def listing(title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Seque
     }
 
 
-def _share(kind: str, texts: Sequence[str]) -> str | float:
+def _compute_column_width(kind: str, texts: Sequence[str]) -> str | float:
     """Return a column's width: ``auto`` if narrow, else a weight that grows sublinearly with its content."""
     if kind == "blank":
         return 3.0

@@ -38,13 +38,15 @@ _SIGN = r"[^\s\u200b0-9A-Za-z_\u00c0-\u036f\u3400-\u9fff]"
 _WIDE_RUN = re.compile(rf"{_SIGN}{{{LONGEST_WORD // 2}}}(?={_SIGN})")
 """Punctuation, symbols and other scripts may be twice as wide, and no line begins with ！ or ）."""
 _BREAK = "\u200b"
-_PLANES = 0x30000
+_CODE_POINT_LIMIT = 0x30000
 """Number of code points checked: no packaged font goes beyond the first three planes."""
 _PAGES = re.compile(rb"/Type/Pages/Count (\d+)")
 _LINE_ENDS = re.compile("\r\n|[\r\u2028\u2029]")
-_MIXED = re.compile(r"(?<=[\d\u2150-\u215e])(?=[\u2150-\u215f\u2189])|(?<=[\u2150-\u215e\u2189])(?=\d)")
+_MIXED_FRACTION = re.compile(
+    r"(?<=[\d\u2150-\u215e])(?=[\u2150-\u215f\u2189])|(?<=[\u2150-\u215e\u2189])(?=\d)"
+)
 """Matches the gap between a digit and a fraction, so that 1⅓ does not become 11/3."""
-_OFF_THE_LINE = re.compile(r"(?:([¹²³\u2070-\u207f]+)|(?<=\d)[\u2080-\u208e]+)(?=(\d)?)")
+_SUPER_OR_SUBSCRIPT = re.compile(r"(?:([¹²³\u2070-\u207f]+)|(?<=\d)[\u2080-\u208e]+)(?=(\d)?)")
 """Matches superscripts and numeric subscripts, so that 10⁵ does not become 105."""
 
 
@@ -54,29 +56,31 @@ def typeset(template: str, data: Mapping[str, Any], *, dated: datetime, images: 
     `dated` is the document's timestamp; the same data and date always give the same bytes. `images` are our own
     SVG documents, which reach the template unaltered.
     """
-    return _compiled(template, data, dated, images, pdf_standards=STANDARDS, timestamp=int(dated.timestamp()))
+    return _compile_template(
+        template, data, dated, images, pdf_standards=STANDARDS, timestamp=int(dated.timestamp())
+    )
 
 
 def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
     """Render a one-page print template as a PNG."""
-    return _compiled(template, data, dated, format="png", ppi=PPI)
+    return _compile_template(template, data, dated, format="png", ppi=PPI)
 
 
-def _compiled(
+def _compile_template(
     template: str, data: Mapping[str, Any], dated: datetime, images: Sequence[str] = (), **options: Any
 ) -> bytes:
     """Compile a print template with sanitised `data`; `how` gives the Typst output options."""
     local = dated.astimezone(ZONE)
     stamp = [local.year, local.month, local.day, local.hour, local.minute, local.second]
-    clean = _clean(dict(data))
-    payload = {**clean, "dated": stamp, "missing": [_named(char) for char in unprintable(data)]}
+    clean = _make_printable(dict(data))
+    payload = {**clean, "dated": stamp, "missing": [_format_code_point(char) for char in unprintable(data)]}
     inputs = {"data": json.dumps(payload, ensure_ascii=False), "images": json.dumps(images)}
     return compiler.run(
         {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": inputs, **options}
     )
 
 
-def on_one_side(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
+def typeset_on_one_page(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
     """Render a PDF like `typeset`, switching to a denser layout if that makes it fit on one page."""
     normal = typeset(template, data, dated=dated)
     if pages(normal) != 2:  # three pages will not become one
@@ -94,36 +98,36 @@ def pages(pdf: bytes) -> int:
 
 def unprintable(data: Any) -> list[str]:
     """Return the distinct characters in `data` that the fonts lack, sorted by code point."""
-    return sorted({char for text in _texts(data) for char in set(text) if _lacking(char)})
+    return sorted({char for text in _iter_strings(data) for char in set(text) if _is_unprintable(char)})
 
 
-def _named(char: str) -> str:
+def _format_code_point(char: str) -> str:
     """Return a character's code point as ``U+XXXX``."""
     return f"U+{ord(char):04X}"
 
 
-def _texts(data: Any) -> Iterator[str]:
+def _iter_strings(data: Any) -> Iterator[str]:
     """Yield every string in nested data."""
     if isinstance(data, str):
         yield data
     elif isinstance(data, Mapping):
         for value in data.values():
-            yield from _texts(value)
+            yield from _iter_strings(value)
     elif isinstance(data, list | tuple):
         for value in data:
-            yield from _texts(value)
+            yield from _iter_strings(value)
 
 
-def _clean(data: Any) -> Any:
+def _make_printable(data: Any) -> Any:
     """Return nested `data` with every string adapted to the PDF fonts: invisible characters removed, missing ones
     replaced and long words made breakable.
     """
     if isinstance(data, str):
         return printable(data)
     if isinstance(data, Mapping):
-        return {str(key): _clean(value) for key, value in data.items()}
+        return {str(key): _make_printable(value) for key, value in data.items()}
     if isinstance(data, list | tuple):
-        return [_clean(value) for value in data]
+        return [_make_printable(value) for value in data]
     return data
 
 
@@ -133,52 +137,56 @@ def printable(text: str) -> str:
     Invisible characters are removed, missing ones are simplified (⅔ to 2/3, 10⁵ to 10^5) or replaced by
     `SUBSTITUTE`, and long words get break opportunities.
     """
-    lines = _MIXED.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
-    lines = _OFF_THE_LINE.sub(_on_the_line, lines)
-    lines = _WIDE_RUN.sub(lambda run: run.group() + _BREAK, "".join(map(_shape, lines)))
+    lines = _MIXED_FRACTION.sub(" ", _LINE_ENDS.sub("\n", text).replace("\t", " "))
+    lines = _SUPER_OR_SUBSCRIPT.sub(_rewrite_super_or_subscript, lines)
+    lines = _WIDE_RUN.sub(lambda run: run.group() + _BREAK, "".join(map(_choose_printed_form, lines)))
     return _NO_BREAK.sub(lambda word: word.group() + _BREAK, lines)
 
 
-def _on_the_line(match: re.Match[str]) -> str:
+def _rewrite_super_or_subscript(match: re.Match[str]) -> str:
     """Rewrite a superscript or subscript that the fonts lack with ``^`` or ``_``."""
-    if all(map(_has, match[0])):
+    if all(map(_has_glyph, match[0])):
         return match[0]
     return ("^" if match[1] else "_") + unicodedata.normalize("NFKC", match[0]) + (" " if match[2] else "")
 
 
 @cache
-def _shape(char: str) -> str:
+def _choose_printed_form(char: str) -> str:
     """Return what to print for a character: itself, nothing, a plainer spelling or `SUBSTITUTE`."""
-    if char == "\n" or _has(char):
+    if char == "\n" or _has_glyph(char):
         return char
-    return "" if _shapeless(char) else _spelled(char) or SUBSTITUTE + _pronounce(char)
+    return (
+        "" if _is_invisible(char) else _find_printable_equivalent(char) or SUBSTITUTE + _format_pinyin(char)
+    )
 
 
-def _pronounce(char: str) -> str:
+def _format_pinyin(char: str) -> str:
     """Return a rare Chinese character's pinyin in brackets, so that a name can still be read out; else ""."""
     if not 0x20000 <= ord(char) < 0x40000:
         return ""
     from pypinyin import pinyin  # imported lazily to keep start-up fast
 
     reading = "".join(readings[0] for readings in pinyin(char, errors="ignore"))
-    return f"({reading})" if reading and all(map(_has, reading)) else ""
+    return f"({reading})" if reading and all(map(_has_glyph, reading)) else ""
 
 
-def _shapeless(char: str) -> bool:
+def _is_invisible(char: str) -> bool:
     """Return whether a character is invisible: a control, a format character or a variation selector."""
     is_variation_selector = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
     return is_variation_selector or unicodedata.category(char) in ("Cc", "Cf")
 
 
-def _spelled(char: str) -> str:
+def _find_printable_equivalent(char: str) -> str:
     """Return a character's NFKC equivalent if the fonts cover it, else ""."""
     normalized = unicodedata.normalize("NFKC", standardize_characters(char)).replace("\u2044", "/")
-    return normalized if all(map(_has, normalized)) else ""
+    return normalized if all(map(_has_glyph, normalized)) else ""
 
 
-def _lacking(char: str) -> bool:
+def _is_unprintable(char: str) -> bool:
     """Return whether a character would be printed as `SUBSTITUTE`."""
-    return _shape(char)[:1] == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
+    return (
+        _choose_printed_form(char)[:1] == SUBSTITUTE != char and not _LINE_ENDS.match(char) and char != "\t"
+    )
 
 
 @lru_cache(maxsize=16)  # all pages of a notice share one QR code
@@ -187,18 +195,18 @@ def draw_qr_code(address: str, error: str = "m") -> str:
 
     Error correction level M keeps long URLs compact but tolerates smudges.
     """
-    return _drawn(segno.make(address, error=error, micro=False))
+    return _render_qr_svg(segno.make(address, error=error, micro=False))
 
 
-def drawn_secret(address: str) -> str:
+def draw_secret_qr_code(address: str) -> str:
     """Return an inline SVG QR code for a secret shown on screen.
 
     It is not cached, and random data needs no mask selection.
     """
-    return _drawn(segno.make(address, error="m", micro=False, mask=0))
+    return _render_qr_svg(segno.make(address, error="m", micro=False, mask=0))
 
 
-def _drawn(code: segno.QRCode) -> str:
+def _render_qr_svg(code: segno.QRCode) -> str:
     """Return a QR code as inline SVG."""
     svg: str = code.svg_inline(scale=1, border=4, omitsize=True)
     return svg
@@ -207,20 +215,20 @@ def _drawn(code: segno.QRCode) -> str:
 # Font coverage
 
 
-def _has(char: str) -> bool:
+def _has_glyph(char: str) -> bool:
     """Return whether both packaged fonts have a glyph for the character."""
-    return ord(char) < _PLANES and bool(_covered()[ord(char)])
+    return ord(char) < _CODE_POINT_LIMIT and bool(_load_glyph_coverage()[ord(char)])
 
 
 @cache
-def _covered() -> bytes:
+def _load_glyph_coverage() -> bytes:
     """Return one byte per code point: 1 where both packaged fonts have a glyph."""
     fonts = (pylopdf_fonts_zh_cn.sans_path(), pylopdf_fonts_zh_cn.serif_path())
-    sans, serif = (int.from_bytes(_code_points(_cmap(font)), "big") for font in fonts)
-    return (sans & serif).to_bytes(_PLANES, "big")
+    sans, serif = (int.from_bytes(_parse_cmap_coverage(_read_cmap(font)), "big") for font in fonts)
+    return (sans & serif).to_bytes(_CODE_POINT_LIMIT, "big")
 
 
-def _cmap(font: Path) -> bytes:
+def _read_cmap(font: Path) -> bytes:
     """Read the ``cmap`` table of an OpenType font."""
     with font.open("rb") as file:
         (tables,) = struct.unpack_from(">H", file.read(12), 4)
@@ -232,10 +240,10 @@ def _cmap(font: Path) -> bytes:
     raise ValueError(f"{font.name} has no cmap")
 
 
-def _code_points(cmap: bytes) -> bytes:
+def _parse_cmap_coverage(cmap: bytes) -> bytes:
     """Return one byte per code point: 1 where a format 12 subtable of the ``cmap`` has a glyph (OpenType 1.9)."""
     (count,) = struct.unpack_from(">H", cmap, 2)
-    coverage = bytearray(_PLANES)
+    coverage = bytearray(_CODE_POINT_LIMIT)
     for index in range(count):
         (offset,) = struct.unpack_from(">I", cmap, 4 + 8 * index + 4)
         (subtable_format,) = struct.unpack_from(">H", cmap, offset)
@@ -245,5 +253,7 @@ def _code_points(cmap: bytes) -> bytes:
         for group in range(groups):
             first, last, glyph = struct.unpack_from(">III", cmap, offset + 16 + 12 * group)
             first += glyph == 0  # glyph 0 is the missing-character glyph
-            coverage[first : min(last + 1, _PLANES)] = b"\x01" * (min(last + 1, _PLANES) - first)
+            coverage[first : min(last + 1, _CODE_POINT_LIMIT)] = b"\x01" * (
+                min(last + 1, _CODE_POINT_LIMIT) - first
+            )
     return bytes(coverage)

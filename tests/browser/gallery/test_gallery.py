@@ -144,7 +144,7 @@ def test_an_older_browser_lays_out_and_prints_the_same(browser: Any, site: str) 
 
 
 @pytest.mark.browser
-def test_large_print_puts_on_paper_what_it_folded(browser: Any, site: str) -> None:
+def test_large_print_expands_collapsed_sections_for_printing(browser: Any, site: str) -> None:
     page = browser.new_page()
     page.goto(f"{site}/pictures-zh-large.html")
     assert not page.is_visible(".timeline")
@@ -163,7 +163,7 @@ def test_an_old_web_view_shows_the_ballot_in_large_print(browser: Any, site: str
 
 
 @pytest.mark.browser
-def test_choosing_tells_number_and_cost(browser: Any, site: str) -> None:
+def test_ballot_shows_count_and_cost_of_selection(browser: Any, site: str) -> None:
     page = browser.new_page(viewport={"width": 390, "height": 900})
     page.goto(f"{site}/ballot-zh.html")
     assert page.inner_text("[data-say]") == "已选 2 项，最多 3 项"

@@ -6,5 +6,5 @@ from micro_projects.community.people.own_data.rules import CONTACTS
 from micro_projects.front.own_data import SECRETS
 
 
-def test_its_owner_sees_it_can_erase_it_and_keeps_it_when_two_registrations_are_joined() -> None:
+def test_address_is_visible_erasable_and_survives_account_merge() -> None:
     assert {*ADDRESSES.values()} <= {*SECRETS} & {*CONTACTS} & {*MOVED}

@@ -20,7 +20,7 @@ from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.providers import SECRET, run_sender
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 SLIPS = "/delivery/FT-LH"
@@ -141,7 +141,7 @@ def test_a_personal_notification_falls_back_to_paper_unless_confidential(visits,
 @pytest.mark.each_database
 @pytest.mark.parametrize("name", ["tencent"])
 def test_a_failed_announcement_reaches_account_holders_on_paper(visits, cloud, founded):
-    story = Story(visits.app, visits.clock, founded)
+    story = VotingScenario(visits.app, visits.clock, founded)
     story.open_cycle()
     story.ask_for_ideas()
     tick(visits.app)
@@ -172,7 +172,7 @@ def test_a_test_message_goes_to_the_administrator_even_at_night(visits, cloud):
 
 
 @pytest.mark.parametrize("name", ["robot"])
-def test_a_group_can_be_tested(visits, cloud):
+def test_group_bot_can_be_sent_a_test_message(visits, cloud):
     visits.sends("admin", "/delivery/test", 422, channel="robot")
     assert "普通居民收不到" in visits.presses("admin", "/delivery", "/test").text
     assert (send_after(visits).state, len(cloud.messages)) == ("sent", 1)

@@ -20,26 +20,26 @@ def visits(inside, clock, founded):
     return Visits(inside, clock)
 
 
-def kept(kind):
+def stored_address(kind):
     return people.secret(counter.person_of("resident05"), kind)
 
 
-def test_each_address_is_kept_as_the_form_has_it(visits):
+def test_preferences_form_saves_and_clears_addresses(visits):
     visits.presses("resident05", AT, "/outside", channel="sms", mail="five@example.cn", wecom="five")
-    assert (kept("mail"), kept("wecom")) == ("five@example.cn", "five")
+    assert (stored_address("mail"), stored_address("wecom")) == ("five@example.cn", "five")
     visits.presses("resident05", AT, "/outside", channel="mail", wecom="")
-    assert (kept("mail"), kept("wecom")) == ("five@example.cn", None)
+    assert (stored_address("mail"), stored_address("wecom")) == ("five@example.cn", None)
     assert "还缺您的地址" in visits.presses("resident05", AT, "/outside", 422, mail="").text
-    assert kept("mail") == "five@example.cn"
+    assert stored_address("mail") == "five@example.cn"
 
 
 @pytest.mark.parametrize("channel", ["mail", "wecom"])
-def test_a_code_ends_with_the_address_that_it_went_to(visits, channel):
+def test_code_is_revoked_when_its_address_changes(visits, channel):
     def serves_after(address):
         visits.sends("resident05", AT, channel=channel, least="0", **{channel: address})
         return visits.app.test_client().post("/activate", data={"code": code}).status_code == 303
 
-    counter.settle(visits, sms_url="")
+    counter.override_settings(visits, sms_url="")
     visits.sends("resident05", AT, channel=channel, least="1", **{channel: "old@example.cn"})
     (person,) = people.persons([counter.person_of("resident05")])
     visits.sends("worker1", f"/people/FT-LH/codes/{person.token}")
@@ -50,9 +50,9 @@ def test_a_code_ends_with_the_address_that_it_went_to(visits, channel):
     assert not serves_after("new@example.cn")
 
 
-def test_wecom_s_word_for_everybody_is_nobody_s_account(visits, settings, provider):
+def test_wecom_broadcast_id_is_rejected_as_account(visits, settings, provider):
     visits.sends("resident05", AT, 422, channel="wecom", wecom="@all", least="0")
-    with pytest.raises(adapters.NotTaken):
+    with pytest.raises(adapters.SendError):
         adapters.configured(settings)["wecom"]("@all", adapters.Message("1", "", "请答复。"))
     assert provider.told == []
 
@@ -60,7 +60,7 @@ def test_wecom_s_word_for_everybody_is_nobody_s_account(visits, settings, provid
 @pytest.mark.each_database
 @pytest.mark.parametrize(("channel", "reached"), [("mail", [counter.NEW_PHONE]), ("", [])])
 @pytest.mark.parametrize("deleted", ["contacts", "close"])
-def test_whose_chosen_address_is_gone_hears_by_their_telephone(visits, deleted, channel, reached):
+def test_missing_preferred_address_falls_back_to_phone(visits, deleted, channel, reached):
     person = counter.person_of("resident05")
     visits.sends("resident05", AT, channel=channel, least="0", mail="five@example.cn")
     visits.sends("resident05", f"/account/data/{deleted}")

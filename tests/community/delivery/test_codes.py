@@ -23,7 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR, Actor
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 AT = "/people/FT-LH"
@@ -53,12 +53,12 @@ def sign_in(client, login="worker1"):
     client.post("/sign-in", data={"login": login, "password": PASSWORD})
 
 
-def sent(app):
+def send_queued(app):
     while sending.send_due(app, adapters.configured(app.extensions["settings"])) == sending.AT_ONCE:
         pass
 
 
-def press(client, who="roll"):
+def send_codes_in_bulk(client, who="roll"):
     """The button, as the page has it."""
     page = client.get(f"{AT}/slips").text
     seen = re.search(r'name="seen" value="(\d+)"', page)[1]
@@ -73,7 +73,7 @@ def code_in(provider, phone):
     return code
 
 
-def everything(app):
+def dump_database(app):
     """Every value in the database, as a back-up has it."""
     rows = []
     for table in db.metadata.tables:
@@ -82,20 +82,20 @@ def everything(app):
 
 
 @pytest.mark.each_database
-def test_one_press_sends_to_who_can_be_reached_and_the_rest_get_slips(client, app, residents, provider):
+def test_bulk_send_messages_reachable_people_and_leaves_slips_for_rest(client, app, residents, provider):
     sign_in(client)
-    page = press(client).text
+    page = send_codes_in_bulk(client).text
     assert "激活码正在发给 2 人" in page
     assert "其中 2 位有一个没用过的激活码" in page
     assert "印 1 张激活单" in page, "for whom no number is known"
-    sent(app)
+    send_queued(app)
     code = code_in(provider, "13900000001")
     db.session.rollback()
-    kept = everything(app)
+    kept = dump_database(app)
     assert code not in kept
     assert code.replace("-", "") not in kept
     assert {row.sealed for row in db.session.query(Dispatch)} == {None}
-    sent(app)
+    send_queued(app)
     assert len(provider.sms) == 2
     client.post("/sign-out")
     assert client.post("/activate", data={"code": code}).headers["Location"] == "/activate/password"
@@ -103,32 +103,32 @@ def test_one_press_sends_to_who_can_be_reached_and_the_rest_get_slips(client, ap
     assert "已经用过" in client.post("/activate", data={"code": code}).text
 
 
-def test_nobody_is_woken_by_a_list_and_who_waits_has_theirs_at_once(client, app, residents, provider, clock):
+def test_bulk_codes_respect_quiet_hours_but_requested_codes_do_not(client, app, residents, provider, clock):
     clock.forward(timedelta(hours=14))
     sign_in(client)
-    press(client)
-    sent(app)
+    send_codes_in_bulk(client)
+    send_queued(app)
     assert provider.sms == []
     waiting = [row.sealed for row in db.session.query(Dispatch)]
     assert all(waiting)
     page = client.post(f"{AT}/codes/{residents[1].token}", follow_redirects=True).text
     assert "正在发送" in page
-    sent(app)
+    send_queued(app)
     assert [phone for phone, _ in provider.sms] == ["13900000002"]
     assert "已发送" in client.get(f"{AT}/codes/{residents[1].token}").text
     clock.forward(timedelta(hours=10))
     sign_in(client)
-    sent(app)
+    send_queued(app)
     phones = [phone for phone, _ in provider.sms]
     assert phones == ["13900000002", "13900000001"], "the older code never leaves"
 
 
-def test_what_does_not_arrive_is_seen_and_ends_the_code(client, app, residents, provider):
+def test_failed_delivery_is_shown_and_revokes_code(client, app, residents, provider):
     sign_in(client)
     provider.answers += [400]
     at = f"{AT}/codes/{residents[0].token}"
     client.post(at)
-    sent(app)
+    send_queued(app)
     code = code_in(provider, "13900000001")
     assert db.session.query(Dispatch).one().error == "400"
     assert "未送达" in client.get(at).text
@@ -139,7 +139,7 @@ def test_what_does_not_arrive_is_seen_and_ends_the_code(client, app, residents, 
     assert client.post(f"{AT}/slips/{residents[0].token}").mimetype == "application/pdf"
 
 
-def test_a_code_leaves_by_no_channel_that_others_read(client, residents, provider, monkeypatch):
+def test_code_is_never_sent_over_shared_channel(client, residents, provider, monkeypatch):
     monkeypatch.setattr(rules, "CODES_GO_BY", rules.CODES_GO_BY - {"sms"})
     sign_in(client)
     no = client.post(f"{AT}/codes/{residents[0].token}")
@@ -147,7 +147,7 @@ def test_a_code_leaves_by_no_channel_that_others_read(client, residents, provide
     assert db.session.query(Activation).count() == 0
 
 
-def test_who_cannot_be_reached_is_refused_and_who_may_not_help_too(client, app, residents, founded, provider):
+def test_unreachable_recipient_and_unauthorized_sender_are_refused(client, app, residents, founded, provider):
     sign_in(client)
     no = client.post(f"{AT}/codes/{residents[2].token}")
     assert (no.status_code, "请打印激活单" in no.text) == (409, True)
@@ -157,15 +157,15 @@ def test_who_cannot_be_reached_is_refused_and_who_may_not_help_too(client, app, 
     assert db.session.query(Activation).count() == 0
 
 
-def test_a_forgotten_password_is_renewed_by_the_telephone_on_the_roll(client, app, residents, provider):
+def test_account_recovery_needs_latest_code_sent_to_phone_on_roll(client, app, residents, provider):
     identity = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000001"}
     page = client.post("/register", data=identity, follow_redirects=True)
     assert "已经发到您登记的手机" in page.text
     assert client.get("/register/password").status_code != 200, "knowing it all is not enough"
-    sent(app)
+    send_queued(app)
     first = code_in(provider, "13900000001")
     client.post("/register", data=identity)
-    sent(app)
+    send_queued(app)
     assert "已经作废" in client.post("/activate", data={"code": first}).text
     client.post("/activate", data={"code": code_in(provider, "13900000001")})
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
@@ -178,7 +178,7 @@ def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, resid
         request_actions.change_phone(
             Actor(residents[0].id, "周一"), identity["national_id"], identity["phone"], now
         )
-    assert "手机号刚刚改过" in everything(app)
+    assert "手机号刚刚改过" in dump_database(app)
     visitor, worker = app.test_client(), app.test_client()
     assert visitor.post("/register", data=identity).location == "/register/address"
     assert db.session.query(Activation).count() == 0
@@ -192,19 +192,19 @@ def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, resid
     assert app.test_client().post("/register", data=identity).location.startswith("/activate")
 
 
-def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provider):
+def test_new_phone_number_requires_verification(client, app, residents, provider):
     with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD})
     new = {"phone": "13900000077", "national_id": "110105194912310038"}
-    before = everything(app)
+    before = dump_database(app)
     page = client.post("/account/phone", data=new, follow_redirects=True)
     assert "短信里的 6 位数字" in page.text
-    sent(app)
+    send_queued(app)
     ((phone, sms),) = provider.sms
     assert phone == "13900000077"
     code = re.search(r"\d{6}", sms)[0]
-    assert everything(app).count(code) == before.count(code), "any six digits may stand there already"
+    assert dump_database(app).count(code) == before.count(code), "any six digits may stand there already"
     wrong = f"{(int(code) + 1) % 1_000_000:06d}"
     at = "/account/phone/code"
     assert client.post(at, data={"code": wrong}).status_code == 422
@@ -216,7 +216,7 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
     assert client.get(at).headers["Location"] == "/account/phone"
 
 
-def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, residents, provider):
+def test_resubmitted_phone_change_sends_one_valid_code(app, clock, residents, provider):
     with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     visits, new = Visits(app, clock), {"phone": "13900000077", "national_id": "110105194912310038"}
@@ -225,30 +225,30 @@ def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, resid
     with browser.session_transaction(base_url=page.url) as kept:  # the browser threw the first answer away
         del kept["handed"]
     asking = visits.presses("resident01", page, "/phone", **new)
-    sent(app)
+    send_queued(app)
     ((_, sms),) = provider.sms
     visits.presses("resident01", asking, "/code", code=re.search(r"\d{6}", sms)[0])
     assert queries.secret(queries.account("resident01").person_id, "phone") == "13900000077"
     clock.forward(timedelta(minutes=11))
     visits.presses("resident01", page, "/phone", 303, **new)  # it lives no longer for that
     visits.presses("resident01", "/account/phone", "/phone", **new)
-    sent(app)
+    send_queued(app)
     assert len(provider.sms) == 2
 
 
-def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app, clock, residents, provider):
+def test_reused_form_token_neither_skips_id_check_nor_repeats_old_code(app, clock, residents, provider):
     with begin_write():
         people.keep_secret(queries.account("resident01").person_id, "national_id", "110105194912310038")
     new = {"phone": "13900000077", "national_id": "110105194912310038", "once": "1", "once-first": "a" * 64}
     visits = Visits(app, clock)
     visits.sends("resident01", "/account/phone", **new)
-    sent(app)
+    send_queued(app)
     visits.sends("resident01", "/account/phone", 422, **new | {"national_id": "NEW0000001"})
     clock.forward(timedelta(minutes=11))
     with begin_write():
         db.session.execute(text("DELETE FROM sent_form"))  # as after two days
     visits.sends("resident01", "/account/phone", **new)
-    sent(app)
+    send_queued(app)
     assert len({re.search(r"\d{6}", sms)[0] for _, sms in provider.sms}) == 2
 
 
@@ -257,51 +257,47 @@ def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider
         people.keep_secret(residents[2].id, "mail", "three@example.cn")
     sign_in(client)
     client.post(f"{AT}/codes/{residents[2].token}")
-    sent(app)
+    send_queued(app)
     (mail,) = provider.mails
     assert mail["Subject"] == "社区微实事：开通账号的码"
     assert "/activate#" in mail.get_content()
 
 
-def test_the_administrator_sends_a_code_from_the_page_of_roles(client, founded, provider):
+def test_roles_page_links_administrator_to_code_page(client, founded, provider):
     sign_in(client, "admin")
     [address, *_] = re.findall(r'href="(/people/FT-LH/codes/[^"]+)">发送激活码', client.get(AT).text)
     assert client.get(address).status_code == 200
 
 
 @pytest.mark.each_database
-def test_two_who_press_together_send_one_code_to_each(app, founded, residents, provider, clock):
+def test_concurrent_sends_give_each_person_one_code(app, founded, residents, provider, clock):
     worker, place = founded.actor("worker1", clock.now()), founded.place()
-    [mine], [theirs] = (message_actions.in_turns(place, clock.now()) for _ in range(2))
+    [mine], [theirs] = (message_actions.batch_waiting_residents(place, clock.now()) for _ in range(2))
     for some, expected in ((mine[:1], 1), (theirs, 1), (mine, 0)):
         with begin_write() as at:
             assert message_actions.send_to_waiting(worker, place, some, at) == expected
-    with counted() as asked:
-        sent(app)
+    with record_statements() as asked:
+        send_queued(app)
     assert sorted(to for to, _ in provider.sms) == ["13900000001", "13900000002"]
     assert sum(statement.startswith("UPDATE activation") for statement in asked) == 1
 
 
-def test_a_message_whose_number_a_restore_gave_again_is_no_repeat_to_the_provider(
-    client, app, residents, provider
-):
+def test_message_id_reused_after_restore_is_not_provider_duplicate(client, app, residents, provider):
     sign_in(client)
-    press(client)
+    send_codes_in_bulk(client)
     first, second = db.session.query(Dispatch).all()
     again = Dispatch(key=first.key, channel=second.channel, said=second.said, sealed=second.sealed)
     ids = [
-        sending.composed(dispatch, json.loads(dispatch.said), "", "0").key
+        sending.compose_message(dispatch, json.loads(dispatch.said), "", "0").key
         for dispatch in (first, first, again)
     ]
     assert (ids[0] == ids[1], ids[0] == ids[2]) == (True, False)
 
 
-def test_a_code_typed_before_a_restore_opens_nobody_who_gets_its_number(
-    client, app, residents, provider, clock
-):
+def test_code_from_before_restore_cannot_open_account_with_reused_id(client, app, residents, provider, clock):
     sign_in(client)
-    press(client)
-    sent(app)
+    send_codes_in_bulk(client)
+    send_queued(app)
     client.post("/sign-out")
     client.post("/activate", data={"code": code_in(provider, "13900000001")})
     assert client.get("/activate/password").status_code == 200

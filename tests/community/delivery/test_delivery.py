@@ -36,18 +36,18 @@ from micro_projects.web.transactions import begin_write
 from support import voids
 from support.founded import PASSWORD
 from support.people import People
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
 def story(inside, clock, founded):
-    return Story(inside, clock, founded)
+    return VotingScenario(inside, clock, founded)
 
 
-def sent(app, clock=None, forward=timedelta()):
+def tick_and_send(app, clock=None, forward=timedelta()):
     """The clock's work, then the sender's."""
     if clock:
         clock.forward(forward)
@@ -56,62 +56,62 @@ def sent(app, clock=None, forward=timedelta()):
         pass
 
 
-def choose(story, login, channel, least=0, address=""):
+def choose_channel(story, login, channel, least=0, address=""):
     with begin_write() as at:
-        actions.choose(story.actor(login), channel, least, address, at)
+        actions.save_preferences(story.actor(login), channel, least, address, at)
 
 
 @pytest.mark.each_database
-def test_at_once_what_has_a_deadline_the_rest_as_one_in_the_evening(story, provider, clock):
-    choose(story, "resident02", "mail", address="two@example.cn")
+def test_deadline_message_is_sent_at_once_with_pending_digest_items(story, provider, clock):
+    choose_channel(story, "resident02", "mail", address="two@example.cn")
     person = story.actor("resident02").id
     with begin_write() as at:
         for n in range(30):
             inbox.send_notification([person], build_message("路灯修好了%(n)d处。", n=1), "/projects/A", at)
             inbox.send_notification([person], build_message("《%(t)s》有人回答。", t=f"提案{n}"), "/x", at)
-    sent(story.app)
+    tick_and_send(story.app)
     assert provider.mails == []
     with begin_write() as at:
         inbox.send_notification(
             [person], build_message("请在%(until)s以前答复。", until=at + timedelta(days=2)), "/y", at
         )
-    sent(story.app)
+    tick_and_send(story.app)
     (first,) = provider.mails
     assert first["To"] == "two@example.cn"
     assert "请在" in first["Subject"]
     text = first.get_content()
     assert text.index("请在") < text.index("路灯修好了"), "tasks with a deadline stands first"
     assert text.count("路灯修好了") == 1
-    sent(story.app, clock, timedelta(days=1))
+    tick_and_send(story.app, clock, timedelta(days=1))
     assert len(provider.mails) == 1, "none twice"
 
 
-def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story, provider, clock):
+def test_vote_is_announced_to_roll_and_only_non_voters_are_reminded(story, provider, clock):
     with begin_write() as at:
         for n in range(3):
             person = people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}")
             people.enrol(story.founded.community, None, person.id, f"9-90{n}", at)
-    choose(story, "resident03", "wecom", VOTE, "zhang.san")
+    choose_channel(story, "resident03", "wecom", VOTE, "zhang.san")
     story.open_cycle()
-    sent(story.app)
+    tick_and_send(story.app)
     assert not any("开始征集" in text for _, text in provider.sms), "nobody could propose yet"
     story.ask_for_ideas()
-    sent(story.app)
+    tick_and_send(story.app)
     assert sum("开始征集" in text for _, text in provider.sms) >= 3
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
     provider.told.clear()
     story.to(story.round.opens_at)
-    clock.move_to(rules.awake(clock.now(), ZONE))
-    sent(story.app)
+    clock.move_to(rules.next_sending_time(clock.now(), ZONE))
+    tick_and_send(story.app)
     began = [phone for phone, text in provider.sms if "投票开始了" in text]
     assert len(began) == len(set(began)) >= 3
     assert [body["touser"] for path, body in provider.told if path.endswith("message/send")] == ["zhang.san"]
     assert [body["key"] for path, body in provider.told if path.endswith("webhook/send")] == ["robot-key"]
     story.cast("resident03", story.codes[0])
     provider.told.clear()
-    clock.move_to(rules.awake(story.round.closes_at - timedelta(hours=20), ZONE))
-    sent(story.app)
+    clock.move_to(rules.next_sending_time(story.round.closes_at - timedelta(hours=20), ZONE))
+    tick_and_send(story.app)
     assert {phone for phone, text in provider.sms if "还没有投的请抓紧" in text} == set(began)
     assert not [body for path, body in provider.told if path.endswith("message/send")]
     author = story.actor("resident01").id
@@ -120,26 +120,26 @@ def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story,
 
 
 @pytest.mark.each_database
-def test_what_fails_is_tried_again_and_what_cannot_arrive_ends_quietly(story, provider, clock):
-    choose(story, "resident02", "sms")
-    choose(story, "resident04", "mail", address="gone@example.cn")
+def test_temporary_failures_are_retried_and_permanent_ones_dropped(story, provider, clock):
+    choose_channel(story, "resident02", "sms")
+    choose_channel(story, "resident04", "mail", address="gone@example.cn")
     provider.answers += [503, 429]
     with begin_write() as at:
         until = build_message("请在%(until)s以前答复。", until=at + timedelta(days=2))
         inbox.send_notification([story.actor("resident02").id, story.actor("resident04").id], until, "/y", at)
-    sent(story.app)
-    sent(story.app)
+    tick_and_send(story.app)
+    tick_and_send(story.app)
     assert len(provider.told) == 1, "not before its pause is over"
-    sent(story.app, clock, timedelta(minutes=1))
-    sent(story.app, clock, timedelta(minutes=5))
+    tick_and_send(story.app, clock, timedelta(minutes=1))
+    tick_and_send(story.app, clock, timedelta(minutes=5))
     assert [body["id"] for _, body in provider.told] == [provider.told[0][1]["id"]] * 3, "known by its key"
-    sent(story.app, clock, timedelta(days=1))
+    tick_and_send(story.app, clock, timedelta(days=1))
     states = {row.channel: (row.state, row.tries) for row in db.session.query(Dispatch)}
     assert states == {"sms": ("sent", 3), "mail": ("given_up", 1)}
 
 
-def test_an_administrator_of_one_community_reads_of_its_messages_alone(story, provider, clock, client):
-    choose(story, "resident04", "mail", address="gone@example.cn")
+def test_community_administrator_sees_only_own_communitys_messages(story, provider, clock, client):
+    choose_channel(story, "resident04", "mail", address="gone@example.cn")
     with begin_write() as at:
         inbox.send_notification(
             [story.actor("resident04").id],
@@ -157,15 +157,15 @@ def test_an_administrator_of_one_community_reads_of_its_messages_alone(story, pr
                 None,
                 at,
             )
-    sent(story.app)
+    tick_and_send(story.app)
     name = db.session.get_one(Person, story.actor("resident04").id).public_name
     for login, reads in (("admin", True), ("worker1", True), ("worker9", False)):
         page = People(client).as_(login).get("/delivery")
         assert (name in page, "还没有发过通知" in page) == (reads, not reads), login
 
 
-def test_whoever_dies_while_sending_loses_nothing(story, provider, clock):
-    choose(story, "resident02", "sms")
+def test_crash_while_sending_loses_no_message(story, provider, clock):
+    choose_channel(story, "resident02", "sms")
     with begin_write() as at:
         inbox.send_notification(
             [story.actor("resident02").id],
@@ -181,11 +181,11 @@ def test_whoever_dies_while_sending_loses_nothing(story, provider, clock):
     with pytest.raises(KeyboardInterrupt):
         sending.send_due(story.app, {"sms": dies})
     db.session.rollback()
-    sent(story.app, clock, timedelta(minutes=1))
+    tick_and_send(story.app, clock, timedelta(minutes=1))
     assert len(provider.sms) == 1
 
 
-def test_the_pages(client, founded, app, provider):
+def test_preferences_page_validates_address_and_status_page_needs_admin(client, founded, app, provider):
     client.post("/sign-in", data={"login": "resident02", "password": PASSWORD})
     page = "/letters/outside"
     assert "通知设置" in client.get(page).text
@@ -202,17 +202,17 @@ def test_the_pages(client, founded, app, provider):
     assert "还没有发过通知" in client.get("/delivery").text
 
 
-def test_nobody_is_woken():
+def test_nothing_is_sent_during_quiet_hours():
     night = datetime(2026, 3, 2, 23, 30, tzinfo=ZONE).astimezone(UTC)
-    assert rules.awake(night, ZONE).astimezone(ZONE).hour == 8
-    assert rules.awake(night, ZONE).astimezone(ZONE).day == 3
-    assert rules.awake(night - timedelta(hours=5), ZONE) == night - timedelta(hours=5)
+    assert rules.next_sending_time(night, ZONE).astimezone(ZONE).hour == 8
+    assert rules.next_sending_time(night, ZONE).astimezone(ZONE).day == 3
+    assert rules.next_sending_time(night - timedelta(hours=5), ZONE) == night - timedelta(hours=5)
 
 
 @pytest.mark.each_database
-def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, provider):
-    choose(story, "resident02", "mail", address="two@example.cn")
-    choose(story, "resident03", "")
+def test_bulk_notifications_are_batched_and_follow_preferences(story, provider):
+    choose_channel(story, "resident02", "mail", address="two@example.cn")
+    choose_channel(story, "resident03", "")
     with begin_write() as at:
         phones = [f"139{n:08d}" for n in range(2 * rules.SENT_ON + 1)]
         many = [people.add_person(CLOCK_ACTOR, "周一", at, phone=phone).id for phone in phones]
@@ -223,27 +223,27 @@ def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, pro
                 "/y",
                 at,
             )
-    with counted() as asked:
+    with record_statements() as asked:
         tick(story.app)
     assert sum(statement.startswith("INSERT INTO due_work") for statement in asked) < 10
-    sent(story.app)
+    tick_and_send(story.app)
     assert sorted((to, text.partition("号")[0]) for to, text in provider.sms) == [
         (phone, f"请{person}") for phone, person in zip(phones, many, strict=True)
     ]
     assert [mail["To"] for mail in provider.mails] == ["two@example.cn"]
 
 
-def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, clock):
+def test_each_followed_subject_gets_own_line_and_link(story, provider, clock):
     story.open_cycle()
     story.ask_for_ideas()
     followed = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
-    sent(story.app)
-    choose(story, "resident30", "mail", address="thirty@example.cn")
+    tick_and_send(story.app)
+    choose_channel(story, "resident30", "mail", address="thirty@example.cn")
     with begin_write() as at:
         for proposal in followed:
-            inbox.let_follow([story.actor("resident30").id], proposal.ref, at)
-            hooks.moved(proposal, "screen_in", at)
-    sent(story.app, clock, timedelta(days=1))
+            inbox.add_followers([story.actor("resident30").id], proposal.ref, at)
+            hooks.notify_of_transition(proposal, "screen_in", at)
+    tick_and_send(story.app, clock, timedelta(days=1))
     (text,) = [mail.get_content() for mail in provider.mails]
     for proposal in followed:
         assert f"《{proposal.title}》" in text
@@ -251,16 +251,16 @@ def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, 
 
 
 @pytest.mark.parametrize(("days", "told"), [(3, 1), (-3, 0)])
-def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, days, told):
+def test_meeting_notification_is_immediate_by_default(story, provider, days, told):
     with begin_write() as at:
         starts = {"moment": (at + timedelta(days=days)).isoformat()}
         called = build_message(CALLED, session="FT-LH-2026-S1", at=starts, venue="活动室")
         inbox.send_notification([story.actor("resident02").id], called, "/desk", at)
-    sent(story.app)
+    tick_and_send(story.app)
     assert len(provider.sms) == told
 
 
-def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
+def test_failed_reminder_does_not_reveal_who_voted(story, provider, clock):
     with begin_write() as at:
         two = [people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}").id for n in range(2)]
         for n, person_id in enumerate(two):
@@ -269,13 +269,13 @@ def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refu
     story.advance({"长者饭堂": 60_000})
     story.freeze()
     provider.answers += [400] * 1000
-    story.to(rules.awake(story.round.opens_at, ZONE))
-    sent(story.app)
+    story.to(rules.next_sending_time(story.round.opens_at, ZONE))
+    tick_and_send(story.app)
     voter, round_, ballot = people_queries.actor(two[0], clock.now()), story.round, Ballot((story.codes[0],))
     with begin_write(shared=True) as at:
         rounds.cast(voter, round_, ballot, "", at)
-    story.to(rules.awake(story.round.closes_at - timedelta(hours=20), ZONE))
-    sent(story.app)
+    story.to(rules.next_sending_time(story.round.closes_at - timedelta(hours=20), ZONE))
+    tick_and_send(story.app)
     reminder = db.session.query(Announcement).filter(Announcement.key.contains("-ends-")).one()
     assert {recipient.person_id for recipient in paper_queries.waiting(reminder, two)} == set(two)
     failed = (
@@ -295,11 +295,11 @@ def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refu
 
 
 @pytest.mark.each_database
-def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(story, provider, clock):
+def test_pending_vote_invitation_is_dropped_when_round_is_void(story, provider, clock):
     with begin_write() as at:
         person = people.add_person(CLOCK_ACTOR, "无账号", at, phone="13900000000")
         people.enrol(story.founded.community, None, person.id, "9-901", at)
-    choose(story, "resident03", "wecom", VOTE, "zhang.san")
+    choose_channel(story, "resident03", "wecom", VOTE, "zhang.san")
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -310,8 +310,8 @@ def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(s
         (channel, "waiting") for channel in ("sms", "wecom", "robot")
     }
     voids.void(story)
-    clock.move_to(rules.awake(clock.now(), ZONE))
-    sent(story.app)
+    clock.move_to(rules.next_sending_time(clock.now(), ZONE))
+    tick_and_send(story.app)
     bodies = [str(body) for _, body in provider.told]
     assert not [body for body in bodies if "投票开始了" in body]
     for whom in ("13900000000", "zhang.san", "robot-key"):

@@ -35,7 +35,7 @@ from micro_projects.voting.paper import notifications as paper
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 PHONE, NUMBER = "13900000001", "11010519491231002X"
@@ -44,7 +44,7 @@ ANSWER = "请在%(until)s以前答复。"
 
 @pytest.fixture
 def story(inside, clock, founded):
-    return Story(inside, clock, founded)
+    return VotingScenario(inside, clock, founded)
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def person(story):
     return resident.id
 
 
-def heard(story, provider, after=timedelta(), phone=PHONE):
+def deliver_and_list_sms(story, provider, after=timedelta(), phone=PHONE):
     """All that a telephone was sent so far."""
     story.clock.forward(after)
     tick(story.app)
@@ -66,34 +66,34 @@ def heard(story, provider, after=timedelta(), phone=PHONE):
     return [text for to, text in provider.sms if to == phone]
 
 
-def test_what_is_changed_in_somebody_s_name_is_told_at_once(story, person, provider, client):
+def test_change_on_behalf_of_resident_notifies_immediately(story, person, provider, client):
     worker, place = story.actor("worker1"), story.founded.place()
     with begin_write() as at:
-        activating.choose(person, "", "hash", at)
+        activating.set_credentials(person, "", "hash", at)
     with begin_write() as at:
-        activating.issue(worker, place, drawn := activating.draw([person]), at)
+        activating.issue(worker, place, drawn := activating.generate_codes([person]), at)
     client.post("/activate", data={"code": drawn[person]})
     client.post("/activate/password", data={"password": "三只猫坐在旧沙发上看雨停"})
-    assert "用激活码重设过" in heard(story, provider)[-1]
+    assert "用激活码重设过" in deliver_and_list_sms(story, provider)[-1]
     with story.app.test_request_context(), begin_write() as at:
         details = resident_actions.Details(household="9-902")
-        resident_actions.mend_resident(worker, place, queries.entry_of(person), details, at)
-    assert "更正了您在名册上的信息" in heard(story, provider)[-1]
+        resident_actions.correct_resident(worker, place, queries.entry_of(person), details, at)
+    assert "更正了您在名册上的信息" in deliver_and_list_sms(story, provider)[-1]
 
 
-def test_a_day_to_come_is_a_deadline(story, person, provider):
+def test_future_date_counts_as_deadline(story, person, provider):
     with begin_write() as at:
         inbox.send_notification([person], build_message(ANSWER, until={"day": "2020-01-01"}), "/past", at)
         seats.remind(CLOCK_ACTOR, person, at.date() + timedelta(days=30), "FT-LH", at)
-    (text,) = heard(story, provider)
+    (text,) = deliver_and_list_sms(story, provider)
     assert "您的议事会任期" in text
 
 
-def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, person, provider):
+def test_author_is_notified_of_required_answer_without_deadline(story, person, provider):
     story.open_cycle()
     story.ask_for_ideas()
     proposal = story.propose("长者饭堂", 40_000)
-    before = len(heard(story, provider))
+    before = len(deliver_and_list_sms(story, provider))
     for send, msgid, expected_count in (
         (proposals.send, proposals.SCREENED_IN, 0),
         (proposals.send, proposals.SCREENED_OUT, 1),
@@ -107,131 +107,131 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
         with begin_write() as at:
             send([person], msgid, proposal, at)
         before += expected_count
-        assert len(heard(story, provider)) == before, msgid
+        assert len(deliver_and_list_sms(story, provider)) == before, msgid
 
 
 @pytest.mark.parametrize(
     "due",
     [pytest.param("还没有登记张贴，请今天贴上", marks=pytest.mark.unhung), "已期满，请今天中午12点前核对"],
 )
-def test_a_worker_hears_that_the_sheet_or_the_letter_box_is_due_today(story, provider, due):
+def test_worker_is_reminded_when_notice_posting_or_objection_box_is_due(story, provider, due):
     with begin_write():
         people.keep_secret(story.actor("worker1").id, "phone", PHONE)
     story.open_cycle()
     notice = db.session.query(Notice).filter_by(kind="C1").one()
     for _ in range(14):
-        heard(story, provider, timedelta(days=1))
-    assert f"公示{notice.code}{due}" in "".join(heard(story, provider))
+        deliver_and_list_sms(story, provider, timedelta(days=1))
+    assert f"公示{notice.code}{due}" in "".join(deliver_and_list_sms(story, provider))
 
 
-def test_a_confidential_case_is_told_of_at_once_and_once_a_day(story, person, provider):
+def test_confidential_case_notifies_immediately_at_most_daily(story, person, provider):
     for after, so_far in ((timedelta(), 1), (timedelta(hours=1), 1), (timedelta(hours=23), 2)):
         story.clock.forward(after)
         with begin_write() as at:
             mediation.tell([person, None], at)
-        assert len(heard(story, provider)) == so_far
+        assert len(deliver_and_list_sms(story, provider)) == so_far
 
 
-def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, person, provider):
+def test_queued_message_is_dropped_once_its_deadline_passes(story, person, provider):
     provider.answers += [503]
     with begin_write() as at:
         inbox.send_notification([person], build_message(ANSWER, until=at + timedelta(hours=1)), "/soon", at)
-    heard(story, provider)
+    deliver_and_list_sms(story, provider)
     provider.told.clear()
     with begin_write() as at:
         late = build_message("应在%(until)s前办完，已经逾期。", until=at - timedelta(days=1))
         inbox.send_notification([person], late, "/late", at, at_once=True)
-    (text,) = heard(story, provider, timedelta(hours=2))
+    (text,) = deliver_and_list_sms(story, provider, timedelta(hours=2))
     assert "已经逾期" in text
     assert sorted(dispatch.state for dispatch in db.session.query(Dispatch)) == ["late", "sent"]
 
 
 @pytest.mark.each_database
-def test_who_has_no_inbox_to_open_has_an_sms_for_each_matter(story, person, provider):
+def test_person_without_inbox_gets_one_sms_per_subject(story, person, provider):
     other = story.actor("resident02").id
     with begin_write() as at:
         for n in range(rules.APART + 3):
             inbox.send_notification(
                 [person, other], build_message(ANSWER, until=at + timedelta(days=2)), f"/matter/{n}", at
             )
-    texts = heard(story, provider)
+    texts = deliver_and_list_sms(story, provider)
     assert sorted(int(re.search(r"/matter/(\d)", text)[1]) for text in texts) == [*range(rules.APART + 1)]
     assert sum("还有 2 条" in text for text in texts) == 1
     assert len(provider.sms) == len(texts) + 1, "one for who has an account"
 
 
-def test_of_two_letters_of_one_matter_the_later_is_sent(story, person, provider):
+def test_only_latest_notification_per_subject_is_sent(story, person, provider):
     with begin_write() as at:
         for venue in ("活动室", "图书室"):
             starts = {"moment": (at + timedelta(days=3)).astimezone(ZONE).isoformat()}
             inbox.send_notification(
                 [person], build_message(MOVED, session="S1", at=starts, venue=venue, reason="维修"), "/s", at
             )
-    (text,) = heard(story, provider)
+    (text,) = deliver_and_list_sms(story, provider)
     assert "图书室" in text
 
 
-def test_the_later_is_sent_also_when_the_earlier_waited_for_the_evening(story, person, provider):
+def test_newer_notification_replaces_one_queued_for_digest(story, person, provider):
     with begin_write() as at:
         db.session.add(DeliveryChoice(person_id=person, channel="sms", least=ORDINARY))
         for venue, at_once in (("活动室", False), ("图书室", True)):
             inbox.send_notification(
                 [person], build_message("改在%(venue)s。", venue=venue), "/s", at, at_once=at_once
             )
-    (text,) = heard(story, provider)
+    (text,) = deliver_and_list_sms(story, provider)
     assert "图书室" in text
 
 
-def test_a_voter_hears_at_once_of_what_is_done_with_their_vote(story, person, provider):
+def test_voter_is_notified_immediately_of_actions_on_their_vote(story, person, provider):
     round_ = SimpleNamespace(code="R1", unit="person")
     with begin_write() as at:
         codes.printed([person], round_, at)
         codes.checked_in([person], round_, SimpleNamespace(venue="活动室"), at)
         paper.handed_in([person], round_, at)
-    assert len(heard(story, provider)) == 3
+    assert len(deliver_and_list_sms(story, provider)) == 3
 
 
 @pytest.mark.parametrize("step", ["take", "give_back"])
 @pytest.mark.parametrize("hours", [1, -1])
-def test_a_keeper_whom_a_round_waits_for_is_told_also_after_its_time(story, person, provider, step, hours):
+def test_awaited_trustee_is_notified_even_after_deadline(story, person, provider, step, hours):
     provider.answers += [503]
     with begin_write() as at:
         until = at + timedelta(hours=hours)
         keepers.ask([person], SimpleNamespace(code="R1", opens_at=until), "", step, until, at)
-    heard(story, provider)
+    deliver_and_list_sms(story, provider)
     provider.told.clear()
-    (text,) = heard(story, provider, timedelta(hours=2))
+    (text,) = deliver_and_list_sms(story, provider, timedelta(hours=2))
     assert "/rounds/R1/key" in text
 
 
-def test_who_chose_nothing_hears_of_what_is_overdue(story, person, provider):
+def test_overdue_notifications_are_sent_by_default(story, person, provider):
     proposal = SimpleNamespace(code="P1", title="长者饭堂")
     question = SimpleNamespace(token="q", answer_by=None)
     with begin_write() as at:
-        discussion.asked([person], discussion.ANSWER_LATE, proposal, question, at)
+        discussion.send_about_question([person], discussion.ANSWER_LATE, proposal, question, at)
         proposals.send([person], proposals.APPEAL_LATE, proposal, at, until=at - timedelta(hours=1))
         proposals.send([person], proposals.OVERDUE, proposal, at, step="初审")
-    assert len(heard(story, provider)) == 3
+    assert len(deliver_and_list_sms(story, provider)) == 3
     with begin_write() as at:
         discussion.send([person], discussion.OPINION_LATE, proposal, at)
         discussion.send([person], discussion.LEGALITY_LATE, proposal, at)
         mediation.remind([person], "FT-LH", at)
-        needs.about([person], needs.UNSEEN, SimpleNamespace(code="N1"), at)
-    assert len(heard(story, provider)) == 7
+        needs.about_need([person], needs.UNSEEN, SimpleNamespace(code="N1"), at)
+    assert len(deliver_and_list_sms(story, provider)) == 7
 
 
 @pytest.mark.parametrize("cancelled", [False, True])
-def test_the_call_to_a_meeting_does_not_leave_once_that_is_moved_or_cancelled(story, provider, cancelled):
+def test_pending_invitation_is_dropped_when_meeting_moves_or_is_cancelled(story, provider, cancelled):
     council = Council(story.app, story.clock, story.founded)
     with begin_write():
         people.keep_secret(council.member(1).id, "phone", PHONE)
     story.clock.move_to(story.clock.now().astimezone(ZONE).replace(hour=22))
     council.convene("楼道", days=5)
-    assert heard(story, provider) == []
+    assert deliver_and_list_sms(story, provider) == []
     with begin_write() as at:
         if cancelled:
             convening.cancel(council.moderator, council.session, "台风", at)
         else:
             moving.move(council.moderator, council.session, at + timedelta(days=6), "图书室", "", "台风", at)
-    (text,) = heard(story, provider, timedelta(hours=11))
+    (text,) = deliver_and_list_sms(story, provider, timedelta(hours=11))
     assert "台风" in text

@@ -11,7 +11,7 @@ from aiosmtpd.smtp import AuthResult
 
 import config
 from micro_projects.community.delivery import adapters
-from support.proxy import certified
+from support.proxy import create_certificate
 
 pytestmark = pytest.mark.filterwarnings("ignore:Session.login_data is deprecated")
 
@@ -31,7 +31,7 @@ def send_mail(provider, passwords, tmp_path, monkeypatch):
     def send(*, starttls, **settings):
         context = None
         if starttls:
-            key, certificate = certified(tmp_path)
+            key, certificate = create_certificate(tmp_path)
             context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
             context.load_cert_chain(certificate, key)
             monkeypatch.setenv("SSL_CERT_FILE", str(certificate))
@@ -57,7 +57,7 @@ def send_mail(provider, passwords, tmp_path, monkeypatch):
 
 
 def test_without_starttls_the_password_is_not_sent(send_mail, passwords, provider):
-    with pytest.raises(adapters.NotTaken, match="SMTP_ALLOW_PLAINTEXT=1") as refused:
+    with pytest.raises(adapters.SendError, match="SMTP_ALLOW_PLAINTEXT=1") as refused:
         send_mail(starttls=False)
     assert (passwords, provider.mails) == ([], [])
     assert not refused.value.for_good, "the message is tried again once the setting is corrected"

@@ -36,7 +36,7 @@ def officials(visits: Visits, founded: Founded) -> list[int]:
     return person_ids
 
 
-def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int]) -> None:
+def test_official_beyond_batch_limit_is_counted_and_sent_code(visits: Visits, officials: list[int]) -> None:
     page = visits.opens("admin", "/people/FT-LH/slips")
     assert f"把激活码发给 {MANY} 人" in page.text
     every = codes.officials(places.place("FT-LH").path, visits.clock.now())
@@ -45,12 +45,12 @@ def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int
     seen = codes.newest(places.place("FT-LH").id)
     answer = visits.browser("admin").post("/people/FT-LH/codes", data={"who": "office", "seen": seen})
     assert answer.location.endswith(f"sent={MANY}")
-    counter.fresh()
+    counter.refresh_session()
     assert codes.last_code(officials[-1])
     assert codes.officials_without_code(places.place("FT-LH").path, visits.clock.now()) == len(every) - MANY
 
 
-def test_the_command_refuses_more_than_a_file_takes_and_otherwise_prints_for_the_last_too(
+def test_print_slips_refuses_oversized_batch_and_otherwise_covers_every_official(
     officials: list[int], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     arguments = ["FT-LH", str(tmp_path / "slips.pdf")]
@@ -63,6 +63,6 @@ def test_the_command_refuses_more_than_a_file_takes_and_otherwise_prints_for_the
 
     answer = CliRunner().invoke(commands.print_slips, arguments)
     assert answer.exit_code == 0, answer.output
-    counter.fresh()
+    counter.refresh_session()
     assert codes.last_code(officials[0])
     assert codes.last_code(officials[-1])

@@ -19,7 +19,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 AT = "/delivery/FT-LH"
@@ -29,7 +29,7 @@ PRINT = "打印通知条（PDF）"
 @pytest.fixture
 def story(inside, clock, founded, provider):
     """Ideas are asked for; on the roll are two who share a door, one without a door, one with a telephone, one account."""
-    scenario = Story(inside, clock, founded)
+    scenario = VotingScenario(inside, clock, founded)
     with begin_write() as at:
         db.session.execute(
             update(RollEntry)
@@ -49,31 +49,31 @@ def story(inside, clock, founded, provider):
     return scenario
 
 
-def sent(story):
+def tick_and_send(story):
     tick(story.app)
     sending.send_due(story.app, adapters.configured(story.app.extensions["settings"]))
     db.session.rollback()
 
 
-def pressed(client, **more):
+def print_slips(client, **more):
     """The page's first button, as it has it."""
     key = re.search(r'name="occasion" value="([^"]+)"', client.get(AT).text)
     assert key
     return client.post(AT, data={"occasion": key[1], **more})
 
 
-def words(answer):
+def pdf_text(answer):
     assert answer.mimetype == "application/pdf"
     return "".join(page.extract_text() for page in PdfReader(BytesIO(answer.data)).pages).replace("\n", "")
 
 
 @pytest.mark.each_database
-def test_one_slip_for_each_door_and_none_twice(client, story):
-    sent(story)
+def test_each_household_gets_one_slip(client, story):
+    tick_and_send(story)
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     assert "3 位居民收不到通知" in client.get("/desk").text
     assert "3 人还不知道" in client.get(AT).text
-    text = words(pressed(client))
+    text = pdf_text(print_slips(client))
     assert text.count("开始征集") == 2
     assert text.count("9-901") == 1
     assert "周三" in text, "no door is known"
@@ -83,21 +83,21 @@ def test_one_slip_for_each_door_and_none_twice(client, story):
     assert "收不到通知" not in client.get("/desk").text
     rows = db.session.query(Dispatch).filter_by(channel="paper").all()
     assert [row.state for row in rows] == ["sent"] * 3
-    again = pressed(client, again=rows[0].at.isoformat())
-    assert words(again) == text, "paper jams"
+    again = print_slips(client, again=rows[0].at.isoformat())
+    assert pdf_text(again) == text, "paper jams"
     assert db.session.query(Dispatch).filter_by(channel="paper").count() == 3
 
 
-def test_whose_number_is_refused_hears_on_paper(client, story, provider):
+def test_rejected_phone_number_falls_back_to_paper(client, story, provider):
     provider.answers += [400] * 9
-    sent(story)
+    tick_and_send(story)
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     assert "5 人还不知道" in client.get(AT).text, "including the account holder whose SMS failed"
-    assert "9-902" in words(pressed(client))
+    assert "9-902" in pdf_text(print_slips(client))
 
 
-def test_only_who_keeps_the_roll_prints(client, story):
-    sent(story)
+def test_only_roll_managers_can_print_slips(client, story):
+    tick_and_send(story)
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD})
     assert client.get(AT).status_code == 403
     assert client.post(AT).status_code == 403
@@ -108,16 +108,16 @@ def test_only_who_keeps_the_roll_prints(client, story):
         assert (answer.status_code, "现在要打印哪些" in answer.text) == (409, True)
 
 
-def test_a_file_printed_again_has_no_door_of_another_community(client, story):
-    sent(story)
+def test_reprint_excludes_households_of_other_communities(client, story):
+    tick_and_send(story)
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
-    pressed(client)
+    print_slips(client)
     with begin_write() as at:
         moves = db.session.query(RollEntry).filter_by(household="9-901").first()
         moves.removed_at, moves.removed_reason = at, "moved"
         db.session.flush()
         people.enrol(places.place("FT-XM").id, None, moves.person_id, "77-707", at)
-    text = words(
-        pressed(client, again=db.session.query(Dispatch).filter_by(channel="paper")[0].at.isoformat())
+    text = pdf_text(
+        print_slips(client, again=db.session.query(Dispatch).filter_by(channel="paper")[0].at.isoformat())
     )
     assert ("9-901" in text, "77-707" in text) == (True, False)

@@ -6,7 +6,7 @@ from datetime import timedelta
 from types import SimpleNamespace
 
 import pytest
-from community.delivery.test_delivery import choose, sent
+from community.delivery.test_delivery import choose_channel, tick_and_send
 
 from micro_projects.deliberation.conduct import notifications as conduct
 from micro_projects.neighbourhood.exchange import notifications as needs
@@ -14,33 +14,33 @@ from micro_projects.neighbourhood.service_requests import notifications as matte
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.founded
 
 
 @pytest.fixture
 def story(inside, clock, founded):
-    return Story(inside, clock, founded)
+    return VotingScenario(inside, clock, founded)
 
 
 def mailed(story, provider, write):
     """All that is sent to somebody who wants everything."""
-    choose(story, "resident02", "mail", address="two@example.cn")
+    choose_channel(story, "resident02", "mail", address="two@example.cn")
     with begin_write() as at:
         write([story.actor("resident02").id], at)
-    sent(story.app, story.clock, timedelta(days=1))
+    tick_and_send(story.app, story.clock, timedelta(days=1))
     return "".join(mail["Subject"] + mail.get_content() for mail in provider.mails)
 
 
-def matter(story, topic):
+def fake_service_request(story, topic):
     due = story.clock.now() + timedelta(days=5)
     return SimpleNamespace(code="M-17", topic=topic, about_title="长者饭堂", due_at=due)
 
 
 @pytest.mark.each_database
-def test_who_reported_dishonesty_is_told_only_until_when_to_look(story, provider, client):
-    service_request = matter(story, "honesty")
+def test_corruption_reporter_message_reveals_only_deadline(story, provider, client):
+    service_request = fake_service_request(story, "honesty")
     text = mailed(
         story,
         provider,
@@ -53,17 +53,19 @@ def test_who_reported_dishonesty_is_told_only_until_when_to_look(story, provider
 
 
 @pytest.mark.parametrize(("topic", "msgid"), [("work", matters.ANSWERED), ("honesty", matters.TO_ANSWER)])
-def test_a_defect_is_named_and_so_is_what_an_office_must_answer(story, provider, topic, msgid):
+def test_defect_reports_and_staff_notifications_name_the_project(story, provider, topic, msgid):
     assert "长者饭堂" in mailed(
-        story, provider, lambda who, at: matters.notify_about_request(who, msgid, matter(story, topic), at)
+        story,
+        provider,
+        lambda who, at: matters.notify_about_request(who, msgid, fake_service_request(story, topic), at),
     )
 
 
-def test_needs_and_reports_of_words_are_one_line_that_names_none(story, provider):
+def test_needs_and_content_reports_are_summarized_without_details(story, provider):
     def write(who, at):
-        needs.about(who, needs.TAKEN, SimpleNamespace(code="N-17"), at)
-        conduct.to(who, conduct.HID, SimpleNamespace(token="T-17"), at)
-        conduct.to(who, conduct.KEPT, SimpleNamespace(token="T-18"), at)
+        needs.about_need(who, needs.TAKEN, SimpleNamespace(code="N-17"), at)
+        conduct.notify(who, conduct.HID, SimpleNamespace(token="T-17"), at)
+        conduct.notify(who, conduct.KEPT, SimpleNamespace(token="T-18"), at)
 
     text = mailed(story, provider, write)
     assert [word for word in ("需求", "N-17", "举报", "T-1") if word in text] == []

@@ -7,7 +7,7 @@ from datetime import datetime
 import pytest
 
 from config import WrongSetting, from_environment
-from micro_projects.community.delivery.adapters import Message, NotTaken, configured
+from micro_projects.community.delivery.adapters import Message, SendError, configured
 from micro_projects.community.delivery.template_rules import choose_template
 from micro_projects.kernel.sms_templates import TEMPLATES
 from micro_projects.web.formatting import ZONE
@@ -36,7 +36,7 @@ def send(cloud, name, **options):
 
 
 def send_and_fail(cloud, name, **options):
-    with pytest.raises(NotTaken) as caught:
+    with pytest.raises(SendError) as caught:
         send(cloud, name, **options)
     assert cloud.messages == []
     assert "012345" not in str(caught.value)
@@ -44,25 +44,25 @@ def send_and_fail(cloud, name, **options):
 
 
 @each_provider
-def test_success(cloud, name):
+def test_provider_sends_message_successfully(cloud, name):
     send(cloud, name)
     assert ["012345" in text for _, text in cloud.messages] == [True]
 
 
 @each_provider
-def test_error_inside_http_200(cloud, name):
+def test_provider_error_inside_http_200_counts_as_failure(cloud, name):
     cloud.fault = "reject"
     assert send_and_fail(cloud, name) == (set() if name in ("gateway", "robot") else {"for_good"})
 
 
 @each_provider
-def test_throttling(cloud, name):
+def test_provider_throttling_is_handled(cloud, name):
     cloud.fault = "throttle"
     assert send_and_fail(cloud, name) == {"throttled"}
 
 
 @each_provider
-def test_expired_credentials(cloud, name):
+def test_expired_credentials_put_message_on_hold(cloud, name):
     cloud.secret = "rotated"
     assert send_and_fail(cloud, name) == {"hold"}
 

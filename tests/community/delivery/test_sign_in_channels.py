@@ -112,7 +112,7 @@ def test_a_code_signs_in_once_and_returns_to_the_page(phone, cloud):
 
 
 @pytest.mark.parametrize("why", ["expired", "mistyped", "replaced", "other number", "number changed"])
-def test_a_code_stops_working(phone, clock, why):
+def test_sms_code_is_rejected_when_expired_mistyped_replaced_or_number_differs(phone, clock, why):
     set_phone("resident02")
     code = phone.request_code()
     clock.forward(timedelta(minutes=10 if why == "expired" else 1))
@@ -141,13 +141,13 @@ def test_sends_are_limited_alike_for_known_and_unknown_numbers(phone, clock, kno
         clock.forward(timedelta(minutes=minutes))
 
 
-def test_one_address_is_limited(phone):
+def test_sms_requests_are_rate_limited_per_ip_address(phone):
     numbers = [f"139000001{n:02}" for n in range(sms_rules.PER_ADDRESS + 1)]
     statuses = [phone.client.post("/sign-in/sms", data={"phone": number}).status_code for number in numbers]
     assert statuses == [303] * sms_rules.PER_ADDRESS + [429]
 
 
-def test_a_newly_changed_number_waits_seven_days(phone, founded, clock):
+def test_changed_phone_number_cannot_sign_in_for_seven_days(phone, founded, clock):
     with phone.app.test_request_context(), begin_write() as at:
         take_phone(founded.actor("resident02", at), PHONE, at)
     assert phone.request_code() == ""
@@ -157,8 +157,10 @@ def test_a_newly_changed_number_waits_seven_days(phone, founded, clock):
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("way", ["counter", "import"])
-def test_a_number_changed_by_staff_waits_too_and_the_owner_is_told(phone, visits, founded, clock, way):
-    person = counter.add(visits, phone=counter.NEW_PHONE)
+def test_number_changed_by_staff_notifies_owner_and_blocks_sms_sign_in_for_a_week(
+    phone, visits, founded, clock, way
+):
+    person = counter.add_resident(visits, phone=counter.NEW_PHONE)
     counter.open_account(visits, person, "xiulan", PASSWORD)
     if way == "counter":
         visits.sends(
@@ -166,7 +168,7 @@ def test_a_number_changed_by_staff_waits_too_and_the_owner_is_told(phone, visits
         )
     else:
         lines = [RollLine(2, counter.NAME, counter.NUMBER, PHONE, "3-101", None)]
-        renewing.renew(
+        renewing.run_import(
             CLOCK_ACTOR, founded.place(), lines, renewal_actions.renew, leave=False, arrivals=lambda _: True
         )
     assert "社区改了您账号的手机号" in visits.sees("xiulan", "/letters")
@@ -179,7 +181,7 @@ def test_a_number_changed_by_staff_waits_too_and_the_owner_is_told(phone, visits
 
 
 @pytest.mark.parametrize("login", ["worker1", "council01"])
-def test_a_role_holder_needs_the_second_step(phone, founded, clock, login):
+def test_role_holder_needs_two_step_for_sms_sign_in(phone, founded, clock, login):
     set_phone(login)
     assert phone.request_code() == ""
     clock.forward(timedelta(minutes=1))
@@ -190,7 +192,7 @@ def test_a_role_holder_needs_the_second_step(phone, founded, clock, login):
 
 
 def test_a_shared_phone_asks_who_is_signing_in(phone, visits):
-    counter.open_account(visits, counter.add(visits), "xiulan", PASSWORD)
+    counter.open_account(visits, counter.add_resident(visits), "xiulan", PASSWORD)
     set_phone("resident02")
     code = phone.request_code()
     assert 'name="identity"' in phone.enter(code).text
@@ -200,7 +202,7 @@ def test_a_shared_phone_asks_who_is_signing_in(phone, visits):
 
 
 def test_registration_sends_six_digits_but_a_phone_alone_opens_no_account(phone, visits, cloud):
-    counter.add(visits)
+    counter.add_resident(visits)
     assert phone.request_code() == ""
     details = {"name": counter.NAME, "national_id": counter.NUMBER, "phone": PHONE}
     phone.code_page = phone.client.post("/register", data=details).location
@@ -211,7 +213,7 @@ def test_registration_sends_six_digits_but_a_phone_alone_opens_no_account(phone,
 
 @pytest.mark.parametrize("delivered", [True, False])
 def test_an_activation_sent_by_staff_needs_no_link(phone, visits, cloud, delivered):
-    (person,) = queries.persons([counter.add(visits)])
+    (person,) = queries.persons([counter.add_resident(visits)])
     status = visits.sends("worker1", f"/people/FT-LH/codes/{person.token}")
     run_sender(phone.app)
     assert "选择短信登录" in cloud.messages[0][1]
@@ -237,12 +239,12 @@ def test_wechat_is_linked_once_and_returns_to_the_page(phone):
 
 
 @pytest.mark.parametrize("why", ["unlinked", "password", "reset", "role", "closed"])
-def test_the_wechat_link_ends(phone, visits, why):
+def test_wechat_link_is_removed_on_unlink_new_password_new_role_or_closure(phone, visits, why):
     assert "已绑定微信" in phone.client.get(phone.link("resident05").location).text
     if why == "reset":
         counter.open_account(visits, counter.person_of("resident05"), "", PASSWORD)
     elif why == "role":
-        counter.give(visits, "resident05", "worker")
+        counter.grant_role(visits, "resident05", "worker")
     else:
         path = {
             "unlinked": "/account/wechat/unlink",
@@ -255,7 +257,7 @@ def test_the_wechat_link_ends(phone, visits, why):
 
 def test_wechat_does_not_replace_the_second_step(phone, visits, founded):
     phone.link("worker1")
-    counter.settle(visits, two_step=True)
+    counter.override_settings(visits, two_step=True)
     assert phone.sign_in_with_wechat() == "/account/two-step"
     second = enable_two_step(founded, "worker1")
     page = phone.sign_in_with_wechat()
@@ -311,7 +313,7 @@ def test_notifications_go_through_the_official_account(phone, visits, cloud, set
     assert "名义" in received[PHONE]
 
 
-def test_a_download_in_wechat_has_a_way_out(phone, visits):
+def test_download_in_wechat_offers_alternative(phone, visits):
     phone.link("resident02")
     with phone.app.test_request_context():
         url = phone.app.url_for("front.own_data_file")
@@ -325,9 +327,9 @@ def test_a_download_in_wechat_has_a_way_out(phone, visits):
     )
 
 
-def test_only_what_is_configured_is_offered(phone, visits):
+def test_only_configured_sign_in_methods_are_offered(phone, visits):
     assert not re.search("微信登录|ICP", visits.sees("", "/sign-in"))
-    counter.settle(visits, sms_provider="", wechat_app="", icp_number="粤ICP备00000000号")
+    counter.override_settings(visits, sms_provider="", wechat_app="", icp_number="粤ICP备00000000号")
     page = phone.client.get("/sign-in").text
     assert "粤ICP备00000000号" in page
     assert not re.search("微信登录|短信登录", page)

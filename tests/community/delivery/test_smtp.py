@@ -9,7 +9,7 @@ from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 
 from config import from_environment
-from micro_projects.community.delivery.adapters import Message, NotTaken, configured
+from micro_projects.community.delivery.adapters import Message, SendError, configured
 
 pytestmark = pytest.mark.filterwarnings("ignore:Session.login_data is deprecated")
 MESSAGE = Message("1", "投票开始了", "请来投票。")
@@ -78,17 +78,17 @@ def test_an_expired_password_is_tried_once_and_holds_the_batch(smtp):
     smtp.password = b"rotated"
     with smtp.send:
         for _ in range(3):
-            with pytest.raises(NotTaken, match="535") as caught:
+            with pytest.raises(SendError, match="535") as caught:
                 smtp.send("two@example.cn", MESSAGE)
             assert caught.value.hold
     assert smtp.logins == 1
 
 
 @pytest.mark.parametrize("reply", ["451 slow down", "554 rejected"])
-def test_a_refusal_after_the_data_spares_the_next_message(smtp, reply):
+def test_rejected_message_does_not_affect_next_in_batch(smtp, reply):
     smtp.replies = [reply]
     with smtp.send:
-        with pytest.raises(NotTaken, match=reply[:3]):
+        with pytest.raises(SendError, match=reply[:3]):
             smtp.send("two@example.cn", MESSAGE)
         smtp.send("three@example.cn", MESSAGE)
     assert [mail["To"] for mail in smtp.mails] == ["three@example.cn"]
@@ -97,7 +97,7 @@ def test_a_refusal_after_the_data_spares_the_next_message(smtp, reply):
 def test_a_timeout_is_retried():
     with (
         socket.create_server(("127.0.0.1", 0)) as silent,
-        pytest.raises(NotTaken, match="timed out") as caught,
+        pytest.raises(SendError, match="timed out") as caught,
     ):
         build_mailer(silent.getsockname()[1], 0.05)("two@example.cn", MESSAGE)
     assert not caught.value.for_good

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from micro_projects.community.delivery import actions, adapters, rules, sending
 from micro_projects.community.people import actions as people
 from micro_projects.community.people import queries
@@ -20,7 +20,7 @@ from micro_projects.proposals.conditions.queries import freeze_by
 from micro_projects.server.scheduler import tick
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.voting import CONDITIONS, Story
+from support.voting import CONDITIONS, VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -45,7 +45,7 @@ SUPERVISOR = [
 ]
 
 
-class Diary:
+class ReceivedMessages:
     """What really arrived at some addresses, and on which day."""
 
     def __init__(self, app, clock, provider):
@@ -55,7 +55,7 @@ class Diary:
     def go(self, at: datetime) -> None:
         """Time has passed until a waking hour of that day; what is due is done and sent."""
         db.session.rollback()
-        self.clock.move_to(rules.awake(at, ZONE))
+        self.clock.move_to(rules.next_sending_time(at, ZONE))
         tick(self.app)
         sign_due(self.app)
         self.send()
@@ -81,14 +81,14 @@ class Diary:
         ] == table
 
 
-def test_a_voter_and_an_author_who_lacks_a_consent(inside, clock, founded, provider):
-    story = Story(inside, clock, founded)
+def test_messages_received_by_voter_and_author_lacking_consent(inside, clock, founded, provider):
+    story = VotingScenario(inside, clock, founded)
     voter, author = "13900000001", "author@example.cn"
     with begin_write() as at:
         person = people.add_person(CLOCK_ACTOR, "周一", at, phone=voter)
         people.enrol(founded.community, None, person.id, "9-901", at)
-        actions.choose(story.actor("resident01"), "mail", 1, author, at)
-    diary = Diary(inside, clock, provider)
+        actions.save_preferences(story.actor("resident01"), "mail", 1, author, at)
+    diary = ReceivedMessages(inside, clock, provider)
     story.open_cycle(min_turnout=0)
     diary.go(story.clock.now())
     ready, _lacks = story.advance(
@@ -113,9 +113,9 @@ def test_a_voter_and_an_author_who_lacks_a_consent(inside, clock, founded, provi
     diary.shows(author, AUTHOR)
 
 
-def test_a_supervisor(inside, clock, founded, provider):
-    works = Watched(inside, clock, founded)
-    diary = Diary(inside, clock, provider)
+def test_messages_received_by_supervisor(inside, clock, founded, provider):
+    works = SupervisionScenario(inside, clock, founded)
+    diary = ReceivedMessages(inside, clock, provider)
     works.begin()
     diary.go(clock.now())
     works.drawn()

@@ -19,7 +19,7 @@ def build_bucket(settings, endpoint, addressing):
     )
 
 
-def test_a_server_that_refuses_path_style(settings, monkeypatch):
+def test_virtual_host_addressing_works_where_path_style_is_refused(settings, monkeypatch):
     objects, resolve = {}, socket.getaddrinfo
     monkeypatch.setattr(
         socket, "getaddrinfo", lambda host, *rest, **more: resolve("127.0.0.1", *rest, **more)
@@ -44,7 +44,7 @@ def test_a_server_that_refuses_path_style(settings, monkeypatch):
 @pytest.mark.parametrize(
     ("addressing", "start"), [("auto", "https://files-125.cos."), ("path", "https://cos.")]
 )
-def test_cos_is_recognised(settings, addressing, start):
+def test_tencent_cos_endpoint_defaults_to_virtual_host_addressing(settings, addressing, start):
     bucket = build_bucket(settings, "https://cos.ap-guangzhou.myqcloud.com", addressing)
     # The region is configured, so signing a URL makes no request.
     assert bucket._client.presigned_get_object(bucket.name, "part").startswith(start)

@@ -18,7 +18,7 @@ def folders(tmp_path: Path) -> tuple[stores.Folder, stores.Folder]:
     return stores.Folder(tmp_path / "source"), stores.Folder(tmp_path / "target")
 
 
-def test_a_copy_that_was_broken_off_is_done_again(folders) -> None:
+def test_interrupted_copy_is_retried(folders) -> None:
     (source, target), token = folders, storage.new_token()
     source.write(token, PHOTO)
     half = target.place(token).with_name(f".{token}")
@@ -27,7 +27,7 @@ def test_a_copy_that_was_broken_off_is_done_again(folders) -> None:
     assert copying.copy(source, target) == (1, 2, 10)
 
 
-def test_half_a_file_does_not_take_the_place_of_the_whole(folders) -> None:
+def test_partial_file_does_not_replace_complete_file(folders) -> None:
     (source, target), token = folders, storage.new_token()
     source.write(token, {"480": PHOTO["480"]})
     target.write(token, PHOTO)
@@ -35,9 +35,11 @@ def test_half_a_file_does_not_take_the_place_of_the_whole(folders) -> None:
     assert target.parts(token) == sorted(PHOTO)
 
 
-def test_a_relative_folder_is_sent_from_where_it_is_written(inside, settings, tmp_path, monkeypatch) -> None:
+def test_relative_storage_path_is_same_for_writing_and_serving(
+    inside, settings, tmp_path, monkeypatch
+) -> None:
     monkeypatch.chdir(tmp_path)
-    store, token = stores.at("files", settings), storage.new_token()
+    store, token = stores.open_store("files", settings), storage.new_token()
     store.write(token, PHOTO)
     with inside.test_request_context(), send_file(store.sendable(token, "480")) as sent:
         assert sent.content_length == len(PHOTO["480"])

@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner
 from PIL import Image
 
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.community.files import actions, preparing, rules, storage
 from micro_projects.web.transactions import begin_write
 from support import ballot
@@ -29,12 +29,12 @@ def photo(founded, shade: int) -> str:
         ).token
 
 
-def test_each_file_that_is_not_what_was_uploaded_is_named_once(inside, founded, environment) -> None:
+def test_doctor_reports_each_corrupt_file_once(inside, founded, environment) -> None:
     def run_doctor(*flags: str) -> list[str]:
-        output = CliRunner().invoke(attach(), ["doctor", "--json", *flags], env=environment).stdout
+        output = CliRunner().invoke(register_commands(), ["doctor", "--json", *flags], env=environment).stdout
         return [finding["what"] for finding in json.loads(output) if finding["check"] == "files"]
 
-    ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
+    ballot.stamp_newest_migration(environment["MICRO_PROJECTS_DATABASE_URL"])
     _intact, cut, half, unreadable, gone = (photo(founded, shade) for shade in range(5))
     small, large = str(rules.WIDTHS[0]), str(rules.WIDTHS[-1])
     assert run_doctor("--files") == []

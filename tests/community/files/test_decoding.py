@@ -127,6 +127,6 @@ NOT_JPEG = json.dumps({"exif": {}, "size": [8, 8], "lengths": [2, 2, 2]}) + "\n<
 
 
 @pytest.mark.parametrize("code", ["os.kill(os.getpid(), 9)", "print(7)", f"print({NOT_JPEG!r}, end='')"])
-def test_a_crash_or_a_wrong_answer_is_a_refusal(replace_decoder, code):
+def test_decoder_crash_or_invalid_output_rejects_upload(replace_decoder, code):
     replace_decoder(code)
     assert refusal_of(picture() + bytes(200_000)) == "decoder_failed"

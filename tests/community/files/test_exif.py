@@ -11,7 +11,7 @@ from micro_projects.compat.legacy import community
 
 
 @pytest.mark.parametrize("nothing", [IFDRational(0, 0), IFDRational(0, 1)])
-def test_a_photo_without_a_fix_says_when_and_not_where(nothing):
+def test_photo_without_gps_has_time_but_no_location(nothing):
     exif = Image.Exif()
     exif.get_ifd(0x8769)[0x9003] = "2026:04:03 14:02:11"
     exif.get_ifd(0x8825).update({1: "N", 2: (nothing,) * 3, 3: "E", 4: (nothing,) * 3})
@@ -19,7 +19,7 @@ def test_a_photo_without_a_fix_says_when_and_not_where(nothing):
     assert (str(metadata.taken_at), metadata.spot) == ("2026-04-03 14:02:11+08:00", None)
 
 
-def test_a_photo_whose_clock_was_not_set_says_where():
+def test_photo_without_timestamp_still_has_location():
     exif = Image.Exif()
     exif.get_ifd(0x8769)[0x9003] = "0000:00:00 00:00:00"
     exif.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})

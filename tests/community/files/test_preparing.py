@@ -63,7 +63,7 @@ def test_a_small_photo_is_never_enlarged():
         assert shown.size == (300, 200)
 
 
-def test_exif_goes_and_the_picture_stands_upright():
+def test_exif_is_stripped_and_orientation_applied():
     exif = Image.Exif()
     exif[0x0112] = 6  # turned by a quarter
     exif[0x010E] = "GPS 22.54,114.05"
@@ -77,7 +77,7 @@ def test_exif_goes_and_the_picture_stands_upright():
         assert b"private note" not in body
 
 
-def test_what_shines_through_becomes_white():
+def test_transparency_becomes_white():
     buffer = BytesIO()
     Image.new("RGBA", (10, 10), (0, 0, 0, 0)).save(buffer, "PNG")
     prepared = prepare(BytesIO(buffer.getvalue()))
@@ -86,7 +86,7 @@ def test_what_shines_through_becomes_white():
 
 
 @pytest.mark.parametrize("mode", ["L", "P", "LA", "CMYK", "1", "I;16"])
-def test_unusual_colours_are_no_obstacle(mode):
+def test_unusual_colour_modes_are_accepted(mode):
     buffer = BytesIO()
     Image.new(mode, (20, 20)).save(buffer, "JPEG" if mode == "CMYK" else "PNG")
     assert prepare(BytesIO(buffer.getvalue())).media == "image/jpeg"
@@ -117,17 +117,17 @@ def test_nothing_of_a_second_file_inside_a_photo_is_kept():
         (PDF.replace(b"/Catalog", b"/Catalog /OpenAction << /S /JavaScript >>"), "active_document"),
     ],
 )
-def test_what_is_no_photo_or_document_is_refused(body, code):
+def test_unsupported_file_types_are_refused(body, code):
     assert refused(body) == code
     assert not list(storage.tokens())
 
 
 @pytest.mark.parametrize("size", [(60_000, 60_000), (2**31 - 1, 2**31 - 1), (6000, 6000)])
-def test_a_bomb_is_refused_before_it_is_unpacked(size):
+def test_decompression_bomb_is_refused_before_decoding(size):
     assert refused(png_bomb(*size)) in ("too_many_pixels", "not_a_photo")
 
 
-def test_a_bomb_in_the_comments_is_refused():
+def test_decompression_bomb_in_metadata_is_refused():
     assert refused(text_bomb()) == "not_a_photo"
 
 
@@ -135,7 +135,7 @@ def test_more_than_twelve_megabytes_is_refused():
     assert refused(picture() + b"\0" * rules.MOST_BYTES) == "file_too_big"
 
 
-def test_a_document_is_kept_as_it_came():
+def test_document_is_stored_unchanged():
     prepared = prepare_document(BytesIO(PDF))
     assert prepared.media == "application/pdf"
     assert storage.part(prepared.token, "document").read_bytes() == PDF
@@ -146,19 +146,19 @@ def test_a_field_for_photos_takes_no_document_and_the_other_way_round():
     assert refused(picture(), prepare_document) == "not_a_document"
 
 
-def test_what_was_refused_leaves_nothing_behind():
+def test_discarded_upload_leaves_no_files():
     prepared = prepare(BytesIO(PDF))
     discard(prepared, None)
     assert not list(storage.tokens())
 
 
 @pytest.mark.parametrize("token", ["", "..", "../../etc/passwd", "a" * 23, "a/b" + "c" * 21])
-def test_only_our_tokens_name_folders(token):
+def test_storage_folder_requires_valid_token(token):
     with pytest.raises(ValueError):
         storage.folder(token)
 
 
-def test_an_iphones_photo_is_taken_like_any_other():
+def test_heic_photo_is_converted_to_jpeg():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
     assert community.told(BytesIO(body)).spot == (114_050_556, 22_533_611)
     prepared = prepare(BytesIO(body))
@@ -177,7 +177,7 @@ def test_a_phones_jpeg_with_a_second_picture_in_it_is_taken():
         assert (shown.format, shown.getpixel((5, 5))[0] > 150) == ("JPEG", True)
 
 
-def test_a_field_for_documents_takes_no_iphones_photo_either():
+def test_document_field_rejects_heic_photo():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
     assert refused(body, prepare_document) == "not_a_document"
     assert prepare_photo(BytesIO(body)).media == "image/jpeg"
@@ -190,7 +190,7 @@ def test_a_scan_in_sixteen_bits_of_grey_keeps_its_shades():
         assert shown.getpixel((20, 20)) == pytest.approx((64, 64, 64), abs=2)
 
 
-def test_a_photo_is_turned_upright_whatever_else_its_camera_wrote():
+def test_orientation_is_applied_despite_malformed_exif():
     turned = struct.pack("<HHII", 0x0112, 3, 1, 6)
     resolution_in_words = struct.pack("<HHI4s", 0x011A, 2, 4, b"n/a\0")
     exif = b"Exif\0\0II*\0" + struct.pack("<IH", 8, 2) + turned + resolution_in_words + bytes(4)

@@ -16,8 +16,8 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.forms import Form
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
-from support.terms import leaves
+from support.statements import record_statements
+from support.terms import end_staff_role
 
 pytestmark = [pytest.mark.founded, pytest.mark.usefixtures("inside")]
 
@@ -40,7 +40,7 @@ def sign_in(client, login):
     client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
 
 
-def test_a_photo_is_public_and_cannot_act(client, keep):
+def test_photo_is_served_publicly_with_restrictive_policy(client, keep):
     answer = client.get(f"/files/{keep()}/480")
     assert answer.status_code == 200
     assert answer.mimetype == "image/jpeg"
@@ -64,7 +64,7 @@ def test_a_photo_that_the_browser_has_is_not_fetched_from_the_storage_again(clie
     )
 
 
-def test_a_document_is_only_ever_saved(client, keep):
+def test_document_is_served_as_attachment(client, keep):
     answer = client.get(f"/files/{keep(PDF)}/document")
     assert answer.mimetype == "application/pdf"
     assert answer.headers["Content-Disposition"].startswith("attachment")
@@ -75,7 +75,7 @@ def test_a_document_is_only_ever_saved(client, keep):
 @pytest.mark.parametrize(
     "address", ["/files/nothing/480", "/files/{}/481", "/files/{}/document", "/files/../x/480"]
 )
-def test_nothing_else_is_there(client, keep, address):
+def test_unknown_file_urls_are_not_found(client, keep, address):
     assert client.get(address.format(keep())).status_code == 404
 
 
@@ -93,7 +93,7 @@ def test_nothing_else_is_there(client, keep, address):
         (None, 404),
     ],
 )
-def test_what_is_not_public_opens_for_the_roles_of_its_place_only(client, keep, login, status):
+def test_private_file_requires_role_in_its_area(client, keep, login, status):
     token = keep(public=False)
     if login:
         sign_in(client, login)
@@ -103,19 +103,19 @@ def test_what_is_not_public_opens_for_the_roles_of_its_place_only(client, keep, 
         assert "no-store" in answer.headers["Cache-Control"]
 
 
-def test_one_opens_ones_own(client, keep):
+def test_owner_can_open_private_file(client, keep):
     token = keep(by="resident01", public=False)
     sign_in(client, "resident01")
     assert client.get(f"/files/{token}/960").status_code == 200
 
 
-def test_a_photo_without_words_is_refused(keep):
+def test_photo_without_description_is_refused(keep):
     with pytest.raises(Refused) as caught:
         keep(alt="  ")
     assert caught.value.refusal.code == "no_alt"
 
 
-def test_a_public_file_is_never_hidden_again_nor_removed(keep):
+def test_public_file_row_cannot_be_hidden_altered_or_deleted(keep):
     token = keep()
     for statement in ("UPDATE file SET public = false", "DELETE FROM file", "UPDATE file SET sha256 = token"):
         with pytest.raises(Exception, match="refused"), begin_write():
@@ -123,17 +123,17 @@ def test_a_public_file_is_never_hidden_again_nor_removed(keep):
     assert queries.file(token).public
 
 
-def test_bytes_without_a_row_are_found(keep):
+def test_orphan_files_are_detected(keep):
     keep()
     left = prepare(BytesIO(PDF))
-    assert queries.unnamed() == {left.token}
+    assert queries.find_orphaned_tokens() == {left.token}
     assert queries.lost() == set()
 
 
-def test_the_back_up_before_an_upgrade_asks_no_newer_column(keep):
+def test_pre_upgrade_backup_queries_no_new_columns(keep):
     token = keep()
-    with counted() as seen:
-        assert (queries.lost(), [file.token for file in queries.named()]) == (set(), [token])
+    with record_statements() as seen:
+        assert (queries.lost(), [file.token for file in queries.list_recorded_files()]) == (set(), [token])
     assert "sealed_alt" not in str(seen)
 
 
@@ -148,7 +148,7 @@ class Report(Form):
     ("body", "alt", "wrong"),
     [(picture(), "楼道", set()), (picture(), "", {"alt"}), (PDF, "楼道", {"photo"}), (None, "", set())],
 )
-def test_the_form_part_checks_photo_and_words_together(app, body, alt, wrong):
+def test_form_validates_photo_and_description_together(app, body, alt, wrong):
     data = {"alt": alt} | ({"photo": (BytesIO(body), "x.exe")} if body else {})
     with app.test_request_context(method="POST", data=data):
         form = Report(meta={"csrf": False})
@@ -161,11 +161,11 @@ def test_the_form_part_checks_photo_and_words_together(app, body, alt, wrong):
 @pytest.mark.parametrize(
     ("login", "role"), [("worker1", "worker"), ("officer", "officer"), ("auditor", "auditor")]
 )
-def test_what_was_put_there_in_office_is_not_ones_own_afterwards(client, keep, founded, clock, login, role):
+def test_uploader_loses_access_to_official_file_after_term(client, keep, founded, clock, login, role):
     address = f"/files/{keep(PDF, by=login, public=False)}/document"
     sign_in(client, login)
     assert client.get(address).status_code == 200
-    leaves(founded, login, role)
+    end_staff_role(founded, login, role)
     clock.forward(timedelta(days=1))
     own = f"/files/{keep(PDF, by=login, public=False)}/document"
     sign_in(client, login)

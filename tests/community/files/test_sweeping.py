@@ -29,7 +29,7 @@ def aged(token: str, hours: float, name: str = "") -> None:
     os.utime(storage.folder(token).with_name(name or token), (then, then))
 
 
-def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog):
+def test_orphan_files_are_removed_after_a_day(inside, founded, clock, caplog):
     kept, shown, fresh = (prepare(BytesIO(PDF)) for _ in range(3))
     place = founded.place()
     with begin_write() as now:
@@ -62,7 +62,7 @@ def test_what_no_row_names_is_removed_after_a_day(inside, founded, clock, caplog
     assert done == 2, "nothing left over, nothing noted"
 
 
-def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founded, settings):
+def test_only_destroyed_files_are_removed_after_new_log_starts(inside, founded, settings):
     destroyed, newer = (prepare(BytesIO(PDF)) for _ in range(2))
     place = founded.place()
     with begin_write() as now:
@@ -80,7 +80,7 @@ def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founde
     assert set(storage.tokens()) == {newer.token}
 
 
-def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded, clock):
+def test_file_referenced_during_cleanup_is_kept(inside, founded, clock):
     late, left = (prepare(BytesIO(PDF)) for _ in range(2))
     for upload in (late, left):
         aged(upload.token, 25)

@@ -6,7 +6,7 @@ import pytest
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.letters import actions, hooks, queries
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -48,11 +48,11 @@ def unread(founded, clock, login="resident01"):
     return queries.unread(founded.actor(login, clock.now()).id)
 
 
-def letter_ids():
-    return list(db.session.scalars(db.select(Letter.id).order_by(Letter.id)))
+def notification_ids():
+    return list(db.session.scalars(db.select(Notification.id).order_by(Notification.id)))
 
 
-def test_one_person_gets_one_message_in_words(client, founded, clock, write):
+def test_recipient_gets_one_readable_notification(client, founded, clock, write):
     write()
     sign_in(client)
     page = client.get("/letters").get_data(as_text=True)
@@ -66,30 +66,30 @@ def test_reading_the_inbox_changes_nothing_opening_marks_read(client, founded, c
     sign_in(client)
     client.get("/letters")
     assert unread(founded, clock) == 1
-    answer = client.post(f"/letters/{letter_ids()[0]}/open")
+    answer = client.post(f"/letters/{notification_ids()[0]}/open")
     assert (answer.status_code, answer.headers["Location"]) == (303, "/account")
     assert unread(founded, clock) == 0
-    assert client.post(f"/letters/{letter_ids()[0]}/open").status_code == 303
+    assert client.post(f"/letters/{notification_ids()[0]}/open").status_code == 303
 
 
-def test_a_letter_never_leads_away(client, write):
+def test_notification_never_redirects_off_site(client, write):
     write(url="https://evil.example/")
     sign_in(client)
-    assert client.post(f"/letters/{letter_ids()[0]}/open").headers["Location"] == "/letters"
+    assert client.post(f"/letters/{notification_ids()[0]}/open").headers["Location"] == "/letters"
 
 
-def test_nobody_opens_another_persons_letter(client, founded, clock, write):
+def test_user_cannot_open_another_users_notification(client, founded, clock, write):
     write()
     sign_in(client, "resident02")
-    assert client.post(f"/letters/{letter_ids()[0]}/open").status_code == 404
+    assert client.post(f"/letters/{notification_ids()[0]}/open").status_code == 404
     assert "FT-LH-2026-001" not in client.get("/letters").get_data(as_text=True)
     assert unread(founded, clock) == 1
 
 
-def test_all_read_means_all_that_was_shown(client, founded, clock, write):
+def test_mark_all_read_affects_only_displayed_notifications(client, founded, clock, write):
     write()
     write()
-    seen = letter_ids()[-1]
+    seen = notification_ids()[-1]
     write()
     sign_in(client)
     client.post("/letters/read", data={"up_to": str(seen)})
@@ -97,7 +97,7 @@ def test_all_read_means_all_that_was_shown(client, founded, clock, write):
     assert client.post("/letters/read", data={"up_to": "x"}).status_code == 303
 
 
-def test_the_inbox_pages_by_key_with_the_same_statements(client, write, statements):
+def test_inbox_pagination_has_constant_query_count(client, write, statements):
     write(code="N000")
     sign_in(client)
     client.get("/letters")
@@ -110,21 +110,21 @@ def test_the_inbox_pages_by_key_with_the_same_statements(client, write, statemen
     assert "N104" in first
     assert "N004" not in first
     with statements() as without_tasks:
-        second = client.get(f"/letters?after={letter_ids()[5]}").text
+        second = client.get(f"/letters?after={notification_ids()[5]}").text
     assert "N004" in second
     assert "N104" not in second
     assert len(many) == len(few)
     assert len(without_tasks) <= 6
 
 
-def test_one_subject_is_one_group_and_is_read_at_once(client, founded, clock, write):
+def test_notifications_are_grouped_and_marked_read_by_subject(client, founded, clock, write):
     write(code="OTHER")
     write("resident02")
     for _ in range(3):
         write(code="SAME", url="/proposals/FT-LH-2026-001/discussion")
     write(code="NEWEST", url="/projects/FT-LH-2026-001")
     sign_in(client)
-    page, ids = client.get("/letters").text, letter_ids()
+    page, ids = client.get("/letters").text, notification_ids()
     assert page.count("SAME") == 1
     group = " ".join(map(str, reversed(ids[2:])))
     assert f'name="group" value="{group}"' in page
@@ -168,7 +168,7 @@ def statements():
     return counted
 
 
-def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock, subject):
+def test_followers_are_notified_until_they_unfollow(client, founded, clock, subject):
     sign_in(client)
     place = {"next": "/letters"}
     assert client.post("/follow/project/FT-LH-2026-007", data=place).status_code == 303
@@ -186,7 +186,7 @@ def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock
     client.post("/unfollow/project/FT-LH-2026-007", data=place)
     with begin_write() as now:
         disclosure_hooks.entry_disclosed.emit(*tell, now)
-        actions.let_follow([founded.actor("resident01", now).id], subject, now)
+        actions.add_followers([founded.actor("resident01", now).id], subject, now)
     assert queries.followers(subject.id) == set()
     assert unread(founded, clock) == 1
 
@@ -194,18 +194,18 @@ def test_followers_hear_what_is_disclosed_until_they_stop(client, founded, clock
 def test_a_notice_reaches_followers_once(founded, clock, subject):
     person = founded.actor("resident03", clock.now()).id
     with begin_write() as now:
-        actions.let_follow([person, None], subject, now)
+        actions.add_followers([person, None], subject, now)
         notice = type("N", (), {"code": "FT-LH-2026-007-E1", "kind": "E1"})
         disclosure_hooks.entry_disclosed.emit("project", subject, "notice.E1", build_message("x"), now)
-        hooks.on_notice(notice, [subject], now)
+        hooks.notify_of_notice(notice, [subject], now)
     assert queries.unread(person) == 1
 
 
-def test_the_author_is_not_told_twice(founded, clock, subject):
+def test_author_gets_no_follower_notification_about_own_proposal(founded, clock, subject):
     author = founded.actor("resident03", clock.now()).id
     other = founded.actor("resident04", clock.now()).id
     with begin_write() as now:
-        actions.let_follow([author, other], subject, now)
+        actions.add_followers([author, other], subject, now)
         proposal = type("P", (), {"ref": subject, "title": "路灯", "author_id": author, "state": "advanced"})
         proposal_hooks.proposal_transitioned.emit(proposal, "advance", now)
     assert (queries.unread(author), queries.unread(other)) == (0, 1)
@@ -214,7 +214,7 @@ def test_the_author_is_not_told_twice(founded, clock, subject):
 @pytest.mark.parametrize(
     "address", ["/follow/project/none", "/follow/person/FT-LH-2026-007", "/unfollow/x/y"]
 )
-def test_only_what_is_there_is_followed(client, subject, address):
+def test_unknown_subject_cannot_be_followed(client, subject, address):
     sign_in(client)
     assert client.post(address).status_code == 404
 
@@ -226,20 +226,20 @@ def test_without_a_sign_in_there_is_no_inbox(client, method, address):
     assert "/sign-in" in getattr(client, method)(address).headers["Location"]
 
 
-def test_a_letter_is_never_rewritten(write):
+def test_notifications_are_immutable(write):
     write()
     for statement in ("UPDATE letter SET facts = '{}'", "DELETE FROM letter"):
         with pytest.raises(Exception, match="refused"), begin_write():
             db.session.execute(db.text(statement))
 
 
-def test_another_persons_row_is_not_found(founded, clock, write):
+def test_query_refuses_another_users_notification(founded, clock, write):
     write("resident02")
     own, other = (founded.actor(login, clock.now()).id for login in ("resident02", "resident01"))
-    notification_id = letter_ids()[-1]
-    assert queries.letter(own, notification_id).person_id == own
+    notification_id = notification_ids()[-1]
+    assert queries.get_notification(own, notification_id).person_id == own
     with pytest.raises(Refused, match="no_letter"):
-        queries.letter(other, notification_id)
+        queries.get_notification(other, notification_id)
 
 
 def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
@@ -257,4 +257,4 @@ def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
         from micro_projects.proposals.proposal import actions as proposal_actions
 
         proposal_actions.withdraw(founded.actor("resident01", now), proposal, now)
-    assert number in {notification.subject_id for notification in db.session.scalars(db.select(Letter))}
+    assert number in {notification.subject_id for notification in db.session.scalars(db.select(Notification))}

@@ -30,7 +30,7 @@ def slip(app, founded):
         with begin_write() as at:
             person = people.add_person(CLOCK_ACTOR, "何新来", at, in_full=True)
             people.add_role_holding(CLOCK_ACTOR, place.id, person.id, "moderator", at.date(), None, at)
-            drawn = actions.draw([person.id])
+            drawn = actions.generate_codes([person.id])
             actions.put_in_force(CLOCK_ACTOR, place.id, drawn, at)
         return person.id, drawn[person.id]
 
@@ -40,15 +40,15 @@ def sign_in(client, login, password=PASSWORD):
     return client.post("/sign-in", data={"login": login, "password": password, "next": ""})
 
 
-def typed(client, code, **kwargs):
+def submit_code(client, code, **kwargs):
     return client.post("/activate", data={"code": code}, **kwargs)
 
 
 @pytest.mark.each_database
-def test_typed_as_people_type_it_and_the_person_is_in(client, app, slip, clock):
+def test_loosely_typed_code_activates_account(client, app, slip, clock):
     person, code = slip
     as_typed = f" {code[:4].lower()} {code[4:8]}-{code[8:]} ".replace("0", "o").replace("1", "l")
-    assert typed(client, as_typed).headers["Location"] == "/activate/password"
+    assert submit_code(client, as_typed).headers["Location"] == "/activate/password"
     assert "何新来" in client.get("/activate/password").text
     weak = client.post("/activate/password", data={"login": "新来的何", "password": "短"})
     assert weak.status_code == 422
@@ -61,19 +61,19 @@ def test_typed_as_people_type_it_and_the_person_is_in(client, app, slip, clock):
         assert office_queries.password_set_by_others(person, clock.now() - timedelta(days=1))
 
 
-def test_a_code_serves_once(client, slip):
+def test_activation_code_is_single_use(client, slip):
     _person, code = slip
-    typed(client, code)
+    submit_code(client, code)
     client.post("/activate/password", data={"login": "", "password": OWN})
-    again = typed(client, code)
+    again = submit_code(client, code)
     assert again.status_code == 409
     assert "已经用过" in again.text
     assert client.get("/activate/password").status_code == 403
 
 
-def test_who_wishes_for_no_name_is_given_a_number(client, app, slip):
+def test_blank_login_gets_generated_number(client, app, slip):
     person, code = slip
-    typed(client, code)
+    submit_code(client, code)
     assert client.post("/activate/password", data={"login": "admin", "password": OWN}).status_code == 422
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
     with app.app_context():
@@ -82,35 +82,35 @@ def test_who_wishes_for_no_name_is_given_a_number(client, app, slip):
     assert login in client.get("/activate/done").text
 
 
-def test_a_new_slip_ends_the_old_one_and_each_expires(client, app, slip, clock):
+def test_activation_code_is_revoked_by_new_slip_and_expires(client, app, slip, clock):
     person, code = slip
     with app.app_context(), begin_write() as at:
-        newer = actions.draw([person])
+        newer = actions.generate_codes([person])
         actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, newer, at)
-    assert "已经作废" in typed(client, code).text
+    assert "已经作废" in submit_code(client, code).text
     clock.forward(timedelta(days=30))
-    assert "过了有效期" in typed(client, newer[person]).text
+    assert "过了有效期" in submit_code(client, newer[person]).text
 
 
 def test_wrong_codes_are_limited_and_right_ones_never(client, slip):
     _person, code = slip
     changed = "2" if code[3] != "2" else "3"
-    assert "激活码有误" in typed(client, code[:3] + changed + code[4:]).text
-    wrong = next(iter(actions.draw([0]).values()))
+    assert "激活码有误" in submit_code(client, code[:3] + changed + code[4:]).text
+    wrong = next(iter(actions.generate_codes([0]).values()))
     for _ in range(10):
-        assert typed(client, wrong).status_code == 422
-    assert typed(client, wrong).status_code == 429
-    assert typed(client, code).status_code == 303
+        assert submit_code(client, wrong).status_code == 422
+    assert submit_code(client, wrong).status_code == 429
+    assert submit_code(client, code).status_code == 303
 
 
 def test_codes_are_kept_as_hashes_only(inside, slip):
     _person, code = slip
     kept = db.session.query(Activation).one()
     assert code.encode() not in kept.mac
-    assert codes.typed(code) is kept
+    assert codes.find_by_code(code) is kept
 
 
-def test_the_administrator_prints_for_all_in_office_with_one_press(client, app, slip):
+def test_administrator_prints_slips_for_all_office_holders(client, app, slip):
     _person, code = slip
     with app.app_context(), begin_write() as at:
         other = people.add_person(CLOCK_ACTOR, "何再来", at, in_full=True)
@@ -132,7 +132,7 @@ def test_the_administrator_prints_for_all_in_office_with_one_press(client, app, 
     assert twice.status_code == 409
     with app.app_context():
         assert db.session.query(Activation).filter_by(person_id=other.id).count() == 1
-    assert typed(client, code).status_code == 303  # whose slip was out already keeps it
+    assert submit_code(client, code).status_code == 303  # whose slip was out already keeps it
 
 
 def test_a_worker_prints_for_residents_of_the_roll_only(client, app, founded, slip):
@@ -151,15 +151,15 @@ def test_a_worker_prints_for_residents_of_the_roll_only(client, app, founded, sl
     assert client.get(f"/people/{other}/slips").status_code == 403
 
 
-def test_a_slip_lets_in_who_forgot_the_password_and_ends_older_sign_ins(client, app, founded):
+def test_slip_resets_password_and_ends_existing_sessions(client, app, founded):
     other = app.test_client()
     sign_in(other, "resident01")
     with app.app_context():
         person = queries.account("resident01").person_id
         with begin_write() as at:
-            drawn = actions.draw([person])
+            drawn = actions.generate_codes([person])
             actions.put_in_force(CLOCK_ACTOR, places.place("FT-LH").id, drawn, at)
-    typed(client, drawn[person])
+    submit_code(client, drawn[person])
     page = client.get("/activate/password").text
     assert "您的账号是 resident01" in page
     assert client.post("/activate/password", data={"password": OWN}).status_code == 303
@@ -167,15 +167,15 @@ def test_a_slip_lets_in_who_forgot_the_password_and_ends_older_sign_ins(client, 
     assert sign_in(client, "resident01", OWN).status_code == 303
 
 
-def test_a_slip_for_somebody_in_office_is_disclosed_and_payments_wait(client, app, founded, clock):
+def test_official_password_reset_by_slip_is_disclosed_and_flagged(client, app, founded, clock):
     from micro_projects.disclosure.log.models import LogEntry
 
     with app.app_context():
         person = queries.account("finance").person_id
         with begin_write() as at:
-            drawn = actions.draw([person])
+            drawn = actions.generate_codes([person])
             actions.put_in_force(CLOCK_ACTOR, places.place("QH").id, drawn, at)
-    typed(client, drawn[person])
+    submit_code(client, drawn[person])
     assert client.post("/activate/password", data={"password": OWN}).status_code == 303
     with app.app_context():
         assert "people.password_reset" in {entry.kind for entry in db.session.query(LogEntry)}

@@ -62,7 +62,7 @@ def resident(app, founded):
         return person.id
 
 
-def through(client, sub, start="/sign-in/city"):
+def authorize_at_provider(client, sub, start="/sign-in/city"):
     """As a browser goes: to the provider, chosen there, and back."""
     there = client.get(start).headers["Location"]
     back = httpx.post(there, data={"sub": sub}).headers["Location"]
@@ -70,41 +70,39 @@ def through(client, sub, start="/sign-in/city"):
     return f"{parts.path}?{parts.query}"
 
 
-def test_in_by_identity_number_and_again_as_the_same(client, app, resident):
+def test_sso_matches_same_person_by_id_number_on_each_sign_in(client, app, resident):
     assert "/sign-in/city" in client.get("/sign-in").text
-    answer = client.get(through(client, "zaice", "/sign-in/city?next=/roll"))
+    answer = client.get(authorize_at_provider(client, "zaice", "/sign-in/city?next=/roll"))
     assert answer.headers["Location"] == "/roll"
     assert "9-901" in client.get("/roll").text
     with app.app_context():
         login = actions.db.session.get(actions.Account, resident).login
     client.post("/sign-out")
-    assert client.get(through(client, "zaice")).headers["Location"] == "/desk"
+    assert client.get(authorize_at_provider(client, "zaice")).headers["Location"] == "/desk"
     with app.app_context():
         assert queries.account(login).person_id == resident
 
 
-def test_an_office_waits_for_its_second_step_all_the_same(client, app, resident):
+def test_sso_role_holder_still_needs_two_step(client, app, resident):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
     with app.app_context(), begin_write() as at:
         actions.add_role_holding(
             CLOCK_ACTOR, queries.entry_of(resident).place_id, resident, "worker", at.date(), None, at
         )
-    assert client.get(through(client, "zaice")).headers["Location"] == "/account/two-step"
+    assert client.get(authorize_at_provider(client, "zaice")).headers["Location"] == "/account/two-step"
 
 
-def test_an_office_without_a_password_is_told_how_to_get_its_second_step(
-    client, app, resident, founded, clock
-):
+def test_passwordless_role_holder_gets_two_step_instructions(client, app, resident, founded, clock):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
     with app.app_context(), begin_write() as at:
         actions.add_role_holding(CLOCK_ACTOR, founded.community, resident, "worker", at.date(), None, at)
-    assert "激活单" in client.get(through(client, "zaice"), follow_redirects=True).text
+    assert "激活单" in client.get(authorize_at_provider(client, "zaice"), follow_redirects=True).text
     with app.app_context(), begin_write() as at:
-        drawn = activating.draw([resident])
+        drawn = activating.generate_codes([resident])
         activating.issue(founded.actor("admin", at), founded.place(), drawn, at)
     client.post("/activate", data={"code": drawn[resident]})
     client.post("/activate/password", data={"password": PASSWORD})
-    client.get(through(client, "zaice"))
+    client.get(authorize_at_provider(client, "zaice"))
     secret = two_step_rules.fresh_secret()
     code = two_step_rules.code(secret, int(clock.now().timestamp()) // two_step_rules.SECONDS)
     client.post("/account/two-step", data={"secret": secret, "code": code, "password": PASSWORD})
@@ -114,23 +112,23 @@ def test_an_office_without_a_password_is_told_how_to_get_its_second_step(
 @pytest.mark.parametrize(
     ("sub", "status", "said"), [("buzai", 403, "还没有登记过"), ("nobody", 502, "没有完成")]
 )
-def test_who_is_not_known_is_told_where_to_go(client, resident, sub, status, said):
-    answer = client.get(through(client, sub))
+def test_unknown_sso_user_gets_instructions(client, resident, sub, status, said):
+    answer = client.get(authorize_at_provider(client, sub))
     assert answer.status_code == status
     assert said in answer.text
     assert client.get("/desk").status_code == 302
 
 
-def test_an_answer_that_was_not_asked_for_lets_nobody_in(client, app, resident):
+def test_unsolicited_callback_is_rejected(client, app, resident):
     theirs = app.test_client()
-    back = through(theirs, "zaice")
+    back = authorize_at_provider(theirs, "zaice")
     assert client.get(back).status_code == 502  # somebody else's answer
     assert theirs.get(back).status_code == 303
     assert theirs.get(back).status_code == 502  # the same once more
     assert client.get("/sign-in/city/back?error=access_denied").status_code == 502
 
 
-def test_a_provider_that_does_not_answer_is_said(client, app, founded):
+def test_unreachable_provider_shows_error(client, app, founded):
     with socket.socket() as silent:  # a port of our own on which nobody listens
         silent.bind(("127.0.0.1", 0))
         issuer = f"http://127.0.0.1:{silent.getsockname()[1]}"
@@ -138,7 +136,7 @@ def test_a_provider_that_does_not_answer_is_said(client, app, founded):
         assert client.get("/sign-in/city").status_code == 502
 
 
-def test_without_it_there_is_no_button(client, app, founded):
+def test_sso_button_is_hidden_when_unconfigured(client, app, founded):
     app.extensions["settings"] = replace(app.extensions["settings"], oidc_issuer="")
     assert "/sign-in/city" not in client.get("/sign-in").text
     assert client.get("/sign-in/city").status_code == 404
@@ -153,30 +151,30 @@ def test_without_it_there_is_no_button(client, app, founded):
         {"SCOPE": "profile"},
     ],
 )
-def test_half_a_setting_stops_the_start(wrong, tmp_path):
+def test_incomplete_sso_settings_stop_startup(wrong, tmp_path):
     env = {f"MICRO_PROJECTS_OIDC_{name}": value for name, value in wrong.items()}
     with pytest.raises(WrongSetting, match="MICRO_PROJECTS_OIDC_"):
         from_environment({**env, "MICRO_PROJECTS_HOME": str(tmp_path)})
 
 
-def test_an_account_that_its_owner_closed_is_opened_again_at_the_counter_only(client, app, resident, founded):
-    client.get(through(client, "zaice"))
+def test_sso_refuses_closed_account_until_reactivated(client, app, resident, founded):
+    client.get(authorize_at_provider(client, "zaice"))
     assert client.post("/account/data/close").status_code == 303
-    answer = client.get(through(client, "zaice"))
+    answer = client.get(authorize_at_provider(client, "zaice"))
     assert (answer.status_code, "已经注销" in answer.text) == (403, True)
     with app.app_context(), begin_write() as at:
-        activating.choose(resident, "", actions.hash_password("一句又长又好记的话可以吗"), at)
-    assert client.get(through(client, "zaice")).headers["Location"] == "/desk"
+        activating.set_credentials(resident, "", actions.hash_password("一句又长又好记的话可以吗"), at)
+    assert client.get(authorize_at_provider(client, "zaice")).headers["Location"] == "/desk"
 
 
 def test_nobody_gets_a_first_account_as_somebody_who_died(client, app, resident, founded):
     with app.app_context(), begin_write() as at:
         entry = queries.entry_of(resident)
         remove_from_roll(founded.actor("worker1", at), founded.place(), entry, "去世", at)
-    assert client.get(through(client, "zaice")).status_code == 403
+    assert client.get(authorize_at_provider(client, "zaice")).status_code == 403
 
 
-def test_the_second_step_outlasts_a_password_that_ended_with_an_office(client, app, resident, founded):
+def test_two_step_survives_password_revocation_on_appointment(client, app, resident, founded):
     secret = two_step_rules.fresh_secret()
     with app.app_context(), begin_write() as at:
         entry, worker = queries.entry_of(resident), founded.actor("worker1", at)
@@ -184,7 +182,7 @@ def test_the_second_step_outlasts_a_password_that_ended_with_an_office(client, a
         step = int(at.timestamp()) // two_step_rules.SECONDS
         two_step_actions.set_up(founded.actor("zaice", at), secret, two_step_rules.code(secret, step), at)
         actions.add_role_holding(CLOCK_ACTOR, founded.community, resident, "supervisor", at.date(), None, at)
-    assert client.get(through(client, "zaice")).headers["Location"] == "/sign-in/code"
+    assert client.get(authorize_at_provider(client, "zaice")).headers["Location"] == "/sign-in/code"
     answer = client.post("/sign-in/code", data={"code": two_step_rules.code(secret, step + 1)})
     assert answer.headers["Location"] == "/desk"
     assert "别人替您设的密码作废了" in client.get("/letters").text
@@ -221,7 +219,7 @@ def token_endpoint(app):
 @pytest.mark.parametrize("method", ["client_secret_post", "client_secret_basic"])
 def test_uses_the_client_authentication_on_offer(client, resident, token_endpoint, method):
     token_endpoint["method"] = method
-    assert client.get(through(client, "zaice")).location == "/desk"
+    assert client.get(authorize_at_provider(client, "zaice")).location == "/desk"
 
 
 @pytest.mark.parametrize(
@@ -230,6 +228,6 @@ def test_uses_the_client_authentication_on_offer(client, resident, token_endpoin
 )
 def test_logs_the_cause_without_the_secret(client, resident, token_endpoint, caplog, change, cause):
     token_endpoint.update(change)
-    assert client.get(through(client, "zaice")).status_code == 502
+    assert client.get(authorize_at_provider(client, "zaice")).status_code == 502
     assert cause in caplog.text
     assert "a secret" not in caplog.text

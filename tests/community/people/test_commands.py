@@ -29,7 +29,7 @@ def write(tmp_path, text, encoding="utf-8"):
     return file
 
 
-def test_roll(app, founded, tmp_path):
+def test_command_imports_roll(app, founded, tmp_path):
     file = write(tmp_path, "name,national_id,phone,household,grid\n赵甲,NEW0000001,,1,\n", "gb18030")
     answer = run(app, commands.import_roll, file, "--community", "FT-LH")
     assert answer.exit_code == 0, answer.output
@@ -49,7 +49,7 @@ def test_a_column_is_mapped_once_and_remembered(app, founded, tmp_path):
         )
 
 
-def test_people(app, founded, tmp_path, client):
+def test_command_imports_people(app, founded, tmp_path, client):
     head = "name,login,role,place,from,until\n"
     bad = write(
         tmp_path,
@@ -105,12 +105,12 @@ def counts(app):
         ]
 
 
-def printed(answer):
+def printed_passwords(answer):
     return dict(line.split(",") for line in answer.stdout.splitlines()[1:])
 
 
 @pytest.mark.each_database
-def test_a_long_table_that_is_broken_off_goes_on_and_makes_nobody_twice(app, founded, tmp_path, client):
+def test_interrupted_import_resumes_without_duplicates(app, founded, tmp_path, client):
     before, file = counts(app), staff(tmp_path, STAFF)
 
     def interrupt(session, *_):
@@ -122,20 +122,20 @@ def test_a_long_table_that_is_broken_off_goes_on_and_makes_nobody_twice(app, fou
         first = run(app, commands.import_people, file)
     finally:
         event.remove(Session, "before_flush", interrupt)
-    assert (first.exit_code, list(printed(first))) == (1, ["he1", "he5"])
+    assert (first.exit_code, list(printed_passwords(first))) == (1, ["he1", "he5"])
     assert counts(app) == [before[0] + 5, before[1] + 2, before[2] + 6]
     second = run(app, commands.import_people, file)
-    assert (second.exit_code, list(printed(second))) == (0, [f"he{n}" for n in range(6, 14)])
+    assert (second.exit_code, list(printed_passwords(second))) == (0, [f"he{n}" for n in range(6, 14)])
     assert "6 lines are there already" in second.stderr
     assert "3 people without an account" in second.stderr
     third = run(app, commands.import_people, file)
     assert (third.exit_code, third.stdout) == (0, "")
     assert counts(app) == [before[0] + 13, before[1] + 10, before[2] + 14]
-    signing_in = {"login": "he1", "password": printed(first)["he1"], "next": ""}
+    signing_in = {"login": "he1", "password": printed_passwords(first)["he1"], "next": ""}
     assert client.post("/sign-in", data=signing_in).status_code == 303
 
 
-def test_only_the_same_person_and_term_is_passed_over(app, founded, tmp_path):
+def test_import_skips_only_identical_person_and_term(app, founded, tmp_path):
     assert run(app, commands.import_people, staff(tmp_path, STAFF[:4])).exit_code == 0
     before = counts(app)
     for wrong in ([STAFF[0], STAFF[-1]], [STAFF[0].replace("何一", "王一")], [*STAFF[4:-1], STAFF[-1]]):
@@ -151,24 +151,24 @@ def test_only_the_same_person_and_term_is_passed_over(app, founded, tmp_path):
     assert counts(app) == [before[0] + 2, before[1] + 1, before[2] + 3]
 
 
-def test_somebody_else_s_account_is_refused_on_a_line_that_is_there(app, founded, tmp_path):
+def test_existing_row_with_another_persons_account_is_refused(app, founded, tmp_path):
     run(app, commands.import_people, staff(tmp_path, [STAFF[1]]))
     answer = run(app, commands.import_people, staff(tmp_path, [STAFF[1].replace(",,,", ",,officer,")]))
     assert answer.exit_code == 2
     assert "账号“officer”已有人使用" in answer.output
 
 
-def test_an_account_that_is_named_later_is_made_and_the_role_stays_one(app, founded, tmp_path):
+def test_reimport_adds_account_without_duplicating_role(app, founded, tmp_path):
     run(app, commands.import_people, staff(tmp_path, [STAFF[1]]))
     before = counts(app)
     answer = run(app, commands.import_people, staff(tmp_path, [STAFF[1].replace(",,,", ",,he2,")]))
-    assert (list(printed(answer)), counts(app)) == (["he2"], [before[0], before[1] + 1, before[2]])
+    assert (list(printed_passwords(answer)), counts(app)) == (["he2"], [before[0], before[1] + 1, before[2]])
 
 
-def test_no_password_is_printed_for_who_keeps_their_account(app, founded, tmp_path):
+def test_no_password_is_printed_for_existing_account(app, founded, tmp_path):
     line = "何一,NEW0000001,,{},{},FT-LH,2026-01-01,"
     assert list(
-        printed(run(app, commands.import_people, staff(tmp_path, [line.format("he1", "worker")])))
+        printed_passwords(run(app, commands.import_people, staff(tmp_path, [line.format("he1", "worker")])))
     ) == ["he1"]
     answer = run(app, commands.import_people, staff(tmp_path, [line.format("he2", "moderator")]))
     assert (answer.exit_code, answer.stdout) == (0, "")
@@ -203,7 +203,7 @@ def test_people_without_a_password_are_given_slips(app, founded, tmp_path, clien
     assert "2 slips" in again.output
 
 
-def test_who_operates_the_machine_lets_the_only_administrator_in_again(app, founded, client, clock):
+def test_operator_can_recover_sole_administrator_account(app, founded, client, clock):
     assert run(app, commands.reset, "nobody").exit_code == 2
     answer = run(app, commands.reset, "admin")
     login, password = answer.output.splitlines()[1].split(",")
@@ -214,10 +214,10 @@ def test_who_operates_the_machine_lets_the_only_administrator_in_again(app, foun
 
 
 def test_no_printed_password_is_a_formula_to_a_spreadsheet():
-    assert all(commands._password()[0] not in "=+-@" for _ in range(2000))
+    assert all(commands._generate_password()[0] not in "=+-@" for _ in range(2000))
 
 
-def test_calendar(app, founded, tmp_path):
+def test_command_imports_calendar(app, founded, tmp_path):
     from micro_projects.community.places import queries
 
     head = "date,working,name,source,provisional\n"
@@ -247,7 +247,7 @@ def test_calendar(app, founded, tmp_path):
     assert 2026 in calendar.years
 
 
-def test_one_changed_day_changes_one_day(app, founded, tmp_path):
+def test_calendar_import_updates_only_changed_day(app, founded, tmp_path):
     from micro_projects.community.places import queries
 
     head = "日期,上班,名称,来源,暂定\n"
@@ -274,7 +274,7 @@ def test_one_changed_day_changes_one_day(app, founded, tmp_path):
         assert [on for on in queries.standing_calendar().days if on.year == 2026] == [date(2026, 12, 31)]
 
 
-def test_a_file_names_by_the_role_and_knows_the_unnamed_again(app, founded, tmp_path):
+def test_import_masks_names_by_role_and_recognizes_rows_on_rerun(app, founded, tmp_path):
     rows = "钱监督,qian,supervisor,FT-LH,2026-03-02\n孙两职,sun,supervisor,FT-LH,2026-03-02\n"
     file = write(tmp_path, f"name,login,role,place,from\n{rows}孙两职,sun,admin,QH,2026-03-02\n")
     assert run(app, commands.import_people, file).exit_code == 0
@@ -285,7 +285,7 @@ def test_a_file_names_by_the_role_and_knows_the_unnamed_again(app, founded, tmp_
         assert "admin" in queries.actor(ids[1], now()).roles
 
 
-def test_a_name_alone_is_one_person_within_one_community_only(app, founded, tmp_path):
+def test_name_only_matching_is_limited_to_one_community(app, founded, tmp_path):
     before = counts(app)
     file = staff(
         tmp_path, [f"何四,,,,worker,{place},2026-01-01," for place in ("FT-LH-G1", "FT-LH-G2", "QH")]
@@ -300,7 +300,7 @@ def test_a_name_alone_is_one_person_within_one_community_only(app, founded, tmp_
     ("second", "said"),
     [("张伟,NEW0000002,,zhangwei", "另一个证件号码"), ("李娜,NEW0000001,,", "另一个姓名")],
 )
-def test_two_people_under_one_account_or_number_stop_the_table(app, founded, tmp_path, second, said):
+def test_duplicate_account_or_id_number_aborts_import(app, founded, tmp_path, second, said):
     before = counts(app)
     lines = ["张伟,NEW0000001,,zhangwei,worker,FT-LH,2026-01-01,", f"{second},finance,FT-LH,2026-01-01,"]
     answer = run(app, commands.import_people, staff(tmp_path, lines))

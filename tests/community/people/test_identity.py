@@ -15,7 +15,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-class Said(NamedTuple):
+class Identity(NamedTuple):
     name: str
     national_id: str = ""
     phone: str = ""
@@ -31,34 +31,34 @@ def known(inside):
     return numbered.id, phoned.id
 
 
-def test_recognised(known):
+def test_people_are_matched_by_id_number_or_by_name_and_phone(known):
     numbered, phoned = known
     assert match_people([]) == []
     assert match_people(
         [
-            Said("何壹", "new0000001"),
-            Said("何一", phone="138 0000 0051"),
-            Said("何 二", phone="+86 138-0000-0052"),
-            Said("何二", "NEW0000002", "13800000052"),  # the number is new, nobody else's is known
-            Said("何一", "NEW0000009", "13800000051"),  # two numbers: two people
-            Said("何二", phone="13800000051"),
-            Said("何三", phone="13800000053"),  # two it could be: nobody
-            Said("何四"),
+            Identity("何壹", "new0000001"),
+            Identity("何一", phone="138 0000 0051"),
+            Identity("何 二", phone="+86 138-0000-0052"),
+            Identity("何二", "NEW0000002", "13800000052"),  # the number is new, nobody else's is known
+            Identity("何一", "NEW0000009", "13800000051"),  # two numbers: two people
+            Identity("何二", phone="13800000051"),
+            Identity("何三", phone="13800000053"),  # two it could be: nobody
+            Identity("何四"),
         ]
     ) == [numbered, numbered, phoned, phoned, None, None, None, None]
 
 
-def test_who_takes_an_office_is_not_made_again(known):
+def test_appointment_does_not_duplicate_person(known):
     numbered, _ = known
     with begin_write() as at:
-        assert person_for(CLOCK_ACTOR, Said("何一", "NEW0000001"), at, in_full=True) == numbered
-        new = person_for(CLOCK_ACTOR, Said("何五", "NEW0000005"), at, in_full=True)
-        assert person_for(CLOCK_ACTOR, Said("何五", "NEW0000005"), at) == new
+        assert person_for(CLOCK_ACTOR, Identity("何一", "NEW0000001"), at, in_full=True) == numbered
+        new = person_for(CLOCK_ACTOR, Identity("何五", "NEW0000005"), at, in_full=True)
+        assert person_for(CLOCK_ACTOR, Identity("何五", "NEW0000005"), at) == new
     db.session.expire_all()
     assert db.session.get_one(actions.Person, numbered).public_name == "何一"
 
 
-def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
+def test_duplicate_person_is_reported_and_merged(inside, founded, clock):
     from micro_projects.community.people import checks, queries
     from micro_projects.community.people import joining_actions as joining
     from micro_projects.kernel.refusal import Refused
@@ -82,11 +82,11 @@ def test_who_was_registered_twice_is_named_and_joined(inside, founded, clock):
     assert queries.person_with("national_id", "NEW0000001") == official.id
     assert queries.entry_of(listed.id) is None
     assert queries.entry_of(official.id).household == "9-901"
-    assert list(checks.holders()) == []
+    assert list(checks.check_transition_roles()) == []
 
 
 @pytest.mark.parametrize("code", ["-Ex0a9Qk2mT_c7Zb", "-hx0a9Qk2mT-c7Zb", "--x0a9Qk2mT_c7Zb"])
-def test_what_doctor_says_of_somebody_registered_three_times_runs_as_it_stands(inside, code):
+def test_doctors_merge_command_works_for_triple_registration(inside, code):
     from click.testing import CliRunner
 
     from micro_projects.cli.main import cli

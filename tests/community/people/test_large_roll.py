@@ -12,13 +12,13 @@ import pytest
 from flask import Flask
 from sqlalchemy import func, select
 
-from makers.rolls import lines_of
-from micro_projects.community.journal.models import JournalEntry
+from makers.rolls import roll_lines
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.people.roll import carrying, chain, comparing, renewal_actions, renewing, search
 from micro_projects.community.people.roll.actions import remove_from_roll
-from micro_projects.community.people.roll.chain import Chain
+from micro_projects.community.people.roll.chain import BatchedImport
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -28,13 +28,13 @@ from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 MANY = 1100
 
 
-class Dies(BaseException):
+class ProcessKilled(BaseException):
     """The process is killed."""
 
 
@@ -42,15 +42,15 @@ def people(count: int = MANY) -> list[RollLine]:
     return [RollLine(n, "杨军", f"NEW{n:07d}", f"138{n:08d}", f"{n // 4}栋", None) for n in range(count)]
 
 
-def take_over(place: Place, lines: list[RollLine], report: object = None) -> None:
-    renewing.renew(
+def import_roll(place: Place, lines: list[RollLine], report: object = None) -> None:
+    renewing.run_import(
         CLOCK_ACTOR,
         place,
         lines,
         renewal_actions.renew,
         leave=True,
         arrivals=lambda _: True,
-        chain=Chain(CLOCK_ACTOR, place, report=report),  # type: ignore[arg-type]
+        chain=BatchedImport(CLOCK_ACTOR, place, report=report),  # type: ignore[arg-type]
     )
 
 
@@ -60,9 +60,9 @@ def size(place: Place) -> int:
 
 
 @pytest.mark.each_database
-def test_all_come_in_force_at_once(inside: Flask, founded: Any) -> None:
+def test_imported_entries_take_effect_together(inside: Flask, founded: Any) -> None:
     place = founded.place()
-    there = lines_of(place.id)
+    there = roll_lines(place.id)
     gone, moved, called = there[0], there[1], there[2]
     comes = RollLine(9000, "", "DEMO90000001", "13900000001", "77", None)
     comes = replace(
@@ -76,7 +76,7 @@ def test_all_come_in_force_at_once(inside: Flask, founded: Any) -> None:
         *people(),
     ]
     sizes = []
-    take_over(place, next_year, lambda done, of: sizes.append((done, of, size(place))))
+    import_roll(place, next_year, lambda done, of: sizes.append((done, of, size(place))))
     assert sizes == [(done, MANY + 1, 300) for done in (*range(chain.LOT, MANY + 1, chain.LOT), MANY + 1)]
     assert size(place) == 300 - 1 + 1 + MANY
     assert queries.entry_of(queries.person_with("national_id", gone.national_id) or 0) is None
@@ -87,36 +87,36 @@ def test_all_come_in_force_at_once(inside: Flask, founded: Any) -> None:
         "national_id", called.national_id
     )
     assert queries.person_with("phone", "13900000001") == queries.person_with("national_id", "DEMO90000001")
-    again = comparing.renewal(place, next_year).comparison
+    again = comparing.compare_with_roll(place, next_year).comparison
     assert (again.new, again.gone, again.changed, again.older) == ([], [], [], [])
     assert chain.under_way(place.id) is None
     assert search.search(place.id, "NEW0000007").hits[0].name == "杨**"
 
 
 @pytest.mark.each_database
-def test_the_last_act_asks_only_what_happened_after_all_were_written(inside: Flask, founded: Any) -> None:
+def test_final_import_step_checks_only_recent_changes(inside: Flask, founded: Any) -> None:
     place = founded.place()
-    found = comparing.renewal(place, people())
-    ready = Chain(CLOCK_ACTOR, place).write_ahead(found, leave=False, arrivals=False)
-    assert db.session.scalar(select(func.count()).where(JournalEntry.id > ready.renewal.seen)) == 0
+    found = comparing.compare_with_roll(place, people())
+    ready = BatchedImport(CLOCK_ACTOR, place).write_ahead(found, leave=False, arrivals=False)
+    assert db.session.scalar(select(func.count()).where(AuditEntry.id > ready.renewal.seen)) == 0
 
 
 @pytest.mark.each_database
-def test_a_roll_that_changed_while_they_were_written_is_compared_anew(inside: Flask, founded: Any) -> None:
+def test_roll_changed_during_import_is_compared_again(inside: Flask, founded: Any) -> None:
     place = founded.place()
-    lines, leaves = [*lines_of(place.id), *people()], queries.roll(place.id)[-1]
+    lines, leaves = [*roll_lines(place.id), *people()], queries.roll(place.id)[-1]
 
     def meanwhile(done: int, of: int) -> None:
         if (done, of) == (500, MANY):
             with begin_write() as now:
                 remove_from_roll(founded.actor("worker1", now), place, leaves, "迁出", now)
 
-    take_over(place, lines, meanwhile)
+    import_roll(place, lines, meanwhile)
     assert leaves.removed_at is not None
     assert size(place) == 300 + MANY, "the file names them"
 
 
-def test_stopped_in_between_nothing_is_seen_and_it_can_begin_anew(inside: Flask, founded: Any) -> None:
+def test_interrupted_import_is_invisible_and_restartable(inside: Flask, founded: Any) -> None:
     place = founded.place()
     before = db.session.scalar(select(func.count(Person.id))) or 0
 
@@ -125,24 +125,24 @@ def test_stopped_in_between_nothing_is_seen_and_it_can_begin_anew(inside: Flask,
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        take_over(place, people(), stop)
+        import_roll(place, people(), stop)
     assert size(place) == 300
     assert chain.under_way(place.id) is None
-    take_over(place, people())
+    import_roll(place, people())
     assert size(place) == MANY
     assert db.session.scalar(select(func.count(Person.id))) == before + MANY, "nobody twice"
 
 
-def written(lines: list[RollLine]) -> bytes:
+def large_csv(lines: list[RollLine]) -> bytes:
     """A file that is too large to be taken over before the page is answered."""
     rows = [f"{x.name},{x.national_id},{x.phone},{x.household},{'旧房改造登记' * 10}" for x in lines]
     return "\n".join(["姓名,证件号码,电话,户号,备注", *rows]).encode()
 
 
-def test_what_a_dead_process_left_is_carried_on(client: Client, app: Flask, founded: Any) -> None:
+def test_import_resumes_after_process_crash(client: Client, app: Flask, founded: Any) -> None:
     """Agreed to in the browser, begun by a process that is killed, ended by another: nobody is written twice."""
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
-    file = (BytesIO(written(people())), "roll.csv")
+    file = (BytesIO(large_csv(people())), "roll.csv")
     page = client.post("/c/FT-LH/roll/import", data={"file": file}).get_data(as_text=True)
     agreed = dict(re.findall(r'name="(token|shown)" type="hidden" value="([^"]*)"', page))
     answer = client.post("/c/FT-LH/roll/confirm", data=agreed | {"submit": "1"})
@@ -154,23 +154,23 @@ def test_what_a_dead_process_left_is_carried_on(client: Client, app: Flask, foun
     with app.app_context():
         place = founded.place()
         with pytest.raises(Refused) as refused:
-            take_over(place, people())
+            import_roll(place, people())
         assert refused.value.refusal.code == "roll_under_way"
 
         def die(done: int, of: int) -> None:
             if done == 500:
-                raise Dies
+                raise ProcessKilled
 
         pending = chain.under_way(place.id)
         assert pending is not None
-        first = Chain(CLOCK_ACTOR, place, pending.id, die)
+        first = BatchedImport(CLOCK_ACTOR, place, pending.id, die)
         assert first.take()
-        with pytest.raises(Dies):
-            first.write_ahead(comparing.renewal(place, people()), leave=False, arrivals=False)
+        with pytest.raises(ProcessKilled):
+            first.write_ahead(comparing.compare_with_roll(place, people()), leave=False, arrivals=False)
     assert "已经写好 500 人" in client.get(progress).get_data(as_text=True)
-    assert carrying.carry_on(app) == 0, "the first may still be at it"
+    assert carrying.run_pending_imports(app) == 0, "the first may still be at it"
     app.extensions["clock"].forward(chain.ALONE + timedelta(seconds=1))
-    assert carrying.carry_on(app) == 1
+    assert carrying.run_pending_imports(app) == 1
     assert "新列入 1100 人" in client.get(progress).get_data(as_text=True)
     with app.app_context():
         assert queries.roll_size(founded.place().id) == 300 + MANY
@@ -180,27 +180,25 @@ def test_what_a_dead_process_left_is_carried_on(client: Client, app: Flask, foun
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("new", [1, MANY])
-def test_a_communitys_auditor_reads_whom_a_file_took_off_and_mended(
-    inside: Flask, founded: Any, new: int
-) -> None:
+def test_auditor_sees_residents_removed_and_updated_by_import(inside: Flask, founded: Any, new: int) -> None:
     place = founded.place()
-    _gone, moved, *stay = lines_of(place.id)
+    _gone, moved, *stay = roll_lines(place.id)
     person = queries.person_with("national_id", "DEMO90000001")
     left = db.session.get_one(Place, queries.entry_of(person).place_id)
     comes = RollLine(9000, queries.secret(person, "name"), "DEMO90000001", "", "77", None)
-    take_over(place, [replace(moved, household="9栋"), *stay, comes, *people(new)])
+    import_roll(place, [replace(moved, household="9栋"), *stay, comes, *people(new)])
 
     def read(where: Place) -> list[str]:
-        acts = (line.act for line in desk_reading.journal([where.path], 0, 50, act="people."))
+        acts = (line.act for line in desk_reading.list_entries([where.path], 0, 50, act="people."))
         return sorted(act for act in acts if act in ("people.mend_resident", "people.remove_from_roll"))
 
     assert read(place) == ["people.mend_resident", "people.remove_from_roll"]
     assert read(left) == ["people.remove_from_roll"]
 
 
-def test_a_roll_of_strangers_is_compared_once(inside: Flask, founded: Any) -> None:
-    with counted() as asked:
-        take_over(founded.place(), people())
+def test_roll_of_only_new_people_is_compared_once(inside: Flask, founded: Any) -> None:
+    with record_statements() as asked:
+        import_roll(founded.place(), people())
     assert (
         sum("person_key.wrapped" in statement and "roll_entry.place_id" in statement for statement in asked)
         == 1

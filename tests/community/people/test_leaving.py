@@ -19,9 +19,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 YEARS = (date(2029, 3, 2) - date(2026, 3, 2)).days
 
 
-def takes_off(visits: Visits, person: int, reason: str) -> None:
+def remove_from_roll(visits: Visits, person: int, reason: str) -> None:
     visits.sends("worker1", f"/c/FT-LH/roll/{queries.entry_of(person).code}/remove", reason=reason)
-    counter.fresh()
+    counter.refresh_session()
 
 
 def closes(visits: Visits, who: str, status: int = 303, by: str = "admin", place: str = "FT-LH") -> str:
@@ -29,7 +29,7 @@ def closes(visits: Visits, who: str, status: int = 303, by: str = "admin", place
         return visits.sends(by, f"/people/{place}/close", status, **{"closing-login": who})
     shown = visits.presses(by, f"/people/{place}", "/close", **{"closing-login": who})
     done = visits.presses(by, shown, "/close")
-    counter.fresh()
+    counter.refresh_session()
     return done.text
 
 
@@ -37,94 +37,92 @@ def leaves_office(visits: Visits, login: str, place: str = "FT-LH") -> int:
     person, now = counter.person_of(login), visits.clock.now()
     ending = {"ending-holding": queries.holdings(person, now)[0].id, "ending-on": now.date().isoformat()}
     visits.sends("admin", f"/people/{place}/end", **ending)
-    counter.fresh()
+    counter.refresh_session()
     return person
 
 
-def is_in(visits: Visits, login: str) -> bool:
+def is_signed_in(visits: Visits, login: str) -> bool:
     return visits.browser(login).get("/account").status_code == 200
 
 
 @pytest.mark.parametrize(("reason", "died"), [("去世", True), ("Died", True), ("配偶去世，搬走", False)])
-def test_the_account_of_who_died_is_closed_with_the_roll(visits: Visits, reason: str, died: bool) -> None:
+def test_recording_death_closes_account(visits: Visits, reason: str, died: bool) -> None:
     person = counter.person_of("resident05")
-    assert is_in(visits, "resident05")
-    takes_off(visits, person, reason)
-    assert is_in(visits, "resident05") != died
+    assert is_signed_in(visits, "resident05")
+    remove_from_roll(visits, person, reason)
+    assert is_signed_in(visits, "resident05") != died
     visits.days(YEARS)
     assert (queries.secret(person, "name") is None) == died
 
 
-def test_nothing_reaches_or_opens_for_who_died_without_an_account(visits: Visits, founded: Founded) -> None:
-    person = counter.add(visits)
+def test_deceased_without_account_gets_no_messages_or_access(visits: Visits, founded: Founded) -> None:
+    person = counter.add_resident(visits)
     with begin_write() as now:
-        drawn = activating.draw([person])
+        drawn = activating.generate_codes([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
-    takes_off(visits, person, "已去世")
+    remove_from_roll(visits, person, "已去世")
     assert queries.secret(person, "phone") is None
     assert "已经作废" in visits.sends("", "/activate", 409, code=drawn[person])
 
 
-def test_a_worker_closes_no_account_of_who_is_in_office(visits: Visits) -> None:
+def test_worker_cannot_close_office_holders_account(visits: Visits) -> None:
     person = counter.person_of("resident05")
-    counter.give(visits, "resident05", "mediator")
+    counter.grant_role(visits, "resident05", "mediator")
     assert "注销账号" in visits.sees("worker1", f"/c/FT-LH/roll/{queries.entry_of(person).code}")
-    takes_off(visits, person, "去世")
-    assert is_in(visits, "resident05")
+    remove_from_roll(visits, person, "去世")
+    assert is_signed_in(visits, "resident05")
 
 
-def test_an_administrator_closes_the_account_of_who_left(visits: Visits) -> None:
-    assert is_in(visits, "resident05")
+def test_administrator_closes_departed_residents_account(visits: Visits) -> None:
+    assert is_signed_in(visits, "resident05")
     for login in ("resident05", "worker2"):
         assert "还在名册上，或者还有任职" in closes(visits, login, 409)
-    counter.remove(visits, counter.person_of("resident05"))
+    counter.remove_resident(visits, counter.person_of("resident05"))
     closes(visits, "resident05", 403, by="worker1")
     closes(visits, "nobody", 422)
     assert "账号已经注销" in closes(visits, "resident05")
-    assert not is_in(visits, "resident05")
+    assert not is_signed_in(visits, "resident05")
 
 
-def test_whose_account_it_is_is_shown_before_it_is_closed(visits: Visits) -> None:
-    assert is_in(visits, "worker2")
+def test_account_owner_is_shown_before_closing(visits: Visits) -> None:
+    assert is_signed_in(visits, "worker2")
     person = leaves_office(visits, "worker2")
     shown = visits.presses("admin", "/people/FT-LH", "/close", **{"closing-login": "worker2"})
     for expected in (queries.names([person])[person], "worker2", "莲花社区", "不能恢复"):
         assert expected in shown.text
-    assert is_in(visits, "worker2")
-    counter.give(visits, "worker2", "mediator")
+    assert is_signed_in(visits, "worker2")
+    counter.grant_role(visits, "worker2", "mediator")
     visits.presses("admin", shown, "/close", 409)
-    assert is_in(visits, "worker2")
+    assert is_signed_in(visits, "worker2")
 
 
-def test_who_was_taken_for_dead_is_put_back_as_the_same_and_gets_in_by_a_slip(
-    visits: Visits, founded: Founded
-) -> None:
-    person = counter.add(visits)
+def test_wrongly_recorded_death_is_reversible(visits: Visits, founded: Founded) -> None:
+    person = counter.add_resident(visits)
     with begin_write() as now:
-        activating.choose(person, "xiulan", "a hash", now)
-    takes_off(visits, person, "去世")
-    assert counter.add(visits) == person
+        activating.set_credentials(person, "xiulan", "a hash", now)
+    remove_from_roll(visits, person, "去世")
+    assert counter.add_resident(visits) == person
     visits.days(YEARS + 1)
     with begin_write() as now:
-        drawn = activating.draw([person])
+        drawn = activating.generate_codes([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     chooses = visits.sends("", "/activate", code=drawn[person])
     visits.sends("", chooses, login="", password=PASSWORD)
-    assert is_in(visits, "xiulan")
+    assert is_signed_in(visits, "xiulan")
     assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (NAME, PHONE)
 
 
-def test_who_left_is_found_by_their_number_and_by_their_own_administrator_only(visits: Visits) -> None:
-    person = counter.add(visits)
-    counter.remove(visits, person)
-    counter.give(visits, "worker9", "admin", "FT-XM")
+def test_only_own_administrator_finds_departed_person_by_number(visits: Visits) -> None:
+    person = counter.add_resident(visits)
+    counter.remove_resident(visits, person)
+    counter.grant_role(visits, "worker9", "admin", "FT-XM")
     closes(visits, NUMBER, 403, by="worker9", place="FT-XM")
     assert queries.secret(person, "phone") == PHONE
     closes(visits, NUMBER.lower())
     assert (queries.secret(person, "phone"), queries.secret(person, "name")) == (None, NAME)
 
 
-def test_staff_who_were_on_no_roll_are_forgotten_three_years_after_their_last_term(visits: Visits) -> None:
+def test_nonresident_staff_are_anonymized_three_years_after_last_term(visits: Visits) -> None:
     closed, open_ = leaves_office(visits, "worker2"), leaves_office(visits, "worker3")
     assert queries.entry_of(closed) is None
     closes(visits, "worker2")
@@ -137,16 +135,16 @@ def test_staff_who_were_on_no_roll_are_forgotten_three_years_after_their_last_te
     assert queries.secret(counter.person_of("worker1"), "name")
 
 
-def test_who_is_on_a_roll_is_not_forgotten_for_a_term_long_over(visits: Visits) -> None:
+def test_enrolled_resident_is_not_anonymized_after_old_term(visits: Visits) -> None:
     person = counter.person_of("resident05")
-    counter.give(visits, "resident05", "mediator")
+    counter.grant_role(visits, "resident05", "mediator")
     leaves_office(visits, "resident05")
     visits.sends("resident05", "/account/data/close")
     visits.days(YEARS + 1)
     assert queries.secret(person, "name")
 
 
-def test_the_key_to_a_firms_bank_account_outlasts_the_longest_warranty(visits: Visits) -> None:
+def test_contractor_encryption_key_is_kept_for_six_years(visits: Visits) -> None:
     person = leaves_office(visits, "contractor1", "QH")
     closes(visits, "contractor1", place="QH")
     visits.days(2 * YEARS - 1)

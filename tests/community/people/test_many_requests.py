@@ -13,10 +13,10 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_who_asked_last_is_listed_too(visits: Visits) -> None:
+def test_long_queue_includes_newest_request(visits: Visits) -> None:
     with begin_write() as now:
         place = places.place("FT-LH")
         for n in range(rules.MOST_WAITING):
-            actions.ask(Actor(None, ""), place, "register", {"name": f"周{n}"}, now)
+            actions.file_request(Actor(None, ""), place, "register", {"name": f"周{n}"}, now)
     links = visits.opens("worker1", "/c/FT-LH/requests").links
     assert len({link for link in links if "/requests/" in link}) == rules.MOST_WAITING

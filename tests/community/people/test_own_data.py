@@ -27,7 +27,7 @@ def sign_in(client: Client, login: str) -> int:
     return client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""}).status_code
 
 
-def test_everything_is_there_to_see_and_to_take_along(
+def test_owner_can_view_and_export_all_personal_data(
     app: Flask, client: Client, founded: Founded, clock: ManualClock
 ) -> None:
     with app.app_context():
@@ -42,7 +42,7 @@ def test_everything_is_there_to_see_and_to_take_along(
     assert export["名册登记"]
 
 
-def test_contacts_and_the_account_go_when_their_owner_says_so(
+def test_owner_can_delete_contacts_and_account(
     app: Flask, client: Client, founded: Founded, clock: ManualClock
 ) -> None:
     with app.app_context():
@@ -60,7 +60,7 @@ def test_contacts_and_the_account_go_when_their_owner_says_so(
         assert queries.entry_of(who) is not None
 
 
-def test_who_is_in_office_stays_reachable(client: Client) -> None:
+def test_office_holder_cannot_delete_contacts_or_close_account(client: Client) -> None:
     sign_in(client, "worker1")
     for what in ("contacts", "close"):
         refused = client.post(f"/account/data/{what}")
@@ -68,7 +68,7 @@ def test_who_is_in_office_stays_reachable(client: Client) -> None:
         assert "您现在担任职务" in refused.text
 
 
-def test_three_years_after_somebody_left_their_name_is_gone(
+def test_name_is_erased_three_years_after_leaving(
     inside: Flask, founded: Founded, clock: ManualClock
 ) -> None:
     people = {login: founded.actor(login, clock.now()).id for login in ("resident07", "resident08")}
@@ -93,7 +93,7 @@ def test_three_years_after_somebody_left_their_name_is_gone(
     assert queries.secret(people["resident08"], "name"), "whoever has an account is still here"
 
 
-def test_the_file_has_ones_own_words_that_are_kept_sealed(visits: Visits) -> None:
+def test_export_includes_own_encrypted_texts(visits: Visits) -> None:
     for who, text in (
         ("resident05", "妈妈下不了楼"),
         ("resident06", "别人的事"),
@@ -106,10 +106,10 @@ def test_the_file_has_ones_own_words_that_are_kept_sealed(visits: Visits) -> Non
     assert [item["household"] for item in export["请社区核对的登记"]] == ["9-902"]
 
 
-def test_the_page_says_that_nothing_goes_while_the_account_is_open(visits: Visits) -> None:
+def test_page_explains_data_is_retained_while_account_is_open(visits: Visits) -> None:
     assert "账号不注销，就一直保留" in visits.sees("resident05", "/account/data")
     person = counter.person_of("resident05")
-    counter.remove(visits, person)
+    counter.remove_resident(visits, person)
     visits.days(4 * 365)
     assert queries.secret(person, "name")
     Visits(visits.app, visits.clock).sends("resident05", "/account/data/close")
@@ -117,9 +117,9 @@ def test_the_page_says_that_nothing_goes_while_the_account_is_open(visits: Visit
     assert not queries.secret(person, "name")
 
 
-def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits) -> None:
+def test_address_and_account_are_erased_with_name(visits: Visits) -> None:
     person, stays = counter.person_of("resident05"), counter.person_of("resident06")
-    counter.remove(visits, person)
+    counter.remove_resident(visits, person)
     visits.sends("resident05", "/account/data/close")
     visits.days(3 * 365 + 1)
     entry = db.session.query(RollEntry).filter_by(person_id=person).one()
@@ -129,14 +129,14 @@ def test_where_somebody_lived_and_their_account_go_with_the_name(visits: Visits)
     assert queries.account(db.session.get_one(Account, person).login) is None  # nobody opens it again
 
 
-def test_who_was_never_on_a_roll_is_told_from_when_the_years_count(visits: Visits) -> None:
+def test_nonresident_sees_retention_start_date(visits: Visits) -> None:
     assert "从没上过名册的人，从最后一段任职结束算起" in visits.sees("officer", "/account/data")
     assert "承接单位的人，要等那段任职结束满 6 年" in visits.sees("officer", "/account/data")
 
 
-def test_who_left_the_roll_is_not_told_that_they_can_still_vote(visits: Visits) -> None:
+def test_departed_resident_is_not_told_they_can_vote(visits: Visits) -> None:
     assert "您还在名册上" in visits.sees("resident05", "/account/data")
-    counter.remove(visits, counter.person_of("resident05"))
+    counter.remove_resident(visits, counter.person_of("resident05"))
     assert "您还在名册上" not in visits.sees("resident05", "/account/data")
 
 

@@ -8,7 +8,7 @@ from argon2.low_level import Type
 from support.password_hashing import REAL
 
 
-def test_a_password_costs_whoever_tries_many():
+def test_password_hash_cost_meets_owasp_guidance():
     kept = REAL.hash("three words of mine")
     costs = extract_parameters(kept)
     assert costs.type is Type.ID

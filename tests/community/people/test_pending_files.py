@@ -23,11 +23,11 @@ def test_a_file_that_nobody_confirmed_is_gone_after_an_hour(inside, founded) -> 
     for token, minutes in ((old, 61), (fresh, 59)):
         then = time.time() - minutes * 60
         os.utime(folder / token, (then, then))
-    carrying.carry_on(inside)
+    carrying.run_pending_imports(inside)
     assert [path.name for path in folder.iterdir()] == [fresh]
 
 
-def test_a_roll_that_was_agreed_to_keeps_its_file_until_it_ends(inside, founded, clock) -> None:
+def test_confirmed_import_keeps_file_until_finished(inside, founded, clock) -> None:
     token = pending_files.keep(
         "姓名,证件号码,户号\n何在册,NEW0000001,9-901".encode().decode("latin-1"), "roll:FT-LH"
     )
@@ -37,18 +37,18 @@ def test_a_roll_that_was_agreed_to_keeps_its_file_until_it_ends(inside, founded,
         ).code
     path, then = inside.extensions["settings"].common / "pending" / token, time.time() - 61 * 60
     os.utime(path, (then, then))
-    assert carrying.carry_on(inside) == 0
+    assert carrying.run_pending_imports(inside) == 0
     clock.forward(chain.ALONE * 2)
-    assert carrying.carry_on(inside) == 1
+    assert carrying.run_pending_imports(inside) == 1
     db.session.rollback()
-    assert chain.named(founded.community, code).why == ""
+    assert chain.find_import(founded.community, code).why == ""
     assert queries.person_with("national_id", "NEW0000001")
     assert not path.exists()
 
 
-def test_a_shared_folder_that_is_away_is_not_told_as_a_roll_that_failed(inside, founded, tmp_path) -> None:
+def test_unavailable_shared_folder_is_not_reported_as_failed_import(inside, founded, tmp_path) -> None:
     away = inside.extensions["settings"] = replace(
         inside.extensions["settings"], shared=str(tmp_path / "away")
     )
     shared_folder.note_seen(away.shared, away.home)
-    assert carrying.carry_on(inside) == 0
+    assert carrying.run_pending_imports(inside) == 0

@@ -25,13 +25,13 @@ def sign_in(client, login=PHONE, password=PASSWORD):
 
 
 @pytest.mark.parametrize("typed", [PHONE, "+86 139-1234-5678", "１３９ １２３４ ５６７８"])
-def test_signs_in_and_shows_the_login(client, typed):
+def test_phone_number_signs_in_to_matching_account(client, typed):
     give_phone("resident01")
     assert sign_in(client, typed).status_code == 303
     assert ">resident01<" in client.get("/account").text
 
 
-def test_the_password_tells_a_family_apart(client):
+def test_password_distinguishes_accounts_sharing_a_phone(client):
     give_phone("resident01")
     give_phone("resident02")
     assert "分不出是哪一位" in sign_in(client).text
@@ -41,14 +41,14 @@ def test_the_password_tells_a_family_apart(client):
     assert ">resident02<" in client.get("/account").text
 
 
-def test_a_closed_account_stays_closed(client):
+def test_closed_account_cannot_sign_in_by_phone(client):
     give_phone("resident01")
     with begin_write() as now:
         queries.account("resident01").closed_at = now
     assert sign_in(client).status_code == 422
 
 
-def test_all_spellings_share_one_rate_limit(client):
+def test_all_phone_number_formats_share_one_rate_limit(client):
     give_phone("resident01")
     for n in range(1, rules.ATTEMPTS + 1):
         assert sign_in(client, f"{PHONE[:n]} {PHONE[n:]}", "wrong").status_code == 422

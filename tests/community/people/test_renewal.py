@@ -7,14 +7,14 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
-from makers.rolls import lines_of
+from makers.rolls import roll_lines
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing, sealing, search
 from micro_projects.community.people.roll.clue_rules import part_of
-from micro_projects.community.people.roll.comparison_rules import Brought, Standing, compare
+from micro_projects.community.people.roll.comparison_rules import CurrentResident, ImportedLine, compare
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -26,9 +26,9 @@ FAN = RollLine(4, "范飞怡", "999999198601155003", "", "3栋0103", None, "35_4
 FANG = RollLine(5, "方云华", "999999195901232740", "13888981279", "4栋0104", None, "65_up", "female")
 
 
-def stands(line, key=1, **other):
+def existing_entry(line, key=1, **other):
     """Somebody on the roll as this line said it."""
-    known = Standing(
+    known = CurrentResident(
         key,
         key,
         line.name,
@@ -43,13 +43,13 @@ def stands(line, key=1, **other):
     return replace(known, **other)
 
 
-def brings(line):
-    return Brought(line, line.national_id.encode() or None, line.phone.encode() or None)
+def imported_row(line):
+    return ImportedLine(line, line.national_id.encode() or None, line.phone.encode() or None)
 
 
-def told(line, was):
+def differences(line, was):
     """What a comparison of one with one says."""
-    found = compare([brings(line)], [was])
+    found = compare([imported_row(line)], [was])
     return [
         *(["new"] if found.new else []),
         *(["gone"] if found.gone else []),
@@ -61,30 +61,34 @@ def told(line, was):
 @pytest.mark.parametrize(
     ("line", "was", "what"),
     [
-        (YANG, stands(YANG), []),
-        (replace(YANG, household="9栋0901"), stands(YANG), ["moved"]),
-        (replace(YANG, phone="13900000000"), stands(YANG), ["phone"]),
-        (replace(YANG, phone=""), stands(YANG), []),
-        (replace(YANG, name="杨君"), stands(YANG), ["name"]),
+        (YANG, existing_entry(YANG), []),
+        (replace(YANG, household="9栋0901"), existing_entry(YANG), ["moved"]),
+        (replace(YANG, phone="13900000000"), existing_entry(YANG), ["phone"]),
+        (replace(YANG, phone=""), existing_entry(YANG), []),
+        (replace(YANG, name="杨君"), existing_entry(YANG), ["name"]),
         # the number was copied wrongly, or is missing: the same name in the same household
-        (replace(YANG, national_id="999999196903077216"), stands(YANG), ["national_id"]),
-        (replace(YANG, national_id=""), stands(YANG), []),
-        (YANG, stands(YANG, number=None, part=""), ["national_id"]),
+        (replace(YANG, national_id="999999196903077216"), existing_entry(YANG), ["national_id"]),
+        (replace(YANG, national_id=""), existing_entry(YANG), []),
+        (YANG, existing_entry(YANG, number=None, part=""), ["national_id"]),
         # moved, and the last digits copied wrongly: birthday and telephone are the same
         (
             replace(YANG, national_id="999999196903079999", household="9栋"),
-            stands(YANG),
+            existing_entry(YANG),
             ["moved", "national_id"],
         ),
         # father and son of one name in one household are two
-        (replace(YANG, national_id="999999199508139999"), stands(YANG), ["new", "gone"]),
+        (replace(YANG, national_id="999999199508139999"), existing_entry(YANG), ["new", "gone"]),
         # somebody of that name elsewhere
-        (replace(YANG, national_id="999999199508139999", household="8栋"), stands(YANG), ["new", "gone"]),
-        (replace(YANG, national_id="", household="8栋"), stands(YANG), ["gone", "fault"]),
+        (
+            replace(YANG, national_id="999999199508139999", household="8栋"),
+            existing_entry(YANG),
+            ["new", "gone"],
+        ),
+        (replace(YANG, national_id="", household="8栋"), existing_entry(YANG), ["gone", "fault"]),
     ],
 )
-def test_who_is_who(line, was, what):
-    assert told(line, was) == what
+def test_reimport_matches_rows_to_existing_residents(line, was, what):
+    assert differences(line, was) == what
 
 
 @pytest.mark.parametrize("none", ["", "集体户"])
@@ -99,29 +103,29 @@ def test_who_is_who(line, was, what):
         ("999999196903077216", "", YANG.national_id, ["national_id"]),
     ],
 )
-def test_without_a_household_a_name_alone_changes_no_number_or_telephone(none, number, phone, had, what):
-    was = stands(replace(YANG, national_id=had, household=none), number=had.encode() or None)
-    assert told(replace(YANG, national_id=number, phone=phone, household=none), was) == what
+def test_name_alone_without_household_changes_no_id_number_or_phone(none, number, phone, had, what):
+    was = existing_entry(replace(YANG, national_id=had, household=none), number=had.encode() or None)
+    assert differences(replace(YANG, national_id=number, phone=phone, household=none), was) == what
 
 
-def test_two_who_fit_are_never_guessed():
-    first, second = stands(YANG, number=None, part=""), stands(YANG, 2, number=None, part="")
-    found = compare([brings(YANG)], [first, second])
+def test_ambiguous_matches_are_not_guessed():
+    first, second = existing_entry(YANG, number=None, part=""), existing_entry(YANG, 2, number=None, part="")
+    found = compare([imported_row(YANG)], [first, second])
     assert (len(found.new), len(found.gone)) == (1, 2)
 
 
 def renew(place, lines, leave=True):
-    return renewing.renew(
+    return renewing.run_import(
         CLOCK_ACTOR, place, lines, renewal_actions.renew, leave=leave, arrivals=lambda _: True
     )
 
 
 @pytest.mark.founded
 @pytest.mark.each_database
-def test_just_that_is_done_and_who_left_keeps_their_history(inside, founded):
+def test_reimport_applies_only_differences_and_keeps_history(inside, founded):
     place = founded.place()
-    lines = lines_of(place.id)
-    found = comparing.renewal(place, lines).comparison
+    lines = roll_lines(place.id)
+    found = comparing.compare_with_roll(place, lines).comparison
     assert (found.new, found.gone, found.changed, found.same) == ([], [], [], 300)
 
     before = {entry.person_id: entry.id for entry in queries.roll(place.id)}
@@ -147,7 +151,7 @@ def test_just_that_is_done_and_who_left_keeps_their_history(inside, founded):
     left = db.session.scalars(select(RollEntry).where(RollEntry.person_id == gone)).one()
     assert left.removed_reason == "不在新导入的名册里"
     assert search.search(place.id, YANG.national_id).hits[0].name == "杨**"
-    again = comparing.renewal(place, next_year).comparison
+    again = comparing.compare_with_roll(place, next_year).comparison
     assert (again.new, again.gone, again.changed) == ([], [], [])
 
     people = db.session.scalars(select(Person.id)).all()
@@ -158,9 +162,9 @@ def test_just_that_is_done_and_who_left_keeps_their_history(inside, founded):
 
 
 @pytest.mark.founded
-def test_nothing_is_done_when_the_roll_moved_since(inside, founded):
+def test_reimport_is_refused_if_roll_changed_since_preview(inside, founded):
     place = founded.place()
-    ready = sealing.ready(comparing.renewal(place, [YANG]), leave=True, arrivals=False)
+    ready = sealing.prepare_import(comparing.compare_with_roll(place, [YANG]), leave=True, arrivals=False)
     with begin_write() as now:
         journal.write_audit_entry(CLOCK_ACTOR, "people.add_resident", None, now, place=place.id)
     with pytest.raises(Refused) as refused, begin_write() as now:
@@ -171,14 +175,16 @@ def test_nothing_is_done_when_the_roll_moved_since(inside, founded):
 
 
 @pytest.mark.founded
-def test_whose_name_or_telephone_a_file_changes_is_written_to(inside, founded):
+def test_resident_is_notified_when_import_changes_name_or_phone(inside, founded):
     place = founded.place()
-    lines = lines_of(place.id)
+    lines = roll_lines(place.id)
     comes = RollLine(900, "王", "DEMO90000001", "13900000001", "77", None)
     changed = [replace(lines[0], name="改名"), replace(lines[1], phone="13900000000"), comes]
     renew(place, [*changed, replace(lines[2], household="9栋"), *lines[3:], YANG])
     db.session.rollback()
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == "/account/data")).all()
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url == "/account/data")
+    ).all()
     assert sorted(notified) == sorted(
         queries.person_with("national_id", line.national_id) for line in changed
     )

@@ -26,14 +26,14 @@ from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 OWN = "三只猫坐在旧沙发上看雨停"
-SAID = {"name": "何在册", "national_id": "NEW0000001", "phone": "13800000051"}
+IDENTITY = {"name": "何在册", "national_id": "NEW0000001", "phone": "13800000051"}
 
 
 @pytest.fixture
 def resident(app, founded):
     """Somebody on the roll of 莲花社区 without an account."""
     with app.app_context(), begin_write() as at:
-        person = actions.add_person(CLOCK_ACTOR, **SAID, now=at)
+        person = actions.add_person(CLOCK_ACTOR, **IDENTITY, now=at)
         actions.enrol(places.place("FT-LH").id, None, person.id, "9-901", at)
         return person.id
 
@@ -44,10 +44,10 @@ def sign_in(client, login, password=PASSWORD):
 
 
 def register(client, address="127.0.0.1", **details):
-    return client.post("/register", data={**SAID, **details}, environ_base={"REMOTE_ADDR": address})
+    return client.post("/register", data={**IDENTITY, **details}, environ_base={"REMOTE_ADDR": address})
 
 
-def ask(client, household="3栋502", **details):
+def submit_request(client, household="3栋502", **details):
     """Through to the code by which it is followed."""
     assert register(client, **details).headers["Location"] == "/register/address"
     assert client.get("/register/address").status_code == 200
@@ -56,7 +56,7 @@ def ask(client, household="3栋502", **details):
     return re.search(r'big-code"[^>]*>([^<]+)<', page)[1]
 
 
-def waiting(app):
+def latest_request(app):
     with app.app_context():
         return db.session.query(PersonRequest).order_by(PersonRequest.id.desc()).first()
 
@@ -84,7 +84,7 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
     relative = app.test_client()
     register(relative)
     relative.post("/register/password", data={"password": OWN + "了"})
-    code = ask(relative)
+    code = submit_request(relative)
     assert "还没有核对完" in relative.post("/activate", data={"code": code}).text
     assert relative.post("/activate/password", data={"password": OWN + "了"}).status_code != 303
     assert sign_in(relative, "zaice", OWN + "了").status_code != 303
@@ -94,7 +94,7 @@ def test_a_relative_cannot_reset_the_password(client, app, resident):
 def test_the_former_entry_points_set_no_password(client, app, resident):
     assert client.get("/register/password").location == "/register"
     with app.app_context(), pytest.raises(Refused) as refused, begin_write() as at:
-        community.get_in(asking.VISITOR, resident, Newcomer(**SAID), "zaice", "a hash", "", at)
+        community.get_in(asking.VISITOR, resident, Newcomer(**IDENTITY), "zaice", "a hash", "", at)
     assert refused.value.refusal.code == "identity_proof_needed"
 
 
@@ -102,9 +102,9 @@ def test_the_former_entry_points_set_no_password(client, app, resident):
 def test_a_forgotten_password_is_reset_after_staff_confirm_and_the_owner_is_notified(client, app, resident):
     other = app.test_client()
     open_account(other, app, resident)
-    code = ask(client, phone="138 0000 0051", national_id="new 0000001")
+    code = submit_request(client, phone="138 0000 0051", national_id="new 0000001")
     sign_in(client, "worker1")
-    at = f"/c/FT-LH/requests/{waiting(app).token}"
+    at = f"/c/FT-LH/requests/{latest_request(app).token}"
     page = client.get(at).text
     assert "填得对不能证明是本人" in page
     assert "拨打名册上原有的电话" in page
@@ -116,7 +116,7 @@ def test_a_forgotten_password_is_reset_after_staff_confirm_and_the_owner_is_noti
     assert other.get("/desk").status_code == 302
 
 
-def test_nobody_in_office_gets_in_by_what_others_know(client, app, resident):
+def test_office_holder_cannot_recover_account_with_personal_details(client, app, resident):
     with app.app_context(), begin_write() as at:
         actions.add_role_holding(
             CLOCK_ACTOR, places.place("FT-LH").id, resident, "finance", at.date(), None, at
@@ -124,7 +124,7 @@ def test_nobody_in_office_gets_in_by_what_others_know(client, app, resident):
     assert register(client).headers["Location"] == "/register/address"
 
 
-def test_tries_are_limited_by_number_and_address(client, resident):
+def test_registration_is_rate_limited_by_id_number_and_ip_address(client, resident):
     for n in range(5):
         assert register(client, f"127.0.0.{n + 2}", phone=f"1380000006{n}").status_code == 303
     assert register(client, "127.0.0.9").status_code == 429
@@ -134,38 +134,38 @@ def test_tries_are_limited_by_number_and_address(client, resident):
 
 
 @pytest.mark.each_database
-def test_somebody_new_is_confirmed_in_one_press_and_opens_the_account_with_the_code(client, app, founded):
-    code = ask(client)
+def test_confirmed_newcomer_opens_account_with_request_code(client, app, founded):
+    code = submit_request(client)
     assert "还没有核对完" in client.post("/activate", data={"code": code}).text
     sign_in(client, "worker1")
     assert "1 位居民等您核对" in client.get("/desk").text
     assert "何在册" in client.get("/c/FT-LH/requests").text
-    at = f"/c/FT-LH/requests/{waiting(app).token}"
+    at = f"/c/FT-LH/requests/{latest_request(app).token}"
     page = client.get(at).text
     assert "名册上没有这个证件号码" in page
     assert "3栋502" in page
     assert client.post(f"{at}/confirm").status_code == 303
     assert client.post(f"{at}/confirm").status_code == 409
-    assert waiting(app).sealed is None
+    assert latest_request(app).sealed is None
     client.post("/sign-out")
     assert client.post("/activate", data={"code": code}).status_code == 303
     assert client.post("/activate/password", data={"login": "", "password": OWN}).status_code == 303
     assert "3栋502" in client.get("/roll").text
 
 
-def test_a_refusal_is_read_by_who_has_the_code(client, app, founded):
-    code = ask(client)
+def test_request_code_shows_rejection(client, app, founded):
+    code = submit_request(client)
     sign_in(client, "worker1")
-    at = f"/c/FT-LH/requests/{waiting(app).token}"
+    at = f"/c/FT-LH/requests/{latest_request(app).token}"
     assert client.post(f"{at}/refuse", data={"reason": ""}).status_code == 422
     assert client.post(f"{at}/refuse", data={"reason": "3栋没有502，请核对"}).status_code == 303
     assert "3栋没有502" in client.post("/activate", data={"code": code}).text
 
 
-def test_a_new_telephone_at_the_counter_is_mended_with_it(client, app, resident):
-    ask(client, phone="13800000077")
+def test_counter_request_also_updates_phone_number(client, app, resident):
+    submit_request(client, phone="13800000077")
     sign_in(client, "worker1")
-    at = f"/c/FT-LH/requests/{waiting(app).token}"
+    at = f"/c/FT-LH/requests/{latest_request(app).token}"
     assert "13800000051" in client.get(at).text
     assert client.post(f"{at}/confirm").status_code == 303
     with app.app_context():
@@ -174,25 +174,25 @@ def test_a_new_telephone_at_the_counter_is_mended_with_it(client, app, resident)
         assert db.session.get(Account, resident) is None
 
 
-def test_only_the_counter_of_that_community_decides(client, app, founded):
-    ask(client)
-    token = waiting(app).token
+def test_resident_officer_and_auditor_cannot_decide_requests(client, app, founded):
+    submit_request(client)
+    token = latest_request(app).token
     for login, status in (("resident01", 403), ("officer", 403), ("auditor", 403)):
         sign_in(client, login)
         assert client.get(f"/c/FT-LH/requests/{token}").status_code == status
         assert client.post(f"/c/FT-LH/requests/{token}/confirm").status_code == status
 
 
-def test_what_changed_of_oneself(client, app, resident):
+def test_resident_requests_change_of_own_details(client, app, resident):
     open_account(client, app, resident)
     phone = {"phone": "13800000088", "national_id": "NEW0000009"}
     assert client.post("/account/phone", data=phone).status_code == 422
-    phone["national_id"] = SAID["national_id"]
+    phone["national_id"] = IDENTITY["national_id"]
     assert client.post("/account/phone", data=phone).status_code == 303
-    assert client.post("/account/name", data={"name": SAID["name"]}).status_code == 422
+    assert client.post("/account/name", data={"name": IDENTITY["name"]}).status_code == 422
     assert client.post("/account/name", data={"name": "贺在册"}).status_code == 303
     assert client.post("/account/household", data={"household": "9-902"}).status_code == 303
-    household = waiting(app).token
+    household = latest_request(app).token
     sign_in(client, "worker1")
     assert "2 位居民等您核对" in client.get("/desk").text
     reason = {"reason": "9-902 已有别人登记"}
@@ -208,20 +208,20 @@ def test_what_changed_of_oneself(client, app, resident):
         assert queries.secret(resident, "phone") == "13800000088"
 
 
-def test_what_nobody_decides_is_not_kept(client, app, clock):
-    code = ask(client)
+def test_undecided_requests_expire(client, app, clock):
+    code = submit_request(client)
     sign_in(client, "worker1")
     assert last_minute(clock.now() + timedelta(days=60), lang="zh") in client.get("/desk").text
     client.post("/sign-out")
     clock.forward(timedelta(days=60))
     with app.app_context():
         tick(app)
-    assert waiting(app).outcome == "lapsed"
-    assert waiting(app).sealed is None
+    assert latest_request(app).outcome == "lapsed"
+    assert latest_request(app).sealed is None
     assert "已经删除" in client.post("/activate", data={"code": code}).text
 
 
-def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock, resident):
+def test_requester_is_notified_when_correction_expires_undecided(client, app, clock, resident):
     open_account(client, app, resident)
     assert client.post("/account/household", data={"household": "9-902"}).status_code == 303
     client.post("/sign-out")
@@ -232,7 +232,7 @@ def test_who_asked_for_a_correction_hears_that_nobody_decided(client, app, clock
     assert "“更改住址”未能办理：六十天没有人核对" in client.get("/letters").text
 
 
-def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded, clock):
+def test_many_activations_from_one_origin_raise_audit_flag(client, app, founded, clock):
     residents = []
     with app.app_context(), begin_write() as at:
         for n in range(10):
@@ -262,12 +262,12 @@ def asks(visits, place, worker, **other):
     return visits.opens(worker, f"/c/{place}/requests").link(f"/c/{place}/requests/")
 
 
-def offers_yes(visits, who, at):
+def offers_confirmation(visits, who, at):
     return "/confirm" in visits.browser(who).get(at).text
 
 
-def test_a_request_shows_nothing_of_who_is_not_on_this_roll(visits):
-    person = counter.add(visits)
+def test_request_reveals_nothing_about_person_on_another_roll(visits):
+    person = counter.add_resident(visits)
     at = asks(visits, "FT-XM", "worker9", name="李四")
 
     def shown():
@@ -278,12 +278,12 @@ def test_a_request_shows_nothing_of_who_is_not_on_this_roll(visits):
         ]
 
     assert "先移出，再在这里列入" in visits.sees("worker9", at)
-    assert (shown(), offers_yes(visits, "worker9", at)) == ([], False)
+    assert (shown(), offers_confirmation(visits, "worker9", at)) == ([], False)
     assert "先移出" in visits.sends("worker9", f"{at}/confirm", 409)
-    counter.remove(visits, person)
+    counter.remove_resident(visits, person)
     assert shown() == []
     visits.presses("worker9", at, "/confirm")
-    counter.fresh()
+    counter.refresh_session()
     assert (queries.entry_of(person).household, queries.secret(person, "phone")) == (
         "8-808",
         counter.NEW_PHONE,
@@ -292,38 +292,38 @@ def test_a_request_shows_nothing_of_who_is_not_on_this_roll(visits):
 
 def test_the_request_of_a_council_member_is_left_to_the_administrator(visits, founded, clock):
     member = queries.holders(founded.place().path, clock.now(), ["council_member"])[0]
-    numbers = queries.known([f"DEMO{n:08d}" for n in range(300)])
+    numbers = queries.find_by_national_ids([f"DEMO{n:08d}" for n in range(300)])
     number = next(number for number, person in numbers.items() if person == member.person_id)
     at = asks(visits, "FT-LH", "worker1", name=member.name, national_id=number)
     assert "留给管理员" in visits.sees("worker1", at)
-    assert not offers_yes(visits, "worker1", at)
+    assert not offers_confirmation(visits, "worker1", at)
     visits.sends("worker1", f"{at}/confirm", 403)
     assert "1 位居民等您核对" in visits.sees("admin", "/desk")
     visits.presses("admin", at, "/confirm")
 
 
-def test_the_request_of_who_left_since_changes_no_other_roll(visits):
+def test_departed_residents_request_changes_no_other_roll(visits):
     visits.sends("resident05", "/account/household", household="9-902")
     at = visits.opens("worker1", "/c/FT-LH/requests").link("/c/FT-LH/requests/")
-    counter.remove(visits, counter.person_of("resident05"))
+    counter.remove_resident(visits, counter.person_of("resident05"))
     assert "已经不在本社区的名册上" in visits.sees("worker1", at)
-    assert not offers_yes(visits, "worker1", at)
+    assert not offers_confirmation(visits, "worker1", at)
     visits.presses("worker1", at, "/refuse", reason="已经搬走")
 
 
-def test_the_page_says_that_the_household_of_who_is_on_the_roll_stays(visits):
-    person = counter.add(visits)
+def test_page_says_enrolled_residents_household_is_unchanged(visits):
+    person = counter.add_resident(visits)
     page = visits.opens("worker1", asks(visits, "FT-LH", "worker1"))
     assert "姓名和电话照本人填的更正；户号不变" in page.text
     visits.presses("worker1", page, "/confirm")
-    counter.fresh()
+    counter.refresh_session()
     assert (queries.entry_of(person).household, queries.secret(person, "phone")) == (
         "3-101",
         counter.NEW_PHONE,
     )
 
 
-def test_the_page_of_one_code_never_shows_that_of_who_asked_next(client, founded):
+def test_request_page_never_shows_next_requesters_code(client, founded):
     def asked(**details):
         register(client, **details)
         return client.post("/register/address", data={"place": "FT-LH", "household": "3栋502"}).location
@@ -336,7 +336,7 @@ def test_the_page_of_one_code_never_shows_that_of_who_asked_next(client, founded
 
 @pytest.mark.parametrize("waited", [True, False])
 def test_an_address_sent_twice_is_one_request_and_shows_its_code(visits, waited):
-    visits.sends("", "/register", **SAID)
+    visits.sends("", "/register", **IDENTITY)
     page, browser = visits.opens("", "/register/address"), visits.browser("")
     with browser.session_transaction(base_url=page.url) as kept:
         before = dict(kept)

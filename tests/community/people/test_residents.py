@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import func, select
 
 from makers import counter
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import resident_actions, search
@@ -17,7 +17,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -68,11 +68,11 @@ def three(app, founded, clock):
 
 
 @pytest.mark.each_database
-def test_somebody_is_found_half_typed_and_only_in_their_community(app, founded, three):
+def test_partial_search_finds_residents_of_own_community_only(app, founded, three):
     with app.test_request_context():
         place, other = founded.place().id, founded.other
         for typed, who in TYPED.items():
-            with counted() as asked:
+            with record_statements() as asked:
                 codes = {hit.entry.code for hit in search.search(place, typed).hits}
             assert codes & set(three) == {three[n] for n in who}, typed
             assert len(asked) <= 4
@@ -85,7 +85,7 @@ def test_somebody_is_found_half_typed_and_only_in_their_community(app, founded, 
         }
 
 
-def test_who_was_on_the_roll_before_clues_were_kept_is_found_after_a_tick(app, founded):
+def test_tick_backfills_search_index_for_existing_residents(app, founded):
     with app.test_request_context():
         assert db.session.scalar(select(func.count()).select_from(RollClue)) == 0
         entry = queries.roll(founded.community)[7]
@@ -97,7 +97,7 @@ def test_who_was_on_the_roll_before_clues_were_kept_is_found_after_a_tick(app, f
         assert db.session.scalar(query) == 0
 
 
-def test_the_worker_searches_opens_and_mends(client, app, founded, three):
+def test_worker_searches_opens_and_edits_resident(client, app, founded, three):
     sign_in(client)
     single_match = client.post(f"{ROLL}/find", data={"q": "7224"})
     assert single_match.status_code == 303
@@ -134,10 +134,10 @@ def test_a_corrected_number_needs_a_reason_and_keeps_the_person(app, founded, th
         person = entry.person_id
         right = Details(national_id="999999196903077216", name="杨君")
         with pytest.raises(Refused) as refused, begin_write() as now:
-            resident_actions.mend_resident(worker, place, entry, right, now)
+            resident_actions.correct_resident(worker, place, entry, right, now)
         assert refused.value.refusal.code == "say_why"
         with begin_write() as now:
-            resident_actions.mend_resident(worker, place, entry, right, now, why="miscopied")
+            resident_actions.correct_resident(worker, place, entry, right, now, why="miscopied")
         assert queries.person_with("national_id", right.national_id) == person
         assert queries.person_with("national_id", YANG.national_id) is None
         assert queries.secret(person, "name") == "杨君"
@@ -164,7 +164,7 @@ def test_somebody_is_put_on_the_roll_once_and_stays_one_person(client, app, foun
         assert db.session.scalar(select(func.count(Person.id))) == people
 
 
-def test_the_database_alone_tells_no_number(app, founded, three):
+def test_database_alone_reveals_no_personal_numbers(app, founded, three):
     with app.test_request_context():
         sealed = db.session.scalars(
             select(PersonSecret.ciphertext).where(
@@ -186,15 +186,15 @@ def test_the_database_alone_tells_no_number(app, founded, three):
         ({}, counter.NAME, counter.PHONE, 0),
     ],
 )
-def test_who_moves_in_has_what_the_worker_typed(visits, typed, name, phone, letters):
-    person = counter.add(visits)
-    counter.remove(visits, person)
-    assert counter.add(visits, "worker9", "FT-XM", **typed) == person
+def test_incoming_resident_gets_entered_details(visits, typed, name, phone, letters):
+    person = counter.add_resident(visits)
+    counter.remove_resident(visits, person)
+    assert counter.add_resident(visits, "worker9", "FT-XM", **typed) == person
     assert (queries.secret(person, "name"), queries.secret(person, "phone")) == (name, phone)
     assert queries.names([person])[person] == "王**"
-    assert db.session.query(Letter).filter_by(person_id=person).count() == letters
+    assert db.session.query(Notification).filter_by(person_id=person).count() == letters
 
 
-def test_a_number_with_a_birthday_that_never_was_is_refused(visits) -> None:
+def test_id_number_with_invalid_birth_date_is_refused(visits) -> None:
     typed = {"national_id": "110105194902300020", "name": "周一", "household": "3-101", "grid": ""}
     assert "出生日期" in visits.sends("worker1", "/c/FT-LH/roll/new", 422, **typed)

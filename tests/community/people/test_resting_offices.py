@@ -24,54 +24,56 @@ AUDIT = {
 }
 
 
-def resting(visits, founded, login):
-    counter.settle(visits, two_step=True)
+def actor_without_two_step(visits, founded, login):
+    counter.override_settings(visits, two_step=True)
     return SignedIn(founded.actor(login, visits.clock.now()), 0, None).actor
 
 
-def test_it_grants_nothing(visits):
-    counter.settle(visits, two_step=True)
+def test_role_without_two_step_grants_no_permissions(visits):
+    counter.override_settings(visits, two_step=True)
     visits.sees("worker1", "/c/FT-LH/requests", 403)
     visits.sees("admin", "/people/FT-LH", 403)
 
 
 @pytest.mark.parametrize("two_step", [False, True])
-def test_who_handles_a_place_does_not_audit_it(visits, two_step):
-    counter.give(visits, "finance", "auditor", "QH")
-    counter.settle(visits, two_step=two_step)
+def test_dormant_role_still_blocks_auditing_own_area(visits, two_step):
+    counter.grant_role(visits, "finance", "auditor", "QH")
+    counter.override_settings(visits, two_step=two_step)
     assert NOT_INDEPENDENT.why in visits.sends("finance", "/audits/new", NOT_INDEPENDENT.status, **AUDIT)
     visits.sends("auditor", "/audits/new", **AUDIT)
 
 
-def test_nor_lifts_a_mask_in_the_audit_of_another(visits, founded):
-    counter.give(visits, "finance", "auditor", "QH")
+def test_dormant_role_still_blocks_unmasking_in_audit(visits, founded):
+    counter.grant_role(visits, "finance", "auditor", "QH")
     visits.sends("auditor", "/audits/new", **AUDIT)
     person = counter.person_of("resident05")
     with pytest.raises(Refused) as refused, begin_write() as now:
         unmask_actions.unmask_person(
-            resting(visits, founded, "finance"), founded.place(), person, "核对", now
+            actor_without_two_step(visits, founded, "finance"), founded.place(), person, "核对", now
         )
     assert refused.value.refusal is NOT_INDEPENDENT
 
 
-def test_nor_reads_hidden_words_there(visits, founded, clock):
-    counter.give(visits, "finance", "auditor", "QH")
+def test_dormant_role_still_blocks_reading_hidden_content(visits, founded, clock):
+    counter.grant_role(visits, "finance", "auditor", "QH")
     visits.sends("auditor", "/audits/new", **AUDIT)
     path, now = founded.place().path, clock.now()
     assert conduct_hooks.check_audit_covers_place(founded.actor("auditor", now), path, now)
-    assert not conduct_hooks.check_audit_covers_place(resting(visits, founded, "finance"), path, now)
+    assert not conduct_hooks.check_audit_covers_place(
+        actor_without_two_step(visits, founded, "finance"), path, now
+    )
 
 
-def test_who_is_in_office_keeps_account_and_contacts(visits):
-    counter.settle(visits, two_step=True)
+def test_dormant_role_still_blocks_deleting_account_and_contacts(visits):
+    counter.override_settings(visits, two_step=True)
     assert "注销我的账号" not in visits.sees("finance", "/account/data")
     for path in ("/account/data/close", "/account/data/contacts"):
         assert "您现在担任职务" in visits.sends("finance", path, 409)
-    counter.fresh()
+    counter.refresh_session()
     assert queries.account("finance").password_hash
 
 
-def test_an_administrator_has_no_hand_in_a_payment(visits, founded, clock):
+def test_dormant_administrator_role_still_blocks_payment_actions(visits, founded, clock):
     with pytest.raises(Refused) as refused:
-        actions.require_own_hand(resting(visits, founded, "admin"), clock.now())
+        actions.require_independent_signer(actor_without_two_step(visits, founded, "admin"), clock.now())
     assert refused.value.refusal.code == "gives_accounts"

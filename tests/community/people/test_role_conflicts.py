@@ -40,8 +40,8 @@ def test_roles_conflict_only_for_one_person_in_the_same_place_and_time(other, co
 def test_the_administrator_is_warned_and_the_auditor_sees_every_combination(visits, founded):
     assert TITLE not in visits.sees("admin", "/people/FT")
     assert "兼任的角色" not in visits.sees("auditor", "/audit")
-    counter.give(visits, "admin", "finance", "FT")
-    counter.give(visits, "admin", "auditor", "FT")
+    counter.grant_role(visits, "admin", "finance", "FT")
+    counter.grant_role(visits, "admin", "auditor", "FT")
     page = visits.sees("admin", "/people/FT")
     assert "同时担任“管理员 · 青禾区”和“财务 · 福田坊街道”" in page
     assert page.count("同时担任") == 3
@@ -49,8 +49,8 @@ def test_the_administrator_is_warned_and_the_auditor_sees_every_combination(visi
     assert list_conflicts(["QH/elsewhere/"]) == []
 
 
-def test_an_ended_combination_is_no_warning_but_stays_on_the_auditors_list(visits):
-    counter.give(
+def test_ended_role_conflict_gives_no_warning_but_stays_listed_for_auditor(visits):
+    counter.grant_role(
         visits, "admin", "finance", "FT", until_on=visits.clock.now().date().replace(month=12).isoformat()
     )
     visits.clock.move_to(visits.clock.now().replace(month=12, day=31))
@@ -58,7 +58,7 @@ def test_an_ended_combination_is_no_warning_but_stays_on_the_auditors_list(visit
     assert "财务 · 福田坊街道" in visits.sees("auditor", "/audit")
 
 
-def test_the_import_command_warns(app, founded, tmp_path):
+def test_import_command_warns_of_role_conflict(app, founded, tmp_path):
     file = tmp_path / "staff.csv"
     rows = [f"何一,NEW0000001,{role},FT,2026-01-01," for role in ("finance", "auditor")]
     file.write_text("\n".join(["name,national_id,role,place,from,until", *rows]))
@@ -68,9 +68,9 @@ def test_the_import_command_warns(app, founded, tmp_path):
     assert "何一同时担任“财务 · 福田坊街道”和“审计员 · 福田坊街道”" in result.stderr
 
 
-def test_a_workbook_warns_before_anything_is_written(visits, tmp_path):
-    counter.add(visits)
-    counter.give(visits, counter.NUMBER, "admin", "QH")
+def test_workbook_preview_warns_of_role_conflicts(visits, tmp_path):
+    counter.add_resident(visits)
+    counter.grant_role(visits, counter.NUMBER, "admin", "QH")
     book, file = Workbook(), tmp_path / "staff.xlsx"
     book.active.title = "工作人员"
     book.active.append(["姓名", "证件号码", "手机", "职务", "所在单位", "任期"])

@@ -32,7 +32,7 @@ def give(client, **changed):
     return client.post(f"{AT}/give", data=data)
 
 
-def test_given_used_ended(client, app, founded, clock):
+def test_role_can_be_granted_used_and_ended(client, app, founded, clock):
     sign_in(client, "admin")
     assert "莲花社区" in client.get("/people").get_data(as_text=True)
     assert give(client).status_code == 303
@@ -73,7 +73,7 @@ def test_wrong_terms_are_refused_and_what_was_typed_is_kept(client, founded, cha
     assert f'value="{changed.get("giving-login", "resident03")}"' in page
 
 
-def test_who_sits_on_the_council_is_given_and_ended_by_seats(client, app, founded, clock):
+def test_council_role_is_managed_only_through_seats(client, app, founded, clock):
     sign_in(client, "admin")
     refused = give(client, **{"giving-role": "council_member"})
     assert refused.status_code == 409
@@ -93,7 +93,7 @@ def test_who_sits_on_the_council_is_given_and_ended_by_seats(client, app, founde
 
 
 @pytest.mark.parametrize("login", ["resident01", "worker1", "officer", "auditor"])
-def test_only_administrators(client, founded, login):
+def test_only_administrators_manage_roles(client, founded, login):
     sign_in(client, login)
     assert client.get("/people").status_code == 403
     assert client.get(AT).status_code == 403
@@ -173,7 +173,7 @@ def test_somebody_on_the_roll_gets_an_office_and_stays_one_person(client, app, f
         assert db.session.query(queries.Person).filter_by(public_name="何在册").count() == 1
 
 
-def test_among_thousands_of_grids_every_place_is_reached(client, inside, founded):
+def test_every_area_is_selectable_among_thousands_of_grids(client, inside, founded):
     above = places.place("FT-LH")
     grids = [
         {
@@ -200,14 +200,14 @@ def test_among_thousands_of_grids_every_place_is_reached(client, inside, founded
 
 @pytest.mark.parametrize("role", ["committee", "supervisor", "contractor"])
 @pytest.mark.parametrize("typed", ["account", "number", "new"])
-def test_a_name_becomes_public_by_the_role_however_the_person_was_typed(visits, role, typed):
+def test_role_determines_whether_name_is_public(visits, role, typed):
     if typed == "account":
-        counter.give(visits, "resident05", role)
+        counter.grant_role(visits, "resident05", role)
         person = counter.person_of("resident05")
     else:
         if typed == "number":
-            counter.add(visits)
-        counter.give(visits, counter.NUMBER, role, **({"name": counter.NAME} if typed == "new" else {}))
+            counter.add_resident(visits)
+        counter.grant_role(visits, counter.NUMBER, role, **({"name": counter.NAME} if typed == "new" else {}))
         person = queries.person_with("national_id", counter.NUMBER)
     name = queries.secret(person, "name")
     assert queries.names([person])[person] == (name if role == "committee" else public_name(name))
@@ -215,36 +215,36 @@ def test_a_name_becomes_public_by_the_role_however_the_person_was_typed(visits, 
     assert (name in newest.sentence_facts) == (role == "committee")
 
 
-def test_who_is_not_named_is_not_listed():
+def test_both_lists_of_unnamed_roles_agree():
     assert set(standing.UNNAMED) == UNNAMED
 
 
-def test_the_last_administrator_stays_until_another_follows(visits, founded, clock):
+def test_last_administrator_role_cannot_end_before_successor_starts(visits, founded, clock):
     own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.role == "admin")
 
     def ends(on, status):
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
 
-    counter.give(visits, "resident06", "admin", "FT")
+    counter.grant_role(visits, "resident06", "admin", "FT")
     assert "全区就没有管理员了" in ends("2026-03-02", 409)
-    counter.give(visits, "resident05", "admin", "QH", from_on="2026-04-01")
+    counter.grant_role(visits, "resident05", "admin", "QH", from_on="2026-04-01")
     ends("2026-03-31", 409)
     ends("2026-04-01", 303)
 
 
-def test_two_administrators_do_not_both_leave_on_different_days(visits, founded, clock):
+def test_staggered_end_dates_cannot_leave_district_without_administrator(visits, founded, clock):
     def ends(login, on, status):
         own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.login == login)
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
 
-    counter.give(visits, "resident05", "admin", "QH")
+    counter.grant_role(visits, "resident05", "admin", "QH")
     ends("resident05", "2026-06-01", 303)
     assert "2026年6月1日" in ends("admin", "2026-05-01", 409)
-    counter.give(visits, "resident06", "admin", "QH", from_on="2026-06-01", until_on="2029-06-01")
+    counter.grant_role(visits, "resident06", "admin", "QH", from_on="2026-06-01", until_on="2029-06-01")
     ends("admin", "2026-05-01", 303)
 
 
-def test_the_forms_offer_no_seat_and_choose_no_role_by_themselves(client, founded):
+def test_role_forms_omit_council_role_and_preselect_nothing(client, founded):
     sign_in(client, "admin")
     page = client.get(AT).text
     giving, ending = (page.split(f'name="{name}"')[1].split("</select>")[0] for name in SELECTS)

@@ -63,7 +63,7 @@ def test_a_good_file_is_previewed_then_put_on_the_roll(client, app, founded, enc
     assert size(app) == 303
 
 
-def test_a_column_is_told_by_hand_and_the_same_file_read_again(client, app, founded):
+def test_manual_column_mapping_rereads_file(client, app, founded):
     sign_in(client, "worker1")
     answer = send(client, GOOD.replace("户号", "门牌编码").replace("电话", "怎么找到"))
     page = answer.get_data(as_text=True)
@@ -83,7 +83,7 @@ def test_a_column_is_told_by_hand_and_the_same_file_read_again(client, app, foun
     assert size(app) == 303
 
 
-def test_every_bad_line_is_named_and_nothing_is_done(client, app, founded):
+def test_invalid_rows_are_all_reported_and_nothing_imported(client, app, founded):
     sign_in(client, "worker1")
     lines = [
         "赵甲,NEW0000001,13800000000,5001,FT-LH-G1",
@@ -125,7 +125,7 @@ def test_somebody_under_age_is_not_put_on_the_roll():
         f"1101012010030700{n}{check}"
         for n in range(10)
         for check in "0123456789X"
-        if not roll_rules._of_resident(f"1101012010030700{n}{check}", date(2060, 1, 1))
+        if not roll_rules._validate_id_number(f"1101012010030700{n}{check}", date(2060, 1, 1))
     )
     row = rows.Row(2, {**row.cells, "national_id": number})
     assert not roll_rules.read([row], {}, date(2028, 3, 7))[1]
@@ -148,14 +148,14 @@ def test_a_file_that_cannot_be_read_is_refused_with_what_to_do(client, app, foun
     assert said in answer.get_data(as_text=True)
 
 
-def test_a_file_kept_for_one_community_is_not_confirmed_for_another(client, app, founded):
+def test_upload_for_one_community_cannot_be_confirmed_for_another(client, app, founded):
     sign_in(client, "admin")
     answer = confirm(client, send(client, HEAD + "赵甲,NEW0000001,,5001,\n"), "FT-XM")
     assert answer.status_code == 409
     assert size(app, "FT-XM") == 10
 
 
-def test_who_came_on_another_roll_in_between_stops_the_whole_file(client, app, founded):
+def test_concurrent_enrolment_elsewhere_requires_new_confirmation(client, app, founded):
     sign_in(client, "admin")
     shown = send(client, GOOD)
     other = send(client, HEAD + "钱乙,NEW0000002,,1,\n", place="FT-XM")
@@ -169,7 +169,7 @@ def test_who_came_on_another_roll_in_between_stops_the_whole_file(client, app, f
 
 
 @pytest.mark.parametrize("login", ["resident01", "officer", "worker9"])
-def test_the_roll_is_for_those_who_keep_it(client, founded, login):
+def test_roll_access_requires_roll_manager(client, founded, login):
     sign_in(client, login)
     for path in (ROLL, f"{ROLL}/import", f"{ROLL}/sample.csv"):
         if login == "worker9" and path.endswith(".csv"):
@@ -178,7 +178,7 @@ def test_the_roll_is_for_those_who_keep_it(client, founded, login):
     assert send(client, GOOD).status_code == 403
 
 
-def test_at_the_counter(client, app, founded):
+def test_worker_resets_password_and_removes_resident_with_reason(client, app, founded):
     sign_in(client, "worker1")
     page = client.get(ROLL).get_data(as_text=True)
     assert 'rel="next"' in page
@@ -218,7 +218,7 @@ def test_a_resident_without_an_account_gets_one_at_the_counter(client, app, foun
     assert "在莲花社区的名册上" in client.get("/roll").get_data(as_text=True)
 
 
-def test_a_worker_resets_no_officials_password(client, app, founded, clock):
+def test_worker_cannot_reset_officials_password(client, app, founded, clock):
     from micro_projects.community.people import actions, queries
     from micro_projects.kernel.refusal import Refused
     from micro_projects.web.transactions import begin_write

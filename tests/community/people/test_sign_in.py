@@ -13,7 +13,7 @@ def sign_in(client, login, password=PASSWORD):
     return client.post("/sign-in", data={"login": login, "password": password, "next": ""})
 
 
-def test_right_password_opens_the_desk(client, founded):
+def test_correct_password_opens_task_list(client, founded):
     answer = sign_in(client, "resident01")
     assert answer.status_code == 303
     assert answer.headers["Location"] == "/desk"
@@ -21,7 +21,7 @@ def test_right_password_opens_the_desk(client, founded):
 
 
 @pytest.mark.parametrize(("login", "password"), [("resident01", "wrong"), ("nobody", PASSWORD)])
-def test_wrong_sign_in_says_the_same_and_keeps_the_account_name(client, founded, login, password):
+def test_failed_sign_in_shows_generic_error_and_keeps_login(client, founded, login, password):
     answer = sign_in(client, login, password)
     page = answer.get_data(as_text=True)
     assert answer.status_code == 422
@@ -30,7 +30,7 @@ def test_wrong_sign_in_says_the_same_and_keeps_the_account_name(client, founded,
     assert f'value="{login}"' in page
 
 
-def test_too_many_tries_wait_but_another_address_is_free(client, founded, clock):
+def test_sign_in_is_rate_limited_per_address(client, founded, clock):
     for _ in range(10):
         sign_in(client, "resident01", "wrong")
     assert sign_in(client, "resident01").status_code == 429
@@ -45,7 +45,7 @@ def test_too_many_tries_wait_but_another_address_is_free(client, founded, clock)
 @pytest.mark.parametrize(
     "target", ["https://evil.example/", "//evil.example", "/\\evil.example", "javascript:x"]
 )
-def test_next_never_leads_away(client, founded, target):
+def test_next_parameter_never_redirects_off_site(client, founded, target):
     answer = client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": target})
     assert answer.headers["Location"] == "/desk"
 

@@ -13,7 +13,7 @@ from micro_projects.community.people import queries
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.rules import ATTEMPTS
 from micro_projects.community.people.sign_in import two_step_rules as rules
-from micro_projects.kernel.clock import KeptClock, SystemClock, clock_from
+from micro_projects.kernel.clock import StoredOffsetClock, SystemClock, clock_from
 from micro_projects.web.transactions import begin_write
 from support import photo
 from support.founded import PASSWORD
@@ -41,7 +41,7 @@ def set_up(client, clock):
     return secret, codes
 
 
-def second(client, typed):
+def submit_code(client, typed):
     return client.post("/sign-in/code", data={"code": typed})
 
 
@@ -55,16 +55,18 @@ def test_codes_are_those_of_rfc_6238():
     ]
 
 
-def test_a_phone_reads_the_secret_off_the_screen(client, founded):
+def test_setup_qr_code_contains_secret(client, founded):
     sign_in(client, "finance")
     page = client.get("/account/two-step").text
     secret = re.search(r'name="secret"[^>]*value="(\w+)"', page)[1]
-    uri = photo.read_code(photo.drawn(page.partition('<p class="square">')[2].partition("</p>")[0]))
+    uri = photo.read_code(
+        photo.rasterise_qr_svg(page.partition('<p class="square">')[2].partition("</p>")[0])
+    )
     assert uri.startswith("otpauth://totp/")
     assert f"secret={secret}" in uri
 
 
-def test_the_password_alone_is_not_enough_and_a_code_opens_once(app, client, founded, clock):
+def test_sign_in_needs_single_use_code_besides_password(app, client, founded, clock):
     sign_in(client, "finance")
     secret, spare = set_up(client, clock)
     assert len(spare) == rules.SPARE
@@ -74,29 +76,29 @@ def test_the_password_alone_is_not_enough_and_a_code_opens_once(app, client, fou
     for browser in (first_browser, second_browser):
         assert "/sign-in/code" in sign_in(browser, "finance").headers["Location"]
         assert browser.get("/desk").status_code == 302
-    assert second(first_browser, code).headers["Location"] == "/desk"
+    assert submit_code(first_browser, code).headers["Location"] == "/desk"
     assert first_browser.get("/desk").status_code == 200
-    assert second(second_browser, code).status_code == 422
-    assert second(second_browser, spare[0].lower()).status_code == 303
+    assert submit_code(second_browser, code).status_code == 422
+    assert submit_code(second_browser, spare[0].lower()).status_code == 303
     third_browser = app.test_client()
     sign_in(third_browser, "finance")
-    assert second(third_browser, spare[0]).status_code == 422
+    assert submit_code(third_browser, spare[0]).status_code == 422
 
 
-def test_many_wrong_codes_wait_and_an_old_password_ends(app, client, founded, clock):
+def test_wrong_codes_are_rate_limited_and_pending_sign_in_expires(app, client, founded, clock):
     sign_in(client, "finance")
     secret, _ = set_up(client, clock)
     clock.forward(timedelta(minutes=2))
     other = app.test_client()
     sign_in(other, "finance")
     for _ in range(rules.TRIES):
-        assert "动态码不对" in second(other, "000000").get_data(as_text=True)
-    assert "尝试登录的次数太多" in second(other, code_of(secret, clock)).get_data(as_text=True)
+        assert "动态码不对" in submit_code(other, "000000").get_data(as_text=True)
+    assert "尝试登录的次数太多" in submit_code(other, code_of(secret, clock)).get_data(as_text=True)
     clock.forward(timedelta(minutes=20))
-    assert second(other, code_of(secret, clock)).headers["Location"].startswith("/sign-in")
+    assert submit_code(other, code_of(secret, clock)).headers["Location"].startswith("/sign-in")
 
 
-def test_where_it_is_asked_for_an_office_rests_until_then(app, client, founded, clock):
+def test_role_is_inactive_until_required_two_step_is_done(app, client, founded, clock):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
     assert sign_in(client, "admin").headers["Location"] == "/account/two-step"
     assert client.get("/people").status_code == 403
@@ -109,7 +111,7 @@ def test_where_it_is_asked_for_an_office_rests_until_then(app, client, founded, 
     assert sign_in(resident, "resident01").headers["Location"] == "/desk"
 
 
-def test_it_stops_with_a_code_and_a_reset_at_the_counter_ends_it(app, client, founded, clock):
+def test_two_step_is_disabled_by_code_or_staff_reset(app, client, founded, clock):
     sign_in(client, "resident01")
     _, spare = set_up(client, clock)
     assert client.post("/account/two-step/stop", data={"code": "000000"}).status_code == 422
@@ -124,7 +126,7 @@ def test_it_stops_with_a_code_and_a_reset_at_the_counter_ends_it(app, client, fo
 
 
 @pytest.mark.parametrize("closed_earlier", [False, True])
-def test_an_account_opened_again_has_no_old_second_step(visits, founded, clock, closed_earlier):
+def test_reopened_account_has_two_step_cleared(visits, founded, clock, closed_earlier):
     set_up(visits.browser("resident05"), clock)
     person = counter.person_of("resident05")
     if closed_earlier:
@@ -132,17 +134,17 @@ def test_an_account_opened_again_has_no_old_second_step(visits, founded, clock, 
             queries.account("resident05").password_hash = ""
     else:
         visits.sends("resident05", "/account/data/close")
-        counter.fresh()
+        counter.refresh_session()
         assert not queries.has_two_step(person)
     with begin_write() as now:
-        drawn = activating.draw([person])
+        drawn = activating.generate_codes([person])
         activating.issue(founded.actor("worker1", now), founded.place(), drawn, now)
     visits.sends("", "/activate", code=drawn[person])
     visits.sends("", "/activate/password", login="resident05", password=PASSWORD)
     assert sign_in(visits.app.test_client(), "resident05").headers["Location"] == "/desk"
 
 
-def test_setting_it_up_ends_the_sign_ins_by_password_alone(app, client, founded, clock):
+def test_enabling_two_step_ends_password_only_sessions(app, client, founded, clock):
     app.extensions["settings"] = replace(app.extensions["settings"], two_step=True)
     other = app.test_client()
     for browser in (client, other):
@@ -156,7 +158,7 @@ def test_setting_it_up_ends_the_sign_ins_by_password_alone(app, client, founded,
     assert (other.get("/people").status_code, client.get("/people").status_code) == (302, 200)
 
 
-def test_a_program_is_answered_with_the_spare_codes(client, clock, founded):
+def test_programmatic_request_returns_recovery_codes(client, clock, founded):
     sign_in(client, "finance")
     client.browser = False
     secret = rules.fresh_secret()
@@ -167,7 +169,7 @@ def test_a_program_is_answered_with_the_spare_codes(client, clock, founded):
 
 
 @pytest.mark.parametrize("address", ["/account", "/account/two-step"])
-def test_a_browser_left_open_has_no_more_guesses_at_the_password(client, founded, clock, address):
+def test_signed_in_browser_gets_no_extra_password_attempts(client, founded, clock, address):
     sign_in(client, "finance")
     secret = rules.fresh_secret()
 
@@ -183,10 +185,8 @@ def test_a_browser_left_open_has_no_more_guesses_at_the_password(client, founded
 
 
 @pytest.mark.parametrize("kept", [True, False])
-def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(
-    app, client, founded, clock, tmp_path, kept
-):
-    demo = KeptClock(tmp_path / "demo_clock") if kept else clock_from(clock.now().isoformat())
+def test_totp_uses_real_time_in_demo(app, client, founded, clock, tmp_path, kept):
+    demo = StoredOffsetClock(tmp_path / "demo_clock") if kept else clock_from(clock.now().isoformat())
     if kept:
         demo.set(clock.now())
     app.extensions["clock"] = demo
@@ -197,7 +197,7 @@ def test_a_phone_tells_the_real_time_whatever_day_a_demo_lives_at(
     for status in (303, 422):  # it opens once, also when the demo has gone on
         other = app.test_client()
         sign_in(other, "finance")
-        assert second(other, following).status_code == status
+        assert submit_code(other, following).status_code == status
         assert (other.get("/desk").status_code == 200) == (status == 303)
         if kept:
             demo.forward(timedelta(days=3))

@@ -24,60 +24,60 @@ def next_week(visits: Visits) -> str:
     return (visits.clock.now() + timedelta(days=7)).date().isoformat()
 
 
-def test_an_entry_offers_a_slip_to_who_may_print_it(visits: Visits) -> None:
+def test_slip_is_offered_only_to_authorized_issuer(visits: Visits) -> None:
     at = entry_page(counter.person_of("resident05"))
     assert "打印一张激活单</button>" in visits.opens("worker1", at).html
-    counter.give(visits, "resident05", "mediator")
+    counter.grant_role(visits, "resident05", "mediator")
     page = visits.opens("worker1", at)
     assert "/slips/" not in page.html
     assert "请找管理员办理" in page.text
     assert "/slips/" in visits.opens("admin", at).html
 
 
-def test_a_term_to_come_keeps_nobody_else_from_their_slip(visits: Visits) -> None:
-    elected = counter.add(visits)
-    counter.give(visits, NUMBER, "mediator", from_on=next_week(visits))
+def test_future_term_does_not_block_other_residents_slips(visits: Visits) -> None:
+    elected = counter.add_resident(visits)
+    counter.grant_role(visits, NUMBER, "mediator", from_on=next_week(visits))
     other = "110105194912310038"
-    counter.add(visits, national_id=other, name="周一", phone="")
+    counter.add_resident(visits, national_id=other, name="周一", phone="")
     seen = codes.newest(queries.entry_of(elected).place_id)
     answer = visits.browser("worker1").post("/people/FT-LH/slips", data={"who": "roll", "seen": seen})
     assert answer.mimetype == "application/pdf"
-    counter.fresh()
+    counter.refresh_session()
     assert codes.last_code(queries.person_with("national_id", other))
     assert codes.last_code(elected) is None
 
 
 def test_an_administrator_of_one_community_is_offered_their_own_people_only(visits: Visits) -> None:
-    counter.give(visits, "worker9", "admin", "FT-XM")
-    lives_elsewhere = counter.add(visits)
-    counter.give(visits, NUMBER, "mediator", "FT-XM")
-    counter.give(visits, "110105194912310038", "counsel", "FT-XM", name="周一")
+    counter.grant_role(visits, "worker9", "admin", "FT-XM")
+    lives_elsewhere = counter.add_resident(visits)
+    counter.grant_role(visits, NUMBER, "mediator", "FT-XM")
+    counter.grant_role(visits, "110105194912310038", "counsel", "FT-XM", name="周一")
     token = queries.persons([lives_elsewhere])[0].token
     assert token not in visits.opens("worker9", "/people/FT-XM").html
     assert token in visits.opens("admin", "/people/FT-XM").html
     answer = visits.browser("worker9").post("/people/FT-XM/slips", data={"who": "office", "seen": 0})
     assert answer.mimetype == "application/pdf"
-    counter.fresh()
+    counter.refresh_session()
     assert codes.last_code(lives_elsewhere) is None
 
 
-def test_a_worker_chooses_no_first_password_for_who_is_in_office(visits: Visits) -> None:
-    at = entry_page(counter.add(visits))
-    counter.give(visits, NUMBER, "admin", "QH")
+def test_worker_cannot_set_office_holders_first_password(visits: Visits) -> None:
+    at = entry_page(counter.add_resident(visits))
+    counter.grant_role(visits, NUMBER, "admin", "QH")
     visits.sends("worker1", f"{at}/account", 403, login="xiulan", password=CHOSEN)
     visits.sends("admin", f"{at}/account", login="xiulan", password=CHOSEN)
 
 
-def test_a_worker_sets_no_password_for_who_is_about_to_take_office(visits: Visits) -> None:
-    counter.give(visits, "resident05", "finance", from_on=next_week(visits))
+def test_worker_cannot_set_incoming_office_holders_password(visits: Visits) -> None:
+    counter.grant_role(visits, "resident05", "finance", from_on=next_week(visits))
     visits.sends("worker1", f"{entry_page(counter.person_of('resident05'))}/password", 403, password=CHOSEN)
 
 
-def test_who_left_is_let_in_by_the_administrator_of_where_they_were(visits: Visits) -> None:
-    counter.give(visits, "worker9", "admin", "FT-XM")
-    counter.give(visits, "worker2", "admin")
+def test_only_former_areas_administrator_resets_departed_persons_password(visits: Visits) -> None:
+    counter.grant_role(visits, "worker9", "admin", "FT-XM")
+    counter.grant_role(visits, "worker2", "admin")
     person = counter.person_of("resident05")
-    counter.remove(visits, person)
+    counter.remove_resident(visits, person)
     reset = {"resetting-login": "resident05", "resetting-password": CHOSEN}
     visits.sends("worker9", "/people/FT-XM/password", 403, **reset)
     visits.sends("worker9", f"/people/FT-XM/slips/{queries.persons([person])[0].token}", 403)

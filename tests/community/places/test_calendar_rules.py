@@ -56,7 +56,7 @@ def test_spring_festival_2026_with_its_make_up_days():
     assert not CALENDAR.is_working_day(date(2026, 3, 1))
 
 
-def test_rows_name_the_day_and_where_it_is_from():
+def test_calendar_rows_have_holiday_name_and_source():
     named = {row.date: row for row in TABLE}
     assert len(TABLE) == len(named) == 3 * 365
     assert named[date(2026, 2, 17)].name == "春节"
@@ -81,7 +81,7 @@ def test_a_year_not_announced_is_provisional_in_every_row():
 # ── the notice period ────────────────────────────────────────────────────────
 
 
-def test_an_ordinary_week():
+def test_notice_period_in_ordinary_week():
     period = notice_period(at(3, 2, 9), 5, CALENDAR)  # Monday
     assert (period.first_day, period.last_day) == (date(2026, 3, 3), date(2026, 3, 9))
     assert period.starts == at(3, 2, 9)
@@ -100,12 +100,12 @@ def test_the_posting_day_is_never_counted():
     assert notice_period(at(3, 3), 5, CALENDAR).ends == at(3, 11)
 
 
-def test_the_day_is_the_communitys_not_utcs():
+def test_posting_day_uses_local_time_zone():
     # 00:30 in Shenzhen on the 3rd is still the 2nd in UTC.
     assert notice_period(at(3, 3, 0, 30).astimezone(UTC), 5, CALENDAR).ends == at(3, 11)
 
 
-def test_over_national_day():
+def test_notice_period_spans_national_day():
     period = notice_period(at(9, 29, 10), 3, CALENDAR)  # counted: 30 September, 8 and 9 October
     assert period.last_day == date(2026, 10, 9)
     assert period.ends == at(10, 10)
@@ -113,18 +113,18 @@ def test_over_national_day():
     assert period.gate_unconfirmed == at(10, 13, 12)  # 10, 12, 13
 
 
-def test_over_spring_festival():
+def test_notice_period_spans_spring_festival():
     period = notice_period(at(2, 12, 10), 5, CALENDAR)  # counted: 13, 14 (Saturday, worked), 24, 25, 26
     assert period.last_day == date(2026, 2, 26)
     assert period.gate_confirmed == at(2, 27, 12)
     assert period.gate_unconfirmed == at(3, 2, 12)  # 27, 28 (Saturday, worked), 2 March
 
 
-def test_posted_on_a_day_off():
+def test_notice_posted_on_holiday_counts_from_next_working_day():
     assert notice_period(at(10, 4, 10), 1, CALENDAR).last_day == date(2026, 10, 8)
 
 
-def test_a_period_into_an_unannounced_year_says_so():
+def test_period_reaching_unannounced_year_is_provisional():
     assert 2027 in CALENDAR.provisional
     assert notice_period(at(12, 28, 9), 5, CALENDAR).provisional
     assert not notice_period(at(12, 14, 9), 5, CALENDAR).provisional
@@ -132,7 +132,7 @@ def test_a_period_into_an_unannounced_year_says_so():
     assert notice_period(at(12, 24, 9), 3, CALENDAR).provisional
 
 
-def test_a_year_the_table_lacks_goes_by_the_week_and_says_so():
+def test_unknown_year_uses_weekdays_and_is_provisional():
     period = notice_period(at(3, 6, 9), 1, BARE)  # Friday
     assert period.last_day == date(2026, 3, 9)
     assert period.provisional
@@ -140,7 +140,7 @@ def test_a_year_the_table_lacks_goes_by_the_week_and_says_so():
     assert CALENDAR.is_provisional(date(2031, 1, 1))
 
 
-def test_a_provisional_posting_day_alone_does_not_count():
+def test_provisional_posting_day_does_not_make_period_provisional():
     only_2025 = replace(CALENDAR, provisional=frozenset({2025}))
     assert not notice_period(at(12, 31, 9, year=2025), 1, only_2025).provisional
 
@@ -155,7 +155,7 @@ def test_a_period_holds_exactly_its_working_days(posted, days):
     assert period.starts < period.ends < period.gate_confirmed < period.gate_unconfirmed
 
 
-def test_a_calendar_change_never_shortens():
+def test_calendar_change_never_shortens_notice_period():
     kept = notice_period(at(9, 28, 10), 3, CALENDAR)
     busier = replace(CALENDAR, days={**CALENDAR.days, date(2026, 10, 6): True})
     quieter = replace(CALENDAR, days={**CALENDAR.days, date(2026, 10, 8): False})
@@ -170,35 +170,35 @@ def test_a_calendar_change_never_shortens():
 # ── deadlines ────────────────────────────────────────────────────────────────
 
 
-def test_deadlines_end_with_their_day():
+def test_deadlines_end_at_midnight():
     assert add_working_days(at(9, 30, 17), 1, CALENDAR) == at(10, 9)  # 24:00 of 8 October
     assert add_working_days(at(9, 30, 17), 0, CALENDAR) == at(10, 1)
     assert add_working_days(at(9, 18, 17), 1, CALENDAR) == at(9, 21)  # Sunday the 20th is worked
 
 
-def test_looking_back():
+def test_working_days_can_be_counted_backwards():
     assert take_working_days(at(10, 9, 9), 2, CALENDAR) == at(10, 1)  # 8 October, 30 September
     assert take_working_days(at(3, 12, 9), 3, CALENDAR) == at(3, 10)
 
 
 @given(instants, st.integers(0, 40))
-def test_counting_undoes_adding(start, n):
+def test_counting_working_days_inverts_adding(start, n):
     assert working_days_between(start, add_working_days(start, n, CALENDAR), CALENDAR) == n
 
 
 @given(instants, st.integers(1, 40))
-def test_looking_back_leaves_exactly_that_many(end, n):
+def test_subtracting_working_days_leaves_exact_count(end, n):
     last = take_working_days(end, n, CALENDAR)
     # From the last moment of that day to the morning of `end`: the n-1 whole days between.
     assert working_days_between(last - timedelta.resolution, end, CALENDAR) == n - 1
 
 
-def test_nothing_lies_between_later_and_earlier():
+def test_reversed_range_has_no_working_days():
     assert working_days_between(at(3, 9), at(3, 2), CALENDAR) == 0
     assert working_days_between(at(3, 2), at(3, 2, 23), CALENDAR) == 0
 
 
-def test_a_deadline_tells_whether_it_is_firm():
+def test_deadline_reports_whether_provisional():
     start = at(12, 28, 9)
     assert CALENDAR.provisional_between(start, add_working_days(start, 5, CALENDAR))
     # 24:00 of 31 December is 1 January's first instant, but no day of 2027 was counted.
@@ -206,7 +206,7 @@ def test_a_deadline_tells_whether_it_is_firm():
     assert BARE.provisional_between(start, start)
 
 
-def test_mistakes_of_a_program_are_errors():
+def test_invalid_arguments_raise_errors():
     naive = datetime(2026, 3, 2, 9)  # noqa: DTZ001
     for call in (
         lambda: notice_period(naive, 5, CALENDAR),

@@ -25,7 +25,9 @@ def build_map(**more):
 
 def read_corner(founded):
     return tuple(
-        json.loads(map_queries.written(founded.community))["features"][0]["geometry"]["coordinates"][0][0][0]
+        json.loads(map_queries.get_geojson(founded.community))["features"][0]["geometry"]["coordinates"][0][
+            0
+        ][0]
     )
 
 
@@ -44,7 +46,7 @@ def test_converts_reference_points(system, given, expected):
 
 @pytest.mark.founded
 @pytest.mark.parametrize("crs", [None, {"type": "name", "properties": {"name": "GCJ-02"}}])
-def test_the_preview_asks_only_if_the_file_does_not_say(client, inside, founded, crs):
+def test_preview_asks_for_coordinate_system_only_if_file_has_none(client, inside, founded, crs):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     preview = client.post("/c/FT-LH/map/look", data={"file": (BytesIO(build_map(crs=crs)), "map.json")})
     form = next(
@@ -59,7 +61,7 @@ def test_the_preview_asks_only_if_the_file_does_not_say(client, inside, founded,
 
 
 @pytest.mark.founded
-def test_the_command_names_its_flag(inside, founded, tmp_path):
+def test_map_command_suggests_and_applies_crs_option(inside, founded, tmp_path):
     file = tmp_path / "map.json"
     file.write_bytes(build_map())
     assert "--crs" in CliRunner().invoke(place, ["map", "FT-LH", str(file)]).output

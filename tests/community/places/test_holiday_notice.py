@@ -29,7 +29,7 @@ def test_a_years_notice_gives_the_same_days_as_the_announced_table() -> None:
         (NOTICE.partition("至7日")[0], 2026, "no_holidays"),
     ],
 )
-def test_half_a_notice_or_another_years_is_refused(text: str, year: int, code: str) -> None:
+def test_partial_or_wrong_year_notice_is_refused(text: str, year: int, code: str) -> None:
     with pytest.raises(Refused) as refused:
         holiday_notice.read(text, year)
     assert refused.value.refusal.code == code
@@ -37,7 +37,7 @@ def test_half_a_notice_or_another_years_is_refused(text: str, year: int, code: s
 
 @pytest.mark.parametrize("width", [17, 28, 31, 40, 200])
 @pytest.mark.parametrize("spaced", [False, True])
-def test_copied_from_a_pdf_with_its_lines_and_spaces_it_says_the_same(width: int, spaced: bool) -> None:
+def test_notice_pasted_from_pdf_parses_identically(width: int, spaced: bool) -> None:
     signed = f"{NOTICE}\n国务院办公厅\n2025年11月4日\n相关稿件：明年怎么放假"
     lines = [line[at : at + width] for line in signed.splitlines() for at in range(0, len(line), width)]
     copied = "\r\n".join(re.sub(r"\d+", r" \g<0> ", line) if spaced else line for line in lines)
@@ -53,11 +53,11 @@ OF_2017 = """一、元旦：1月1日放假，1月2日（星期一）补休。
 
 
 @pytest.mark.parametrize("text", [OF_2017, OF_2017.replace("放假，1月2日", "放假。1月2日")])
-def test_the_day_off_for_a_feast_on_a_weekend_is_a_holiday(text: str) -> None:
+def test_day_in_lieu_of_weekend_festival_is_a_holiday(text: str) -> None:
     days = holiday_notice.read(text, 2017)
     assert {day.on: day.working for day in days} == {row.date: row.working for row in rows([2017])}
 
 
-def test_another_years_notice_is_known_by_either_word_for_the_week() -> None:
+def test_wrong_year_is_detected_with_older_weekday_wording() -> None:
     with pytest.raises(Refused, match="other_year"):
         holiday_notice.read(OF_2017, 2027)

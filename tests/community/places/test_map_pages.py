@@ -37,7 +37,7 @@ def upload(client: Client, data: bytes, place: str = "FT-LH"):  # type: ignore[n
 
 
 @pytest.mark.parametrize("login", ["worker1", "admin"])
-def test_who_may_puts_a_new_edition_in_force(
+def test_authorized_user_publishes_map_edition(
     client: Client, inside: Flask, founded: Founded, login: str
 ) -> None:
     sign_in(client, login)
@@ -68,7 +68,9 @@ def test_who_may_puts_a_new_edition_in_force(
 
 
 @pytest.mark.parametrize("login", ["resident01", "moderator", "worker9", "officer"])
-def test_nobody_else_may(client: Client, inside: Flask, founded: Founded, login: str) -> None:
+def test_unauthorized_user_cannot_upload_map(
+    client: Client, inside: Flask, founded: Founded, login: str
+) -> None:
     sign_in(client, login)
     assert client.get("/c/FT-LH/map/upload").status_code == 403
     assert upload(client, MAP.read_bytes()).status_code == 403
@@ -76,7 +78,7 @@ def test_nobody_else_may(client: Client, inside: Flask, founded: Founded, login:
     assert map_queries.editions(founded.community) == 1
 
 
-def test_everybody_reads_it_as_page_picture_and_data(client: Client, founded: Founded) -> None:
+def test_map_is_public_as_page_image_and_data(client: Client, founded: Founded) -> None:
     picture = client.get("/c/FT-LH/map.svg")
     assert picture.mimetype == "image/svg+xml"
     root = ElementTree.fromstring(picture.text)
@@ -93,26 +95,26 @@ def test_everybody_reads_it_as_page_picture_and_data(client: Client, founded: Fo
     assert "Grid 1" in client.get("/c/FT-LH/map.svg").text
 
 
-def test_a_community_without_a_map_says_who_makes_one(client: Client, founded: Founded) -> None:
+def test_community_without_map_shows_placeholder(client: Client, founded: Founded) -> None:
     assert "本社区还没有地图" in client.get("/c/FT-XM/map").text
     assert client.get("/c/FT-XM/map.svg").status_code == 404
     assert client.get("/c/FT-LH-G1/map").status_code == 404
 
 
-def test_by_the_command_line(inside: Flask, founded: Founded) -> None:
+def test_command_imports_map(inside: Flask, founded: Founded) -> None:
     done = CliRunner().invoke(place_command, ["map", "FT-LH", str(MAP)], catch_exceptions=False)
     assert done.stdout == "map of FT-LH, edition 2: 4 grids\n"
     assert db.session.scalars(sa.select(PlaceMap.by_id)).all() == [None, None]
 
 
-def test_the_sample_is_a_map(client: Client, inside: Flask, founded: Founded) -> None:
+def test_sample_map_is_valid(client: Client, inside: Flask, founded: Founded) -> None:
     sign_in(client, "worker1")
     sample = client.get("/c/FT-LH/map/sample.geojson").data
     parsed = map_rules.read(sample, map_rules.codes_in(sample))
     assert [grid.code for grid in parsed.grids] == ["FT-LH-G1", "FT-LH-G2", "FT-LH-G3", "FT-LH-G4"]
 
 
-def test_it_is_seen_beside_the_old_one_first(client: Client, inside: Flask, founded: Founded) -> None:
+def test_new_map_is_previewed_beside_old(client: Client, inside: Flask, founded: Founded) -> None:
     sign_in(client, "worker1")
     one_less = json.loads(MAP.read_bytes())
     one_less["features"] = [f for f in one_less["features"] if f["properties"].get("grid") != "FT-LH-G4"]
@@ -130,7 +132,7 @@ def test_it_is_seen_beside_the_old_one_first(client: Client, inside: Flask, foun
     assert len(shown.drawing.areas) == 3
 
 
-def test_a_file_that_is_longer_once_written_anew_is_put_in_force(
+def test_map_that_grows_on_reserialization_is_accepted(
     client: Client, inside: Flask, founded: Founded
 ) -> None:
     sign_in(client, "worker1")

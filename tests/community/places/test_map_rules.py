@@ -81,7 +81,7 @@ FAULTS: list[tuple[Refusal, bytes]] = [
 
 
 @pytest.mark.parametrize(("refusal", "data"), FAULTS, ids=lambda v: v.code if isinstance(v, Refusal) else "")
-def test_a_wrong_file_is_refused_with_its_words(refusal: Refusal, data: bytes) -> None:
+def test_invalid_map_is_refused_with_specific_message(refusal: Refusal, data: bytes) -> None:
     with pytest.raises(Refused) as caught:
         map_rules.read(data, CODES)
     assert caught.value.refusal is refusal
@@ -89,7 +89,7 @@ def test_a_wrong_file_is_refused_with_its_words(refusal: Refusal, data: bytes) -
     assert refusal.status == 422
 
 
-def test_what_is_kept_is_what_was_checked_and_nothing_else() -> None:
+def test_only_validated_map_data_is_stored() -> None:
     extra = {**grid(SQUARE, HOLE), "id": 9, "bbox": [1, 2, 3, 4]}
     extra["properties"]["owner"] = "某人"
     parsed = map_rules.read(
@@ -103,7 +103,7 @@ def test_what_is_kept_is_what_was_checked_and_nothing_else() -> None:
     assert parsed.extent == Extent(114_000_000, 22_000_000, 114_010_000, 22_010_000)
 
 
-def test_which_grid_a_place_lies_in() -> None:
+def test_point_is_located_in_its_grid() -> None:
     parsed = map_rules.read(file(grid(SQUARE, HOLE), grid(moved(SQUARE, 0.01), code="FT-LH-G2")), CODES)
     assert parsed.grid_at(114_002_000, 22_002_000) == "FT-LH-G1"
     assert parsed.grid_at(114_005_000, 22_005_000) == ""  # in the hole
@@ -112,7 +112,7 @@ def test_which_grid_a_place_lies_in() -> None:
 
 
 @given(st.integers(114_000_000, 114_020_000), st.integers(22_000_000, 22_009_000))
-def test_drawn_and_pressed_is_the_same_place(lon: int, lat: int) -> None:
+def test_map_projection_round_trips(lon: int, lat: int) -> None:
     to = map_drawing.projection(Extent(114_000_000, 22_000_000, 114_020_000, 22_009_000))
     x, y = to.place(lon, lat)
     back = to.position(x, y)
@@ -121,13 +121,13 @@ def test_drawn_and_pressed_is_the_same_place(lon: int, lat: int) -> None:
     assert 0 < y < to.height <= 1000
 
 
-def test_a_metre_is_as_long_across_as_up() -> None:
+def test_map_scale_is_equal_on_both_axes() -> None:
     to = map_drawing.projection(Extent(114_000_000, 22_000_000, 114_010_000, 22_010_000))
     across, up = to.per_lon / math.cos(math.radians(22.005)), to.per_lat
     assert across == pytest.approx(up)
 
 
-def test_the_finest_map_is_drawn_small() -> None:
+def test_most_detailed_map_renders_compactly() -> None:
     around = [
         [114 + 0.01 * math.cos(n / 3000), 22 + 0.01 * math.sin(n / 3000)] for n in range(int(6000 * math.pi))
     ]
@@ -138,7 +138,7 @@ def test_the_finest_map_is_drawn_small() -> None:
     assert drawing.areas[0].outline.count(" ") < 2 * map_drawing.POINTS
 
 
-def test_a_name_stands_inside_even_where_the_grid_bends() -> None:
+def test_label_lies_inside_concave_grid() -> None:
     bent = [[0, 0], [10, 0], [10, 10], [8, 10], [8, 2], [2, 2], [2, 10], [0, 10], [0, 0]]
     ring = [[114 + x / 1000, 22 + y / 1000] for x, y in bent]
     parsed = map_rules.read(file(grid(ring)), CODES)
@@ -148,14 +148,14 @@ def test_a_name_stands_inside_even_where_the_grid_bends() -> None:
 
 def test_dots_do_not_cover_each_other() -> None:
     to = map_drawing.projection(Extent(114_000_000, 22_000_000, 114_010_000, 22_010_000))
-    dots = map_drawing.apart([Dot(n, "", "", 500, 500) for n in range(1, 7)], to)
+    dots = map_drawing.spread_markers([Dot(n, "", "", 500, 500) for n in range(1, 7)], to)
     assert (dots[0].x, dots[0].y) == (500, 500)
     for a in dots:
         for b in dots:
             assert a is b or max(abs(a.x - b.x), abs(a.y - b.y)) >= map_drawing.APART
 
 
-def test_the_demos_map_is_one() -> None:
+def test_demo_map_is_valid() -> None:
     parsed = map_rules.read(MAP.read_bytes(), CODES)
     assert {g.code for g in parsed.grids} == CODES
     assert {parsed.grid_at(*spot.at) for spot in parsed.spots} <= CODES
@@ -174,12 +174,12 @@ CRS84 = {"type": "name", "properties": {"name": "urn:ogc:def:crs:OGC:1.3:CRS84"}
         file(feature("Polygon", [SQUARE], 网格编号="FT-LH-G1")),
     ],
 )
-def test_what_mapping_programs_write_is_the_same_map(data: bytes) -> None:
+def test_gis_export_variants_parse_to_same_map(data: bytes) -> None:
     codes = {"FT-LH-G1"}
     assert map_rules.read(data, codes) == map_rules.read(file(grid(SQUARE)), codes)
 
 
-def test_the_national_survey_s_longitudes_and_latitudes_are_taken_and_its_metres_are_not() -> None:
+def test_cgcs2000_degrees_are_accepted_and_other_survey_systems_refused() -> None:
     def surveyed(number: int) -> bytes:
         return file(
             grid(SQUARE), crs={"type": "name", "properties": {"name": f"urn:ogc:def:crs:EPSG::{number}"}}
@@ -191,18 +191,18 @@ def test_the_national_survey_s_longitudes_and_latitudes_are_taken_and_its_metres
             map_rules.read(surveyed(other), CODES)
 
 
-def test_slivers_that_joining_plots_leaves_are_passed_over() -> None:
+def test_sliver_polygons_are_ignored() -> None:
     sliver = [[114.002, 22.002], [114.003, 22.00200004], [114.003, 22.002], [114.002, 22.002]]
     joined = feature("MultiPolygon", [[SQUARE, sliver, HOLE], [moved(sliver, 0.02)]], grid="FT-LH-G1")
     assert map_rules.read(file(joined), CODES) == map_rules.read(file(grid(SQUARE, HOLE)), CODES)
 
 
-def test_a_wide_space_in_a_name_is_a_space() -> None:
+def test_full_width_space_in_name_is_normalized() -> None:
     parsed = map_rules.read(file(grid(SQUARE), feature("Point", SQUARE[0], name="东\u3000门")), CODES)
     assert [spot.name for spot in parsed.spots] == ["东 门"]
 
 
-def test_the_name_of_a_grid_around_another_stands_in_its_own() -> None:
+def test_label_of_enclosing_grid_avoids_inner_grid() -> None:
     parsed = map_rules.read(file(grid(SQUARE, HOLE), grid(HOLE, code="FT-LH-G2")), CODES)
     drawing = map_drawing.draw(parsed)
     assert [parsed.grid_at(*drawing.to.position(area.x, area.y)) for area in drawing.areas] == [

@@ -31,8 +31,8 @@ KNOWN = {
         ("桃源社区", []),
     ],
 )
-def test_a_place_as_people_write_it(typed: str, codes: list[str]) -> None:
-    assert [KNOWN[key] for key in naming.found(typed, KNOWN)] == codes
+def test_area_is_matched_by_informal_name(typed: str, codes: list[str]) -> None:
+    assert [KNOWN[key] for key in naming.match_areas(typed, KNOWN)] == codes
 
 
 @pytest.mark.founded

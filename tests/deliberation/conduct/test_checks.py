@@ -15,7 +15,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_words_hidden_by_nobody_are_found(story: Story) -> None:
+def test_doctor_finds_content_hidden_without_decision(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         comment = comment_actions.comment(story.as_("resident05"), proposal, "", "一句话", now)
@@ -35,4 +35,4 @@ def test_words_hidden_by_nobody_are_found(story: Story) -> None:
         )
     )
     assert list(checks.hidden_by_decision()) == []
-    assert len(list(checks.decided_apart())) == 1
+    assert len(list(checks.check_impartial_decisions())) == 1

@@ -13,10 +13,10 @@ import sqlalchemy as sa
 
 from makers.pressing import Person
 from makers.proposals import Story
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.conduct.models import Contribution, ModerationReview
 from micro_projects.deliberation.discussion import council_actions
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.disclosure.log.models import LogEntry
@@ -25,8 +25,8 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
-from support.terms import leaves
+from support.statements import record_statements
+from support.terms import end_staff_role
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 BAD = "他家电话82000000"
@@ -37,15 +37,15 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def said(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> str:
+def post_comment(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> str:
     with begin_write() as now:
         comment = comment_actions.comment(story.as_(who), proposal, "against", text, now)
     return db.session.get_one(Contribution, ("comment", comment.id)).token
 
 
-def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
+def test_reported_content_is_hidden_and_restored(story: Story, client: Client) -> None:
     proposal = story.deliberating()
-    token, code = said(story, proposal), proposal.code
+    token, code = post_comment(story, proposal), proposal.code
     report = f"/words/{token}/report"
     assert client.get(report).status_code == 302  # signed out
     sign_in(client, "resident05")
@@ -59,7 +59,7 @@ def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
     assert client.post(report, data={"ground": "personal", "text": "有 <b>电话</b>"}).status_code == 303
     assert "已经收到您的举报" in client.get(report).text
     assert client.post(report, data={"ground": "personal", "text": "再报"}).status_code == 409
-    review = f"/words/reviews/{db.session.scalars(sa.select(WordsReview.token)).one()}"
+    review = f"/words/reviews/{db.session.scalars(sa.select(ModerationReview.token)).one()}"
     assert "有 &lt;b&gt;" not in client.get(review).text  # how it stands; not the reports
     client.post("/sign-out")
     assert client.get(review).status_code == 404  # nobody is pilloried before anything is decided
@@ -102,8 +102,8 @@ def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
     assert "处理、审计人员看过 1 次" in client.get("/c/FT-LH/words").text
 
 
-def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating(), "脸皮厚")
+def test_phone_like_code_is_not_treated_as_user_input(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating(), "脸皮厚")
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with pytest.MonkeyPatch.context() as chance, begin_write() as now:
         chance.setattr(secrets, "token_hex", lambda size: "c15289870851f060")
@@ -114,24 +114,24 @@ def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: St
     assert client.post(decide, data=hide | {"reason": "不合规定。"}).status_code == 303
 
 
-def test_who_is_spoken_of_or_decides_nothing_reads_no_report(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating(), "召集人收了好处")
+def test_mentioned_people_and_nonreviewers_cannot_read_report(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating(), "召集人收了好处")
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
         review_actions.report(story.as_("resident08"), contribution, "insult", "我住在他楼上，听见的", now)
-    review = f"/words/reviews/{db.session.scalars(sa.select(WordsReview.token)).one()}"
+    review = f"/words/reviews/{db.session.scalars(sa.select(ModerationReview.token)).one()}"
     for login, reads in (("moderator", False), ("officer", False), ("affairs", True)):
         sign_in(client, login)
         assert ("我住在他楼上" in client.get(review).text) is reads
 
 
-def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) -> None:
+def test_hidden_content_appears_on_no_public_page(story: Story, client: Client) -> None:
     proposal = story.deliberating()
-    token = said(story, proposal)
+    token = post_comment(story, proposal)
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), contribution, "personal", "有电话", now)
-    review = db.session.get_one(WordsReview, report.review_id)
+    review = db.session.get_one(ModerationReview, report.review_id)
     with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
     facts = json.dumps(council_actions.disclosed_facts([proposal.id]), default=str, ensure_ascii=False)
@@ -171,15 +171,15 @@ def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) ->
     )  # hiding deletes nothing
 
 
-def test_the_public_count(story: Story, client: Client) -> None:
+def test_public_page_shows_moderation_counts(story: Story, client: Client) -> None:
     assert "没有隐藏过一条" in client.get("/c/FT-LH/words").text
     proposal = story.deliberating()
     for n, who in enumerate(("resident05", "resident06", "resident07")):
-        token = said(story, proposal, f"坏话{n}", who)
+        token = post_comment(story, proposal, f"坏话{n}", who)
         contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
         with begin_write() as now:
             report = review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
-        review = db.session.get_one(WordsReview, report.review_id)
+        review = db.session.get_one(ModerationReview, report.review_id)
         if n < 2:
             with begin_write() as now:
                 review_actions.decide(story.as_("moderator"), review, n == 0, "insult", "说明", now)
@@ -198,7 +198,7 @@ def test_the_public_count(story: Story, client: Client) -> None:
     assert statistics["waiting"] == [{"office": "moderator", "waiting": 1, "overdue": 0}]
     story.clock.forward(timedelta(days=10))
     assert "逾期 1 件" in client.get("/c/FT-LH/words").text
-    with counted() as asked:
+    with record_statements() as asked:
         client.get("/c/FT-LH/words")
     assert len(asked) <= 8
     assert client.get("/c/NOWHERE/words").status_code == 404
@@ -206,20 +206,20 @@ def test_the_public_count(story: Story, client: Client) -> None:
         assert client.get(f"/c/{place}/words").status_code == 404  # communities only
 
 
-def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
+def test_review_keeps_content_or_appeal_leaves_it_hidden(story: Story) -> None:
     proposal = story.deliberating()
     reporter, chair, author, affairs = (
         Person(story.app, login) for login in ("resident08", "moderator", "resident05", "affairs")
     )
     for text, outcome in (("我不赞成", "keep"), (BAD, "hide")):
-        report = f"/words/{said(story, proposal, text)}/report"
+        report = f"/words/{post_comment(story, proposal, text)}/report"
         reporter.client.post(report, data={"ground": "personal", "text": "有电话"})
         review = chair.open("/desk").link("/words/reviews/")
         chair.press(review, "作出决定", outcome=outcome, ground="personal", reason="看过了。")
     author.press(review, "提出申诉", text="是我自己的电话。")
     decided = affairs.press(review, "作出决定", upheld="no", reason="是邻居的电话。")
     assert "是邻居的电话。" in decided.text
-    assert db.session.scalars(sa.select(WordsReview.state).order_by(WordsReview.id)).all() == [
+    assert db.session.scalars(sa.select(ModerationReview.state).order_by(ModerationReview.id)).all() == [
         "kept",
         "confirmed",
     ]
@@ -227,12 +227,12 @@ def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
     assert ("我不赞成" in shown, BAD in shown) == (True, False)
 
 
-def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating(), "召集人收了好处")
+def test_only_reviewers_access_appeal_and_hidden_content(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating(), "召集人收了好处")
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
         review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
-        review = db.session.scalars(sa.select(WordsReview)).one()
+        review = db.session.scalars(sa.select(ModerationReview)).one()
         review_actions.decide(story.as_("affairs"), review, True, "insult", "没有根据。", now)
         review_actions.appeal(story.as_("resident05"), review, "我在他家门口看见的", now)
     for login, decides in (("moderator", False), ("affairs", True), ("officer", True)):
@@ -241,12 +241,12 @@ def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Stor
         assert ("我在他家门口" in page, "查看（将留下记录）" in page) == (decides, decides), login
 
 
-def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating())
+def test_reviewed_and_kept_content_cannot_be_reported_again(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating())
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
         review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
-        review = db.session.scalars(sa.select(WordsReview)).one()
+        review = db.session.scalars(sa.select(ModerationReview)).one()
         review_actions.decide(story.as_("moderator"), review, False, "", "没有骂人。", now)
     sign_in(client, "resident09")
     page = client.get(f"/words/{token}/report").text
@@ -254,22 +254,22 @@ def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client
     assert "提交举报" not in page
 
 
-def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating())
+def test_auditor_without_open_audit_cannot_view_hidden_content(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating())
     contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
         review_actions.report(story.as_("resident08"), contribution, "personal", "有电话", now)
-        review = db.session.scalars(sa.select(WordsReview)).one()
+        review = db.session.scalars(sa.select(ModerationReview)).one()
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
     sign_in(client, "auditor")
     assert "查看（将留下记录）" not in client.get(f"/words/reviews/{review.token}").text
 
 
-def test_who_reported_is_named_to_an_auditor_only_on_record(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating())
+def test_audit_trail_masks_reporter_and_offers_logged_unmasking(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating())
     sign_in(client, "resident08")
     client.post(f"/words/{token}/report", data={"ground": "personal", "text": "有电话"})
-    number = db.session.scalars(sa.select(JournalEntry.id).filter_by(act="conduct.report")).one()
+    number = db.session.scalars(sa.select(AuditEntry.id).filter_by(act="conduct.report")).one()
     sign_in(client, "auditor")
     for address in ("/audit/journal?act=conduct.", f"/audit/journal/{number}"):
         page = client.get(address).text
@@ -278,15 +278,15 @@ def test_who_reported_is_named_to_an_auditor_only_on_record(story: Story, client
     assert "查看办理人实名" in page
 
 
-def test_who_decided_reads_the_reports_only_while_in_office(story: Story, client: Client) -> None:
-    token = said(story, story.deliberating())
+def test_reviewer_loses_report_access_after_term(story: Story, client: Client) -> None:
+    token = post_comment(story, story.deliberating())
     sign_in(client, "resident08")
     client.post(f"/words/{token}/report", data={"ground": "personal", "text": "我是他的对门"})
-    review = db.session.scalars(sa.select(WordsReview)).one()
+    review = db.session.scalars(sa.select(ModerationReview)).one()
     at = f"/words/reviews/{review.token}"
     with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话", now)
     sign_in(client, "moderator")
     assert "我是他的对门" in client.get(at).text
-    leaves(story.founded, "moderator", "moderator")
+    end_staff_role(story.founded, "moderator", "moderator")
     assert "我是他的对门" not in client.get(at).text

@@ -13,14 +13,14 @@ from sqlalchemy.exc import DatabaseError
 from makers import holidays, outages
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.deliberation.conduct import desk, notifications, queries, rules
 from micro_projects.deliberation.conduct import review_actions as actions
 from micro_projects.deliberation.conduct import review_queries as reviews
-from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.conduct.models import Contribution, ModerationReview
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.discussion.comments.models import Comment
 from micro_projects.deliberation.discussion.questions import actions as question_actions
@@ -42,27 +42,27 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def said(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> Contribution:
+def post_comment(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> Contribution:
     with begin_write() as now:
         comment = comment_actions.comment(story.as_(who), proposal, "against", text, now)
     return db.session.get_one(Contribution, ("comment", comment.id))
 
 
-def reported(story: Story, contribution: Contribution, who: str = "resident08") -> WordsReview:
+def reported(story: Story, contribution: Contribution, who: str = "resident08") -> ModerationReview:
     with begin_write() as now:
         return reviews.by_id(
             actions.report(story.as_(who), contribution, "personal", "有电话", now).review_id
         )
 
 
-def hidden(story: Story, review: WordsReview, who: str = "moderator") -> WordsReview:
+def hidden(story: Story, review: ModerationReview, who: str = "moderator") -> ModerationReview:
     with begin_write() as now:
         actions.decide(story.as_(who), review, True, "personal", "写了别人的电话。", now)
     return review
 
 
-def told(person: int, msgid: str) -> int:
-    query = sa.select(sa.func.count()).where(Letter.person_id == person, Letter.msgid == msgid)
+def count_notifications(person: int, msgid: str) -> int:
+    query = sa.select(sa.func.count()).where(Notification.person_id == person, Notification.msgid == msgid)
     return db.session.scalar(query) or 0
 
 
@@ -78,25 +78,25 @@ def disclosed(kind: str) -> list[str]:
     return every
 
 
-def test_the_hour_rolls_on() -> None:
+def test_hourly_limit_uses_rolling_window() -> None:
     now = datetime.fromisoformat("2026-03-10T09:00+08:00")
     three = [now - timedelta(minutes=m) for m in (1, 30, 59)]
-    assert rules.possible_again(three, 4, now) is None
-    assert rules.possible_again(three, 3, now) == now + timedelta(minutes=1)
-    assert rules.possible_again([*three[:2], now - timedelta(minutes=60)], 3, now) is None
+    assert rules.next_allowed_time(three, 4, now) is None
+    assert rules.next_allowed_time(three, 3, now) == now + timedelta(minutes=1)
+    assert rules.next_allowed_time([*three[:2], now - timedelta(minutes=60)], 3, now) is None
 
 
-def test_the_first_office_that_has_nothing_to_do_with_it() -> None:
+def test_review_goes_to_first_uninvolved_office() -> None:
     holders = {"moderator": {1}, "affairs": {2}, "officer": {3, 4}, "district": {5}}
-    assert rules.falls_to(holders, ()) == "moderator"
-    assert rules.falls_to(holders, {1}) == "affairs"
-    assert rules.falls_to(holders, {2}, "moderator") == "officer"
-    assert rules.falls_to(holders, {3}, "affairs") == "officer"
-    assert rules.falls_to({"officer": {3}}, {3}) == "district"
+    assert rules.choose_deciding_role(holders, ()) == "moderator"
+    assert rules.choose_deciding_role(holders, {1}) == "affairs"
+    assert rules.choose_deciding_role(holders, {2}, "moderator") == "officer"
+    assert rules.choose_deciding_role(holders, {3}, "affairs") == "officer"
+    assert rules.choose_deciding_role({"officer": {3}}, {3}) == "district"
 
 
-def test_who_may_report(story: Story) -> None:
-    contribution = said(story, story.deliberating())
+def test_invalid_duplicate_and_own_content_reports_are_refused(story: Story) -> None:
+    contribution = post_comment(story, story.deliberating())
     author, other = story.as_("resident05"), story.as_("resident08")
     refused("own_words", lambda now: actions.report(author, contribution, "insult", "骂人", now))
     refused("no_ground", lambda now: actions.report(other, contribution, "wrong", "不对", now))
@@ -111,8 +111,8 @@ def test_who_may_report(story: Story) -> None:
         "already_decided",
         lambda now: actions.report(story.as_("resident10"), contribution, "insult", "骂", now),
     )
-    assert told(other.id, notifications.KEPT) == 1
-    assert told(author.id, notifications.HIDDEN) == 0
+    assert count_notifications(other.id, notifications.KEPT) == 1
+    assert count_notifications(author.id, notifications.HIDDEN) == 0
     assert disclosed("conduct.hidden") == []
     story.clock.forward(timedelta(minutes=11))
     comment = db.session.get_one(Comment, contribution.said_id)
@@ -122,10 +122,10 @@ def test_who_may_report(story: Story) -> None:
     assert reported(story, contribution).id != review.id  # what was changed may be reported anew
 
 
-def test_nobody_floods_the_offices_with_reports(story: Story) -> None:
+def test_reports_are_rate_limited(story: Story) -> None:
     proposal = story.deliberating()
     who = ["resident06"] * 6 + ["resident07"] * 5
-    contributions = [said(story, proposal, f"第{n}句", login) for n, login in enumerate(who)]
+    contributions = [post_comment(story, proposal, f"第{n}句", login) for n, login in enumerate(who)]
     for contribution in contributions[:10]:
         reported(story, contribution)
     other = story.as_("resident08")
@@ -135,21 +135,21 @@ def test_nobody_floods_the_offices_with_reports(story: Story) -> None:
     reported(story, contributions[10])
 
 
-def test_nobody_decides_on_their_own_words_or_on_words_about_them(story: Story) -> None:
+def test_reviewer_cannot_decide_on_content_by_or_about_them(story: Story) -> None:
     proposal = story.deliberating()
     moderator = story.as_("moderator")
-    assert reported(story, said(story, proposal)).office == "moderator"
-    assert reported(story, said(story, proposal, f"{moderator.name}收了好处")).office == "affairs"
-    assert reported(story, said(story, proposal, "召集人收了好处", "resident06")).office == "affairs"
+    assert reported(story, post_comment(story, proposal)).office == "moderator"
+    assert reported(story, post_comment(story, proposal, f"{moderator.name}收了好处")).office == "affairs"
+    assert reported(story, post_comment(story, proposal, "召集人收了好处", "resident06")).office == "affairs"
     # who reported it steps aside: another convener decides; when both have, the committee
-    contribution = said(story, proposal, "坏话", "resident07")
+    contribution = post_comment(story, proposal, "坏话", "resident07")
     review = reported(story, contribution, "moderator")
     assert review.office == "moderator"
     refused("not_yours_to_decide", lambda now: actions.decide(moderator, review, False, "", "我看可以", now))
     assert reported(story, contribution, "moderator2").office == "affairs"
 
 
-def test_the_offices_step_aside_in_turn(story: Story) -> None:
+def test_involved_offices_are_skipped_in_order(story: Story) -> None:
     """A convener is the author, and one of the affairs committee is spoken of: the sub-district decides."""
     proposal = story.deliberating()
     resident, affairs = story.as_("resident05"), story.as_("affairs")
@@ -164,7 +164,7 @@ def test_the_offices_step_aside_in_turn(story: Story) -> None:
                 until_on=None,
             )
         )
-    review = reported(story, said(story, proposal, f"{affairs.name}不干事"))
+    review = reported(story, post_comment(story, proposal, f"{affairs.name}不干事"))
     assert review.office == "officer"
     for who in ("resident05", "moderator", "affairs"):
         by = story.as_(who)
@@ -175,8 +175,8 @@ def test_the_offices_step_aside_in_turn(story: Story) -> None:
     hidden(story, review, "officer")
 
 
-def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
-    contribution = said(story, story.deliberating())
+def test_hidden_content_is_restored_on_appeal(story: Story) -> None:
+    contribution = post_comment(story, story.deliberating())
     review = reported(story, contribution)
     author, moderator = story.as_("resident05"), story.as_("moderator")
     refused("not_allowed", lambda now: actions.decide(author, review, True, "personal", "x", now))
@@ -194,8 +194,8 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     assert "写了别人的电话。" in entry
     assert "82000000" not in entry
     assert author.name not in entry
-    assert told(author.id, notifications.HIDDEN) == 1
-    assert told(story.as_("resident08").id, notifications.HID) == 1
+    assert count_notifications(author.id, notifications.HIDDEN) == 1
+    assert count_notifications(story.as_("resident08").id, notifications.HID) == 1
     refused(
         "already_hidden",
         lambda now: actions.report(story.as_("resident10"), contribution, "insult", "骂", now),
@@ -208,12 +208,12 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     with begin_write() as now:
         actions.decide_appeal(story.as_("affairs"), review, True, "是本人的电话。", now)
     assert queries.hidden("comment", [contribution.said_id]) == {}
-    assert told(author.id, notifications.RESTORED) == 1
+    assert count_notifications(author.id, notifications.RESTORED) == 1
     assert "82000000" not in disclosed("conduct.appeal_decided")[0]
 
 
 def test_an_appeal_from_the_affairs_committee_goes_to_the_sub_district(story: Story) -> None:
-    review = reported(story, said(story, story.deliberating(), "召集人收了好处"))
+    review = reported(story, post_comment(story, story.deliberating(), "召集人收了好处"))
     hidden(story, review, "affairs")
     with begin_write() as now:
         actions.appeal(story.as_("resident05"), review, "有证据。", now)
@@ -227,19 +227,19 @@ def test_an_appeal_from_the_affairs_committee_goes_to_the_sub_district(story: St
     assert review.state == "confirmed"
 
 
-def test_an_appeal_has_its_receipt(story: Story) -> None:
+def test_author_is_notified_that_appeal_was_received(story: Story) -> None:
     review, author = (
-        hidden(story, reported(story, said(story, story.deliberating()))),
+        hidden(story, reported(story, post_comment(story, story.deliberating()))),
         story.as_("resident05"),
     )
     with begin_write() as now:
         actions.appeal(author, review, "说的是事实。", now)
-    theirs = sa.select(Letter.msgid).filter_by(person_id=author.id)
+    theirs = sa.select(Notification.msgid).filter_by(person_id=author.id)
     assert sum("您的申诉已登记" in msgid for msgid in db.session.scalars(theirs)) == 1
 
 
-def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> None:
-    review = hidden(story, reported(story, said(story, story.deliberating())))
+def test_content_stays_hidden_without_timely_appeal(story: Story) -> None:
+    review = hidden(story, reported(story, post_comment(story, story.deliberating())))
     due = review.due_at
     story.clock.forward(due - story.now)
     refused("words_appeal_over", lambda now: actions.appeal(story.as_("resident05"), review, "晚了", now))
@@ -252,9 +252,9 @@ def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> No
     assert queries.hidden("comment", [review.said_id])
 
 
-def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
-    review = hidden(story, reported(story, said(story, story.deliberating())))
-    outages.down(story.clock, review.due_at + timedelta(days=2))
+def test_outage_extends_appeal_deadline(story: Story) -> None:
+    review = hidden(story, reported(story, post_comment(story, story.deliberating())))
+    outages.simulate_outage(story.clock, review.due_at + timedelta(days=2))
     visits, at = Visits(story.app, story.clock), f"/words/reviews/{review.token}"
     assert "期限还要顺延" in visits.sees("resident05", at)
     for who in ("resident05", ""):
@@ -264,7 +264,7 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     tick(story.app)
     db.session.rollback()
     assert (review.state, review.due_at > story.now) == ("hidden", True)
-    assert told(story.as_("resident05").id, notifications.LONGER) == 1
+    assert count_notifications(story.as_("resident05").id, notifications.LONGER) == 1
     page = Visits(story.app, story.clock).sees("", f"/words/reviews/{review.token}")
     day = (review.due_at - timedelta(seconds=1)).astimezone(ZONE)
     assert re.search(rf"写的人可以在[^前]*{day.month}月{day.day}日", page)
@@ -274,22 +274,22 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story: Story) -> None:
     assert reviews.by_id(review.id).state == "confirmed"
 
 
-def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story: Story) -> None:
-    review = hidden(story, reported(story, said(story, story.deliberating())))
+def test_added_holidays_extend_appeal_deadline(story: Story) -> None:
+    review = hidden(story, reported(story, post_comment(story, story.deliberating())))
     first = review.due_at
     holidays.last_day_off(first)
     story.clock.move_to(first)
     tick(story.app)
     db.session.rollback()
     assert (review.state, review.due_at > first) == ("hidden", True)
-    assert told(story.as_("resident05").id, notifications.LONGER) == 0
-    assert told(story.as_("resident05").id, notifications.LONGER_BY_HOLIDAYS) == 1
+    assert count_notifications(story.as_("resident05").id, notifications.LONGER) == 0
+    assert count_notifications(story.as_("resident05").id, notifications.LONGER_BY_HOLIDAYS) == 1
 
 
-def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) -> None:
-    review_id = reported(story, said(story, story.deliberating())).id
-    assert [item.what for item in desk.desk(story.as_("moderator"), story.now)] == [desk.DECIDE["open"]]
-    assert desk.desk(story.as_("affairs"), story.now) == []
+def test_overdue_review_is_disclosed_and_escalated(story: Story) -> None:
+    review_id = reported(story, post_comment(story, story.deliberating())).id
+    assert [item.what for item in desk.list_tasks(story.as_("moderator"), story.now)] == [desk.DECIDE["open"]]
+    assert desk.list_tasks(story.as_("affairs"), story.now) == []
     seen = []
     for _ in range(4):
         review = reviews.by_id(review_id)
@@ -304,11 +304,11 @@ def test_what_is_not_decided_in_time_is_disclosed_and_handed_on(story: Story) ->
     assert seen == ["moderator", "affairs", "officer", "district"]
     assert len(disclosed("conduct.overdue")) == 4
     assert reviews.by_id(review_id).state == "open"  # the clock decides nothing
-    assert told(story.as_("affairs").id, notifications.OVERDUE) == 1
+    assert count_notifications(story.as_("affairs").id, notifications.OVERDUE) == 1
     hidden(story, reviews.by_id(review_id), "district")
 
 
-def test_a_hidden_question_is_not_answered_nor_called_late(story: Story) -> None:
+def test_hidden_question_cannot_be_answered_and_is_never_overdue(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         question = question_actions.ask(story.as_("resident05"), proposal, "officer", BAD, now)
@@ -323,8 +323,8 @@ def test_a_hidden_question_is_not_answered_nor_called_late(story: Story) -> None
     assert disclosed("question.overdue") == []
 
 
-def test_who_may_read_what_is_hidden(story: Story) -> None:
-    review = hidden(story, reported(story, said(story, story.deliberating())))
+def test_only_deciding_office_reads_hidden_content_with_logged_reason(story: Story) -> None:
+    review = hidden(story, reported(story, post_comment(story, story.deliberating())))
     refused("not_allowed", lambda now: actions.read_hidden(story.as_("resident08"), review, "想看", now))
     for who in ("affairs", "officer", "auditor"):  # not theirs yet; no audit runs here
         by = story.as_(who)
@@ -339,14 +339,14 @@ def test_who_may_read_what_is_hidden(story: Story) -> None:
     refused("no_reason", lambda now: actions.read_hidden(story.as_("affairs"), review, " ", now))
     with begin_write() as now:
         assert actions.read_hidden(story.as_("affairs"), review, "决定申诉", now) == BAD
-    noted = sa.select(sa.func.count()).where(JournalEntry.act == "conduct.read_hidden")
+    noted = sa.select(sa.func.count()).where(AuditEntry.act == "conduct.read_hidden")
     assert db.session.scalar(noted) == 2
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_guards_reviews(story: Story) -> None:
-    contribution = said(story, story.deliberating())
+def test_database_enforces_review_rules(story: Story) -> None:
+    contribution = post_comment(story, story.deliberating())
     review = reported(story, contribution)
     reporter, moderator, author = (story.as_(w).id for w in ("resident08", "moderator", "resident05"))
     at = db.session.execute(sa.text("SELECT at FROM report")).scalar_one()
@@ -405,26 +405,28 @@ def test_the_database_itself_guards_reviews(story: Story) -> None:
     db.session.execute(sa.text(f"UPDATE words_review SET state_since = state_since WHERE id = {review.id}"))
 
 
-def test_months_are_those_of_the_place() -> None:
+def test_months_use_local_time_zone() -> None:
     assert conduct_actions.month_of(datetime.fromisoformat("2026-03-31T23:59+08:00")) == "2026-03"
     assert conduct_actions.month_of(datetime.fromisoformat("2026-03-31T16:00+00:00")) == "2026-04"
 
 
-def test_a_report_is_not_on_the_desk_of_who_reported_it(story: Story) -> None:
-    contribution = said(story, story.deliberating())
+def test_reporter_gets_no_review_task(story: Story) -> None:
+    contribution = post_comment(story, story.deliberating())
     second = story.as_("resident09").id
     with begin_write() as now:
         place = story.founded.community
         db.session.add(RoleHolding(person_id=second, role="moderator", place_id=place, from_on=now.date()))
     assert reported(story, contribution, "moderator").office == "moderator"
     now = story.clock.now()
-    task_lists = [desk.desk(story.founded.actor(login, now), now) for login in ("moderator", "resident09")]
+    task_lists = [
+        desk.list_tasks(story.founded.actor(login, now), now) for login in ("moderator", "resident09")
+    ]
     assert [len(items) for items in task_lists] == [0, 1]
 
 
-def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Story) -> None:
+def test_edit_mentioning_reviewer_reassigns_review(story: Story) -> None:
     proposal = story.deliberating()
-    contribution = said(story, proposal)
+    contribution = post_comment(story, proposal)
     review = reported(story, contribution)
     with begin_write() as now:
         comment = db.session.get_one(Comment, contribution.said_id)
@@ -432,12 +434,12 @@ def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Stor
             story.as_("resident05"), proposal, comment, f"{BAD}召集人也不管。", now, correcting=False
         )
     assert review.office == "affairs"
-    assert told(story.as_("affairs").id, notifications.REPORTED) == 1
+    assert count_notifications(story.as_("affairs").id, notifications.REPORTED) == 1
     assert hidden(story, review, "affairs").state == "hidden"
 
 
-def test_an_office_that_takes_over_has_its_days_anew(story: Story) -> None:
-    contribution = said(story, story.deliberating())
+def test_reassigned_review_gets_new_deadline(story: Story) -> None:
+    contribution = post_comment(story, story.deliberating())
     review = reported(story, contribution, "moderator")
     story.clock.move_to(review.due_at - timedelta(hours=1))
     assert reported(story, contribution, "moderator2").office == "affairs"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from deliberation.conduct.test_reviews import BAD, hidden, reported, said
+from deliberation.conduct.test_reviews import BAD, hidden, post_comment, reported
 
 from makers import counter
 from makers.visits import Visits
@@ -16,11 +16,11 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_workers_are_asked_to_tell_the_author_whom_no_letter_reaches(story) -> None:
+def test_workers_are_asked_to_inform_offline_author(story) -> None:
     proposal, visits = story.deliberating(), Visits(story.app, story.clock)
-    hidden(story, reported(story, said(story, proposal)))
+    hidden(story, reported(story, post_comment(story, proposal)))
     assert "发言被隐藏" not in visits.sees("worker1", "/letters")
-    entry = people.entry_of(counter.add(visits, phone=""))
+    entry = people.entry_of(counter.add_resident(visits, phone=""))
     with begin_write() as now:
         comment = comments.comment(story.as_("worker1"), proposal, "against", BAD, now, entry=entry)
     review = hidden(story, reported(story, db.session.get_one(Contribution, ("comment", comment.id))))

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.community.journal import actions as journal
 from micro_projects.kernel.subject import Subject
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -26,13 +26,13 @@ def council(inside: Flask, clock: ManualClock, founded: Founded) -> Council:
 
 
 @pytest.fixture
-def waiting(council: Council, monkeypatch: pytest.MonkeyPatch) -> Waiting:
+def waiting(council: Council, monkeypatch: pytest.MonkeyPatch) -> FakeAgendaSource:
     """A proposal that waits to be advanced."""
     subject = Subject("proposal", _subject(council.founded))
-    return Waiting(subject).answer("proposal.advance", monkeypatch)
+    return FakeAgendaSource(subject).answer("proposal.advance", monkeypatch)
 
 
-@kept
+@cached_state
 def _subject(founded: Founded) -> int:
     place = founded.place()
     with begin_write():

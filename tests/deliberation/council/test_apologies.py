@@ -8,10 +8,10 @@ from urllib.parse import urlsplit
 import pytest
 from sqlalchemy import select
 
-from makers.council import Council, Waiting
-from makers.counter import fresh, give
+from makers.council import Council, FakeAgendaSource
+from makers.counter import grant_role, refresh_session
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.apologies import queries as apology_queries
@@ -35,7 +35,7 @@ def browser(council: Council, login: str) -> Client:
 
 
 def test_the_chair_sees_before_the_day_whether_there_will_be_a_quorum(
-    council: Council, waiting: Waiting
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     council.convene("楼道")
     at = f"/sessions/{council.code}"
@@ -56,7 +56,7 @@ def test_the_chair_sees_before_the_day_whether_there_will_be_a_quorum(
     assert other.status_code == 403  # nobody speaks for another
 
 
-def test_who_sent_apologies_is_not_among_all_others(council: Council, waiting: Waiting) -> None:
+def test_bulk_check_in_skips_excused_members(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene("楼道")
     with begin_write() as now:
         apology_actions.excuse(council.moderator, council.session, [council.member(3).id], now)
@@ -77,7 +77,9 @@ def test_who_sent_apologies_is_not_among_all_others(council: Council, waiting: W
     assert apology_queries.expected(council.hall).come == 20
 
 
-def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) -> None:
+def test_rescheduled_session_keeps_papers_clears_apologies_and_notifies(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene("楼道")
     papers = [(i.number, i.text_zh, i.paper_hash) for i in council.hall.items]
     with begin_write() as now:
@@ -95,7 +97,7 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     assert (session.starts_at, session.venue) == (later.replace(second=0, microsecond=0), "一楼大厅")
     assert [(i.number, i.text_zh, i.paper_hash) for i in council.hall.items] == papers
     assert council.hall.excused == set()  # they were for another day
-    notified = select(Letter.person_id).where(Letter.msgid == notifications.MOVED)
+    notified = select(Notification.person_id).where(Notification.msgid == notifications.MOVED)
     assert len(set(db.session.scalars(notified))) == 21
     assert [e.kind for e in log.entries_of(session.ref)].count("session.called") == 2
     sign_due(council.app)
@@ -106,11 +108,11 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     assert caught.value.refusal is refusals.NOT_MOVED_ANY_MORE
 
 
-def test_a_chair_who_is_a_member_and_ticks_nobody_records_nothing_of_themselves(
-    council: Council, waiting: Waiting
+def test_empty_member_selection_records_nothing_for_chair_who_is_member(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     visits = Visits(council.app, council.clock)
-    give(visits, "council01", "moderator")
+    grant_role(visits, "council01", "moderator")
     council.convene("楼道")
     chair, seat = f"/sessions/{council.code}/chair", f"/sessions/{council.code}/seat"
 
@@ -126,8 +128,8 @@ def test_a_chair_who_is_a_member_and_ticks_nobody_records_nothing_of_themselves(
     nobody("/recusals")
     nobody("/speeches", kind="point_of_order")
     nobody("/leave")
-    fresh()
+    refresh_session()
     assert council.member(1).id in council.hall.here
     visits.presses("council01", seat, "/leave")
-    fresh()
+    refresh_session()
     assert council.member(1).id not in council.hall.here

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.visits import Visits
 from micro_projects.deliberation.council.minutes import actions
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.terms import leaves, takes_office
+from support.desks import find_task_lines
+from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def drawn(council: Council, waiting: Waiting) -> Council:
+def drawn(council: Council, waiting: FakeAgendaSource) -> Council:
     """A session has closed, and its signers are known."""
     council.convene()
     council.open()
@@ -37,7 +37,7 @@ def seen(council: Council, path: str = "") -> str:
     return Visits(council.app, council.clock).sees("", path or f"/sessions/{council.code}/minutes")
 
 
-def stand_without_the_chair(council: Council) -> None:
+def assert_final_without_chair(council: Council) -> None:
     minutes = actions.minutes_of(council.session)
     assert (council.session.state, minutes.round, minutes.reservation) == ("stood", 1, True)
     for page in (seen(council), seen(council, "/log/QH/entries")):
@@ -46,37 +46,37 @@ def stand_without_the_chair(council: Council) -> None:
 
 
 @pytest.mark.each_database
-def test_they_stand_when_the_members_have_signed(drawn: Council) -> None:
-    leaves(drawn.founded, "moderator", "moderator")
+def test_minutes_become_final_without_departed_chairs_signature(drawn: Council) -> None:
+    end_staff_role(drawn.founded, "moderator", "moderator")
     members_sign(drawn)
-    stand_without_the_chair(drawn)
+    assert_final_without_chair(drawn)
 
 
-def test_they_stand_at_the_first_deadline_when_the_chair_left_after_that(drawn: Council) -> None:
+def test_minutes_become_final_at_first_deadline_if_chair_leaves_later(drawn: Council) -> None:
     members_sign(drawn)
-    leaves(drawn.founded, "moderator", "moderator")
+    end_staff_role(drawn.founded, "moderator", "moderator")
     drawn.pass_days(8)
-    stand_without_the_chair(drawn)
+    assert_final_without_chair(drawn)
 
 
-def test_a_correction_that_waits_is_not_cut_short(drawn: Council) -> None:
+def test_pending_correction_keeps_minutes_in_draft_after_chair_leaves(drawn: Council) -> None:
     members_sign(drawn)
     with begin_write() as now:
         actions.suggest(drawn.member(1), drawn.session, 1, "会议在三楼召开。", now)
-    leaves(drawn.founded, "moderator", "moderator")
+    end_staff_role(drawn.founded, "moderator", "moderator")
     drawn.pass_days(8)
     assert drawn.session.state == "minutes_drafted"
 
 
-def test_a_chair_in_office_is_waited_for_and_the_members_are_not_blamed(drawn: Council) -> None:
+def test_missing_signature_of_serving_chair_starts_second_signing_round(drawn: Council) -> None:
     members_sign(drawn)
     drawn.pass_days(8)
     assert (drawn.session.state, actions.minutes_of(drawn.session).round) == ("minutes_drafted", 2)
     assert "第一次期限内没有签齐，已重新抽签一次。" in seen(drawn)
 
 
-def test_who_has_another_office_now_is_not_asked_to_sign(drawn: Council) -> None:
-    assert desk_lines(drawn.moderator, drawn.now, "签署纪要")
-    leaves(drawn.founded, "moderator", "moderator")
+def test_former_chair_in_another_office_is_not_asked_to_sign(drawn: Council) -> None:
+    assert find_task_lines(drawn.moderator, drawn.now, "签署纪要")
+    end_staff_role(drawn.founded, "moderator", "moderator")
     takes_office(drawn.founded, "moderator", "worker", "FT-LH")
-    assert not desk_lines(drawn.founded.actor("moderator", drawn.now), drawn.now, "签署纪要")
+    assert not find_task_lines(drawn.founded.actor("moderator", drawn.now), drawn.now, "签署纪要")

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 from deliberation.council.test_committee import carry, draft
-from deliberation.council.test_members import done, leave, today
+from deliberation.council.test_members import leave, run_action, today
 
 from makers.council import Council
 from makers.objecting import Objecting
@@ -18,7 +18,7 @@ from micro_projects.deliberation.council.sessions import queries
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: Council) -> None:
+def test_member_whose_term_ends_mid_session_stays_in_minutes(council: Council) -> None:
     council.convene("楼道堆物")
     council.open()
     council.open_item()
@@ -26,7 +26,7 @@ def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: 
     council.second(1)
     council.clock.forward(timedelta(minutes=10))
     mover = council.member(1)
-    done(member_actions.resign, mover, council.founded.place(), today(council))
+    run_action(member_actions.resign, mover, council.founded.place(), today(council))
     council.call()
     council.vote(yes=range(2, 17))
     council.declare()
@@ -38,7 +38,7 @@ def test_whose_term_ends_during_the_session_is_named_for_what_they_did(council: 
     assert [found for check in checks.CHECKS for found in check()] == []
 
 
-def test_who_stood_aside_and_has_left_since_is_not_minuted_as_silent(council: Council) -> None:
+def test_departed_recused_member_is_not_minuted_as_silent(council: Council) -> None:
     council.convene("楼道堆物")
     council.open(17)
     council.open_item()
@@ -49,20 +49,20 @@ def test_who_stood_aside_and_has_left_since_is_not_minuted_as_silent(council: Co
     council.vote(yes=range(1, 16))
     council.declare()
     council.clock.forward(timedelta(minutes=5))
-    done(member_actions.resign, council.member(17), council.founded.place(), today(council))
+    run_action(member_actions.resign, council.member(17), council.founded.place(), today(council))
     council.close()
     minutes = Objecting(council).sees("", f"/sessions/{council.code}/minutes")
     assert f"在场未表态：{council.member(16).name}。" in minutes
 
 
-def test_whose_term_ends_while_the_quorum_is_waited_for_is_minuted_as_leaving(council: Council) -> None:
+def test_term_ending_during_quorum_wait_is_minuted_as_leaving(council: Council) -> None:
     council.convene("楼道堆物")
     council.open(14)
     council.clock.forward(timedelta(minutes=5))
     council.go(14)
     council.clock.forward(timedelta(minutes=1))
     leaves = council.member(13)
-    done(member_actions.resign, leaves, council.founded.place(), today(council))
+    run_action(member_actions.resign, leaves, council.founded.place(), today(council))
     council.clock.forward(timedelta(hours=2))
     council.tick()
     minutes = Objecting(council).sees("", f"/sessions/{council.code}/minutes")
@@ -101,17 +101,17 @@ def test_a_signer_who_has_left_is_not_asked_to_sign(council: Council) -> None:
 
 
 @pytest.mark.each_database
-def test_the_apology_of_who_has_left_costs_no_quorum(council: Council) -> None:
+def test_departed_members_apology_does_not_affect_quorum(council: Council) -> None:
     council.convene("楼道堆物")
     away = [council.member(n).id for n in range(1, 8)]
-    done(apology_actions.excuse, council.moderator, council.session, away)
+    run_action(apology_actions.excuse, council.moderator, council.session, away)
     for n in range(1, 4):
         leave(council, n)
     council.clock.forward(timedelta(days=1))
-    assert desk.TOO_FEW not in [item.what for item in desk.desk(council.moderator, council.now)]
+    assert desk.TOO_FEW not in [item.what for item in desk.list_tasks(council.moderator, council.now)]
 
 
-def test_the_committees_page_names_those_who_are_on_it_still(council: Council) -> None:
+def test_committee_page_lists_only_current_members(council: Council) -> None:
     draft(council)
     council.convene()
     carry(council)
@@ -123,7 +123,7 @@ def test_the_committees_page_names_those_who_are_on_it_still(council: Council) -
 
 
 @pytest.mark.parametrize("form", ["roll_call", "secret"])
-def test_whose_term_ends_during_a_vote_takes_their_vote_along(council: Council, form: str) -> None:
+def test_vote_is_removed_when_term_ends_during_voting(council: Council, form: str) -> None:
     council.convene("楼道堆物")
     council.open()
     council.open_item()
@@ -131,7 +131,7 @@ def test_whose_term_ends_during_a_vote_takes_their_vote_along(council: Council, 
     council.second(1)
     council.call(form=form)
     council.vote(yes=range(1, 6))
-    done(member_actions.resign, council.member(3), council.founded.place(), today(council))
+    run_action(member_actions.resign, council.member(3), council.founded.place(), today(council))
     council.vote(yes=range(6, 17))
     assert council.declare() == "carried"
     assert (council.motion().ayes, council.motion().entitled) == (15, 15)

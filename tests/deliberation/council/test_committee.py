@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from sqlalchemy import select, text
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.pressing import Person
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.deliberation.council import checks, desk, notifications
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.committee import queries as committee_queries
@@ -43,7 +43,7 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def run_action(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return action(*args, now, **more)
@@ -53,7 +53,7 @@ def draft(council: Council, members: Any = range(1, 8), may: Any = ("project.var
     """The moderator's draft."""
     chosen = [council.member(n).id for n in members]
     args = (council.founded.place(), chosen, may, LIMIT, date(2027, 12, 31))
-    return done(committee_actions.draft, council.moderator, *args)
+    return run_action(committee_actions.draft, council.moderator, *args)
 
 
 def carry(council: Council) -> str:
@@ -67,7 +67,7 @@ def carry(council: Council) -> str:
     return result
 
 
-def set_up(council: Council, waiting: Waiting, **more: Any) -> None:
+def set_up(council: Council, waiting: FakeAgendaSource, **more: Any) -> None:
     """A committee that the council has set."""
     waiting.due = False
     draft(council, **more)
@@ -76,7 +76,7 @@ def set_up(council: Council, waiting: Waiting, **more: Any) -> None:
     assert carry(council) == "carried"
 
 
-def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> None:
+def test_committee_is_established_only_by_carried_motion(council: Council, waiting: FakeAgendaSource) -> None:
     place = council.founded.place()
     for members in (range(1, 5), range(1, 11)):
         with refused("committee_size"):
@@ -84,7 +84,7 @@ def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> No
     with refused("committee_no_purpose"):
         draft(council, may=("proposal.advance",))
     with refused("not_allowed"):
-        done(committee_actions.draft, council.as_("admin"), place, [], [], LIMIT, date(2027, 1, 1))
+        run_action(committee_actions.draft, council.as_("admin"), place, [], [], LIMIT, date(2027, 1, 1))
     with refused("no_committee"):
         council.convene("讨论", committee=True)
     set_up(council, waiting)
@@ -101,7 +101,7 @@ def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> No
     assert states == ["in_force", "replaced"]
 
 
-def doctor_finds_what_was_not_told() -> None:
+def assert_doctor_finds_missing_report_and_motion() -> None:
     """With the guards gone, a report taken away and a committee without its motion are found."""
     with begin_write():
         for trigger in ("committee_report_no_delete", "agenda_item_frozen"):
@@ -117,8 +117,8 @@ def doctor_finds_what_was_not_told() -> None:
     assert "without a motion" in messages[1]
 
 
-def test_it_decides_within_its_limits_and_reports(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_committee_decides_within_limits_and_reports(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     place = council.founded.place()
     set_up(council, waiting)
@@ -147,9 +147,9 @@ def test_it_decides_within_its_limits_and_reports(
     with refused("no_such_member"):
         council.come(8)
     council.come(1, 2, 3, 4, 5)
-    done(session_actions.open_session, council.moderator, council.session)
+    run_action(session_actions.open_session, council.moderator, council.session)
     with refused("beyond_limits"):
-        done(motion_actions.move_new_item, council.member(1), council.session, "别的事")
+        run_action(motion_actions.move_new_item, council.member(1), council.session, "别的事")
     council.open_item()
     council.call()
     council.vote(yes=(1, 2, 3, 4))
@@ -169,11 +169,11 @@ def test_it_decides_within_its_limits_and_reports(
     assert [finding for check in checks.CHECKS for finding in check()] == []
     with begin_write() as now:
         assert convening_actions.due_motions(place.id, now) == []
-    doctor_finds_what_was_not_told()
+    assert_doctor_finds_missing_report_and_motion()
 
 
-def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_committee_with_under_five_voters_refers_item_to_council(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     place = council.founded.place()
     set_up(council, waiting)
@@ -201,7 +201,7 @@ def test_fewer_than_five_of_it_pass_the_matter_back_to_the_council(
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_the_limits_by_itself(council: Council, waiting: Waiting) -> None:
+def test_database_enforces_committee_limits(council: Council, waiting: FakeAgendaSource) -> None:
     drafted = draft(council)
     with pytest.raises(Exception, match="committee_by_motion"), begin_write():
         db.session.execute(text("UPDATE committee SET state = 'in_force'"))
@@ -220,7 +220,9 @@ def test_the_database_keeps_the_limits_by_itself(council: Council, waiting: Wait
         )
 
 
-def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council, waiting: Waiting) -> None:
+def test_inquorate_committee_sessions_do_not_lower_council_quorum(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     set_up(council, waiting, may=("free",))
     for _ in range(2):
         council.convene("楼道", committee=True)
@@ -229,7 +231,9 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council,
             session_actions.adjourn(council.moderator, council.session, now)
     with refused("not_third"):
         council.convene("楼道", third=True)
-    led_to = set(db.session.scalars(select(Letter.url).where(Letter.msgid == notifications.THIRD)))
+    led_to = set(
+        db.session.scalars(select(Notification.url).where(Notification.msgid == notifications.THIRD))
+    )
     assert led_to == {"/c/FT-LH/sessions/new?committee=1"}
     at = f"{council.now.astimezone(ZONE) + timedelta(days=5):%Y-%m-%dT%H:%M}"
     typed = {"starts_at": at, "venue": "二楼", "topics": "楼道", "third": "y"}
@@ -238,7 +242,9 @@ def test_its_sessions_without_quorum_do_not_lower_the_councils(council: Council,
 
 
 @pytest.mark.parametrize("rest", ["lost", "put_off"])
-def test_each_part_of_a_divided_motion_is_reported(council: Council, waiting: Waiting, rest: str) -> None:
+def test_each_part_of_a_divided_motion_is_reported(
+    council: Council, waiting: FakeAgendaSource, rest: str
+) -> None:
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.open(7)
@@ -260,24 +266,26 @@ def test_each_part_of_a_divided_motion_is_reported(council: Council, waiting: Wa
     assert ("第2部分“加装门禁。”未通过" in report_text) == (rest == "lost")
 
 
-def test_its_session_is_not_moved_past_its_time(council: Council, waiting: Waiting) -> None:
+def test_committee_session_cannot_move_past_its_term(council: Council, waiting: FakeAgendaSource) -> None:
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     last, where = datetime(2027, 12, 30, 19, tzinfo=ZONE), ("二楼", "", "会议室漏水")
     with refused("no_committee"):
-        done(moving.move, council.moderator, council.session, last + timedelta(days=1), *where)
-    done(moving.move, council.moderator, council.session, last, *where)
+        run_action(moving.move, council.moderator, council.session, last + timedelta(days=1), *where)
+    run_action(moving.move, council.moderator, council.session, last, *where)
 
 
-def test_its_session_is_on_the_desks_of_its_own_members_only(council: Council, waiting: Waiting) -> None:
+def test_committee_session_task_is_shown_only_to_its_members(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.begin()
-    task_lists = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
+    task_lists = [[item.what for item in desk.list_tasks(council.member(n), council.now)] for n in (7, 8)]
     assert [desk.ATTEND in items for items in task_lists] == [True, False]
 
 
-def test_a_committee_that_was_replaced_holds_no_session(council: Council, waiting: Waiting) -> None:
+def test_a_committee_that_was_replaced_holds_no_session(council: Council, waiting: FakeAgendaSource) -> None:
     set_up(council, waiting, may=("free",))
     later = council.convene("楼道", days=9, committee=True).code
     beside = council.convene("门禁", committee=True).code
@@ -293,15 +301,15 @@ def test_a_committee_that_was_replaced_holds_no_session(council: Council, waitin
     assert "已由新一届取代" in council.app.test_client().get(f"/sessions/{later}").text
     council.code = beside
     with refused("committee_replaced"):
-        done(session_actions.open_session, council.moderator, council.session)
+        run_action(session_actions.open_session, council.moderator, council.session)
 
 
 @pytest.mark.parametrize("free", [False, True])
-def test_its_pages_offer_only_what_was_left_to_it(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch, free: bool
+def test_committee_pages_offer_only_delegated_items(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch, free: bool
 ) -> None:
     set_up(council, waiting, may=("project.vary", *["free"] * free))
-    Waiting(waiting.subject).answer("project.vary", monkeypatch, alone=False)
+    FakeAgendaSource(waiting.subject).answer("project.vary", monkeypatch, alone=False)
     council.convene(committee=True)
     waiting.due = True
     at, chair = f"/sessions/{council.code}", Person(council.app, "moderator")
@@ -314,8 +322,8 @@ def test_its_pages_offer_only_what_was_left_to_it(
         assert ("列入议程末尾" in page.text) == free
 
 
-def test_its_sessions_are_cancelled_also_when_the_sub_district_decides_on_the_next(
-    council: Council, waiting: Waiting
+def test_subdistrict_replacing_committee_cancels_its_sessions(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     set_up(council, waiting, may=("free",))
     later = council.convene("楼道", days=9, committee=True).code
@@ -326,14 +334,16 @@ def test_its_sessions_are_cancelled_also_when_the_sub_district_decides_on_the_ne
         council.recuse(n)
     council.open_item()
     assert council.call() == "to_office"
-    done(
+    run_action(
         vote_effects.decide_in_office, council.as_("officer"), council.session, council.motion(), True, "同意"
     )
     council.code = later
     assert council.session.state == "cancelled"
 
 
-def test_no_check_in_begins_for_a_committee_that_was_replaced(council: Council, waiting: Waiting) -> None:
+def test_no_check_in_begins_for_a_committee_that_was_replaced(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     set_up(council, waiting, may=("free",))
     beside = council.convene("楼道", committee=True).code
     draft(council, range(8, 15))
@@ -347,8 +357,8 @@ def test_no_check_in_begins_for_a_committee_that_was_replaced(council: Council, 
     assert council.session.state == "cancelled"
 
 
-def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_committee_page_shows_cancelled_and_earlier_sessions(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     set_up(council, waiting)
     waiting.amount = Money(40_000_00)
@@ -358,15 +368,15 @@ def test_its_page_tells_what_was_called_off_and_where_earlier_sessions_are(
     for n in range(50):
         if n == 49:
             assert "更早的会议" not in client.get(f"/c/{place}/council/committee").text
-        done(convening_actions.cancel, council.moderator, council.convene(committee=True), "台风")
+        run_action(convening_actions.cancel, council.moderator, council.convene(committee=True), "台风")
     page = client.get(f"/c/{place}/council/committee").text
     assert (page.count("已取消"), "尚未召开" in page) == (50, False)
     assert f'<a href="/c/{place}/sessions">只列出最近50次：更早的会议' in page
 
 
 @pytest.mark.parametrize("how", ["nobody came", "left undecided", "decided"])
-def test_its_page_awaits_a_report_only_of_what_was_decided(
-    council: Council, waiting: Waiting, how: str
+def test_committee_page_expects_reports_only_for_decisions(
+    council: Council, waiting: FakeAgendaSource, how: str
 ) -> None:
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)

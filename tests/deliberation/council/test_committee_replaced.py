@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from deliberation.council.test_committee import carry, draft, refused, set_up
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def seconded_before_replacing(council: Council, waiting: Waiting) -> tuple[str, str]:
+def seconded_before_replacing(council: Council, waiting: FakeAgendaSource) -> tuple[str, str]:
     """A committee's session with a motion to vote on, and the council's that is called to replace it."""
     set_up(council, waiting, may=("free",))
     sitting = council.convene("门禁", committee=True).code
@@ -24,7 +24,9 @@ def seconded_before_replacing(council: Council, waiting: Waiting) -> tuple[str, 
     return sitting, council_session
 
 
-def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(council: Council, waiting: Waiting) -> None:
+def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     sitting, council_session = seconded_before_replacing(council, waiting)
     council.code = council_session
     carry(council)
@@ -35,7 +37,9 @@ def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(council: Counc
 
 
 @pytest.mark.parametrize("form", ["open", "secret"])
-def test_its_running_vote_decides_nothing(council: Council, waiting: Waiting, form: str) -> None:
+def test_open_vote_of_replaced_committee_has_no_effect(
+    council: Council, waiting: FakeAgendaSource, form: str
+) -> None:
     sitting, council_session = seconded_before_replacing(council, waiting)
     council.call(form=form)
     council.vote(yes=range(1, 8))

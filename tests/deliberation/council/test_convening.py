@@ -10,14 +10,14 @@ from typing import Any
 import pytest
 from sqlalchemy import select, text
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.cycles import dates, opened
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import RollEntry
 from micro_projects.cycles import actions as cycles
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.convening import rules as convening_rules
 from micro_projects.deliberation.council.convening import supplement as convening_supplement
@@ -31,7 +31,7 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -44,7 +44,7 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def run_action(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return action(*args, now, **more)
@@ -53,53 +53,57 @@ def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
 WAITING = [("proposal.advance", "A"), ("project.vary", "B"), ("cycle.open", "C"), ("proposal.advance", "D")]
 
 
-def test_order_is_the_moderators_and_what_has_a_clock_stays() -> None:
+def test_moderator_orders_agenda_and_deadline_items_remain() -> None:
     key = convening_rules.key_of
-    assert convening_rules.chosen(WAITING, {}, {}) == ([0, 1, 2, 3], [])
+    assert convening_rules.order_agenda(WAITING, {}, {}) == ([0, 1, 2, 3], [])
     order = {key("proposal.advance", "D"): 1, key("cycle.open", "C"): 2}
-    assert convening_rules.chosen(WAITING, order, {}) == ([3, 2, 0, 1], [])
+    assert convening_rules.order_agenda(WAITING, order, {}) == ([3, 2, 0, 1], [])
     out = {key("project.vary", "B"): "等报价"}
-    assert convening_rules.chosen(WAITING, order, out) == ([3, 2, 0], [1])
+    assert convening_rules.order_agenda(WAITING, order, out) == ([3, 2, 0], [1])
     with refused("left_out_without_reason"):
-        convening_rules.chosen(WAITING, {}, {key("project.vary", "B"): " "})
+        convening_rules.order_agenda(WAITING, {}, {key("project.vary", "B"): " "})
     for purpose in ("proposal.advance", "proposal.readmit", "result.adopt", "something.new"):
         with refused("may_not_leave_out"):
-            convening_rules.chosen([(purpose, "A")], {}, {key(purpose, "A"): "太多了"})
+            convening_rules.order_agenda([(purpose, "A")], {}, {key(purpose, "A"): "太多了"})
 
 
-def test_what_waits_with_a_clock_cannot_be_left_out(council: Council, waiting: Waiting) -> None:
+def test_item_with_deadline_cannot_be_omitted(council: Council, waiting: FakeAgendaSource) -> None:
     with refused("may_not_leave_out"):
         council.convene(left_out={"proposal.advance:X-1": "太多了"})
     assert queries.on_live_agendas(council.founded.community) == set()
 
 
-def test_authors_are_told(council: Council, waiting: Waiting) -> None:
+def test_authors_are_notified_of_session(council: Council, waiting: FakeAgendaSource) -> None:
     author = council.as_("resident01").id
     waiting.interested = {author}
     session = council.convene()
-    letters = db.session.scalars(select(Letter.url).where(Letter.person_id == author)).all()
+    letters = db.session.scalars(select(Notification.url).where(Notification.person_id == author)).all()
     assert letters == [f"/sessions/{session.code}"]
 
 
-def test_a_supplement_in_time_only(council: Council, waiting: Waiting) -> None:
+def test_late_agenda_supplement_is_refused(council: Council, waiting: FakeAgendaSource) -> None:
     waiting.due = False
     session = council.convene("垃圾分类", days=4)
     waiting.due = True
     with refused("nothing_to_add"):
-        done(convening_supplement.supplement, council.moderator, session, [], [])
+        run_action(convening_supplement.supplement, council.moderator, session, [], [])
     with refused("not_allowed"):
-        done(convening_supplement.supplement, council.member(1), session, ["proposal.advance:X-1"], [])
-    done(convening_supplement.supplement, council.moderator, session, ["proposal.advance:X-1"], ["电梯"])
+        run_action(convening_supplement.supplement, council.member(1), session, ["proposal.advance:X-1"], [])
+    run_action(
+        convening_supplement.supplement, council.moderator, session, ["proposal.advance:X-1"], ["电梯"]
+    )
     items = convening_supplement.items_of(council.session)
     assert [(i.number, i.purpose) for i in items] == [(1, "free"), (2, "proposal.advance"), (3, "free")]
     kinds = [e.kind for e in notices.entries_of(session.ref)]
     assert kinds == ["session.called", "session.supplemented"]
     council.clock.forward(timedelta(days=1, minutes=1))
     with refused("too_late_to_supplement"):
-        done(convening_supplement.supplement, council.moderator, council.session, [], ["停车"])
+        run_action(convening_supplement.supplement, council.moderator, council.session, [], ["停车"])
 
 
-def test_papers_stay_as_called_and_say_when_the_subject_changed(council: Council, waiting: Waiting) -> None:
+def test_session_papers_are_frozen_and_flag_changed_subject(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     session = council.convene()
     (paper,) = convening_supplement.papers(session, council.now)
     assert not paper.changed
@@ -114,45 +118,47 @@ def test_papers_stay_as_called_and_say_when_the_subject_changed(council: Council
 
 
 @pytest.mark.parametrize(("members", "needed"), [(21, 5), (20, 4), (5, 1), (0, 1)])
-def test_how_many_are_needed(members: int, needed: int) -> None:
+def test_petition_signature_threshold(members: int, needed: int) -> None:
     assert requirement_rules.needed("members", members, 50) == needed
     assert requirement_rules.needed("residents", members, 50) == 50
 
 
-def test_residents_require_a_session(council: Council, waiting: Waiting) -> None:
-    opened(council.founded, council.now, Pack(residents_require=3, require_days=2))
+def test_residents_can_petition_for_session(council: Council, waiting: FakeAgendaSource) -> None:
+    opened(council.founded, council.now, Ruleset(residents_require=3, require_days=2))
     place = council.founded.place()
     with refused("not_on_roll"):
-        done(requirement_actions.start, council.as_("neighbour01"), place, "电梯停运", who="residents")
+        run_action(requirement_actions.start, council.as_("neighbour01"), place, "电梯停运", who="residents")
     with refused("wrong_choice"):
-        done(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="shops")
+        run_action(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="shops")
     with refused("members_sign"):
-        done(requirement_actions.start, council.as_("resident01"), place, "电梯停运")
-    petition = done(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="residents")
-    done(requirement_actions.start, council.member(1), place, "门禁")
+        run_action(requirement_actions.start, council.as_("resident01"), place, "电梯停运")
+    petition = run_action(
+        requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="residents"
+    )
+    run_action(requirement_actions.start, council.member(1), place, "门禁")
     with refused("one_at_a_time"):
-        done(requirement_actions.start, council.as_("resident02"), place, "停车", who="residents")
+        run_action(requirement_actions.start, council.as_("resident02"), place, "停车", who="residents")
     with refused("already_signed"):
-        done(requirement_actions.sign, council.as_("resident01"), petition)
+        run_action(requirement_actions.sign, council.as_("resident01"), petition)
     entry = db.session.query(RollEntry).filter_by(person_id=council.as_("resident02").id).one().code
     with refused("counter_only"):
-        done(requirement_actions.sign, council.as_("resident03"), petition, entry_code=entry)
+        run_action(requirement_actions.sign, council.as_("resident03"), petition, entry_code=entry)
     with refused("not_on_roll"):
-        done(requirement_actions.sign, council.as_("worker1"), petition)
-    done(requirement_actions.sign, council.as_("worker1"), petition, entry_code=entry)
+        run_action(requirement_actions.sign, council.as_("worker1"), petition)
+    run_action(requirement_actions.sign, council.as_("worker1"), petition, entry_code=entry)
     with refused("already_signed"):
-        done(requirement_actions.sign, council.as_("resident02"), petition)
+        run_action(requirement_actions.sign, council.as_("resident02"), petition)
     with pytest.raises(Exception, match="requirement_reached"), begin_write():
         db.session.execute(text("UPDATE requirement SET state = 'reached' WHERE by = 'residents'"))
     petition = queries.requirements(place.id)[1][0]
-    done(requirement_actions.sign, council.as_("resident03"), petition)
+    run_action(requirement_actions.sign, council.as_("resident03"), petition)
     assert (petition.state, petition.days) == ("reached", 2)
     kinds = [e.kind for e in notices.entries_below(place.path, 0, 5)]
     assert "session.required" in kinds
     council.pass_days(4)
     db.session.rollback()
     assert queries.requirements(place.id)[1][0].overdue_at is not None
-    session = done(
+    session = run_action(
         convening_actions.convene, council.as_("officer"), place, council.now + timedelta(days=4), "二楼"
     )
     assert "电梯停运" in "".join(i.text_zh for i in convening_supplement.items_of(session))
@@ -161,7 +167,7 @@ def test_residents_require_a_session(council: Council, waiting: Waiting) -> None
 # -- pages --------------------------------------------------------------------------------------------
 
 
-def test_a_reason_for_leaving_out_needs_its_tick(council: Council, waiting: Waiting) -> None:
+def test_omission_reason_requires_checkbox(council: Council, waiting: FakeAgendaSource) -> None:
     browser, new = council.app.test_client(), "/c/FT-LH/sessions/new"
     browser.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
     when, why = {"starts_at": "2026-03-07T19:00", "venue": "二楼会议室"}, "why-proposal.advance:X-1"
@@ -170,7 +176,7 @@ def test_a_reason_for_leaving_out_needs_its_tick(council: Council, waiting: Wait
     assert browser.post(new, data=when | {why: "无"}).status_code == 303
 
 
-def test_a_long_reason_for_leaving_out_is_refused_and_not_cut(council, waiting):
+def test_overlong_omission_reason_is_refused_not_truncated(council, waiting):
     browser, key = council.app.test_client(), "proposal.advance:X-1"
     browser.post("/sign-in", data={"login": "moderator", "password": PASSWORD, "next": ""})
     typed = {"starts_at": "2026-03-07T19:00", "venue": "二楼", f"out-{key}": "y", f"why-{key}": "缺" * 201}
@@ -179,8 +185,8 @@ def test_a_long_reason_for_leaving_out_is_refused_and_not_cut(council, waiting):
 
 
 @pytest.mark.parametrize("venue", ["", "二楼会议室"])
-def test_a_refused_form_shows_nothing_of_what_waits_to_another_community(
-    council: Council, waiting: Waiting, venue: str
+def test_rejected_form_hides_pending_items_from_other_community(
+    council: Council, waiting: FakeAgendaSource, venue: str
 ) -> None:
     browser = council.app.test_client()
     browser.post("/sign-in", data={"login": "moderator9", "password": PASSWORD, "next": ""})
@@ -188,7 +194,7 @@ def test_a_refused_form_shows_nothing_of_what_waits_to_another_community(
     assert (answer.status_code, "X-1" in answer.text) == (403, False)
 
 
-def test_pages(council: Council, waiting: Waiting) -> None:
+def test_convening_pages_work(council: Council, waiting: FakeAgendaSource) -> None:
     browsers: dict[str, Any] = {}
 
     def browser_for(login: str) -> Any:
@@ -200,7 +206,7 @@ def test_pages(council: Council, waiting: Waiting) -> None:
 
     def get(login: str, path: str, status: int = 200, most: int = 0) -> str:
         browser = browser_for(login)  # signing in is no part of the page
-        with counted() as seen:
+        with record_statements() as seen:
             answer = browser.get(path)
         assert answer.status_code == status, (path, answer.status_code)
         assert len(seen) <= (most or (12 if login else 8)), (path, len(seen), seen)
@@ -249,8 +255,10 @@ def test_pages(council: Council, waiting: Waiting) -> None:
     assert "还空20个" in get("", at)
 
 
-def test_nobody_waits_for_a_seat_where_none_is_reserved(council: Council, waiting: Waiting) -> None:
-    opened(council.founded, council.now, Pack(observers=0), year=2025)
+def test_observer_sign_up_is_unavailable_when_no_seats_are_reserved(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
+    opened(council.founded, council.now, Ruleset(observers=0), year=2025)
     at, visits = f"/sessions/{council.convene().code}", Visits(council.app, council.clock)
     for who in ("resident01", "worker1"):
         page = visits.sees(who, at)
@@ -259,30 +267,30 @@ def test_nobody_waits_for_a_seat_where_none_is_reserved(council: Council, waitin
     assert visits.browser("moderator").get(f"{at}/sign-in-sheet.pdf").mimetype == "application/pdf"
 
 
-def test_a_planned_pack_does_not_bind_the_session_that_votes_on_it(
-    council: Council, waiting: Waiting
+def test_planned_ruleset_does_not_apply_to_session_adopting_it(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     """Before the first cycle opens the default holds; then the opened one's rules, whatever is planned after."""
     place, start = council.founded.place(), council.now
-    planned = Pack(quorum=9_000, majority=7_500, convene_days=20)
-    done(cycles.plan, council.moderator, place, 2026, planned, dates(start))
+    planned = Ruleset(quorum=9_000, majority=7_500, convene_days=20)
+    run_action(cycles.plan, council.moderator, place, 2026, planned, dates(start))
     session = council.convene()
-    assert (session.quorum, session.majority) == (Pack().quorum, Pack().majority)
-    opened(council.founded, council.now, Pack(quorum=7_500), year=2025)
-    done(cycles.plan, council.moderator, place, 2027, planned, dates(start))
-    assert cycle_queries.pack_of(place.id).quorum == 7_500
+    assert (session.quorum, session.majority) == (Ruleset().quorum, Ruleset().majority)
+    opened(council.founded, council.now, Ruleset(quorum=7_500), year=2025)
+    run_action(cycles.plan, council.moderator, place, 2027, planned, dates(start))
+    assert cycle_queries.ruleset_of(place.id).quorum == 7_500
     here = cycle_queries.current(place.id)
     assert here is not None
     assert here.year == 2025  # a session called now belongs there
     cycle = cycle_queries.cycle(place.code, 2026)
-    assert cycle_queries.pack_for(cycle).quorum == 7_500
-    done(cycles.decided, cycle.id, True, CLOCK_ACTOR)
-    done(cycles.open_cycle, council.as_("officer"), cycle)
-    assert cycle_queries.pack_of(place.id).quorum == 9_000
+    assert cycle_queries.ruleset_for(cycle).quorum == 7_500
+    run_action(cycles.apply_council_decision, cycle.id, True, CLOCK_ACTOR)
+    run_action(cycles.open_cycle, council.as_("officer"), cycle)
+    assert cycle_queries.ruleset_of(place.id).quorum == 9_000
 
 
-def test_why_something_is_left_out_can_be_withheld_alone(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_omission_reason_can_be_redacted_separately(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waiting.answer("project.vary", monkeypatch)
     why = "老刘住院了，等他回来"

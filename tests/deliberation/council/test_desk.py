@@ -9,20 +9,20 @@ from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.kernel.actor import Holding
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 from support.founded import PASSWORD
 
 pytestmark = pytest.mark.founded
 
 
 @pytest.mark.parametrize(("role", "login"), [("moderator", "moderator"), ("council_member", "council01")])
-def test_a_seat_elsewhere_brings_no_work_here(council, waiting, clock, role, login):
+def test_seat_in_another_community_creates_no_tasks(council, waiting, clock, role, login):
     council.convene("楼道")
     here, worker = council.as_(login), council.as_("worker1")
     elsewhere = replace(worker, holdings=(*worker.holdings, Holding(role, 10**6, "/elsewhere/")))
 
     def sessions(actor):
-        return [item.args["code"] for item in desk.desk(actor, clock.now()) if "code" in item.args]
+        return [item.args["code"] for item in desk.list_tasks(actor, clock.now()) if "code" in item.args]
 
     assert sessions(here) == [council.code]
     assert sessions(elsewhere) == []
@@ -33,7 +33,7 @@ def test_a_session_is_not_overdue_on_its_own_day(council, waiting, clock, client
     starts_at = council.convene("楼道").starts_at
 
     def line():
-        (found,) = desk_lines(council.as_(login), clock.now(), council.code)
+        (found,) = find_task_lines(council.as_(login), clock.now(), council.code)
         return found["late"], found["today"]
 
     assert line() == (False, False)
@@ -48,19 +48,19 @@ def test_a_session_is_not_overdue_on_its_own_day(council, waiting, clock, client
     assert "逾期" not in page
     clock.forward(timedelta(days=1))
     tasks = [
-        (task["url"], task["late"]) for task in desk_lines(council.as_(login), clock.now(), council.code)
+        (task["url"], task["late"]) for task in find_task_lines(council.as_(login), clock.now(), council.code)
     ]
     assert tasks == ([(f"/sessions/{council.code}/paper", False)] if login == "moderator" else [])
 
 
 @pytest.mark.each_database
-def test_a_correction_after_a_signature_asks_for_it_again(council, waiting, clock):
+def test_correction_of_signed_minutes_requires_new_signature(council, waiting, clock):
     council.convene()
     council.open()
     council.close()
 
     def asked():
-        return desk.SIGN in [item.what for item in desk.desk(council.moderator, clock.now())]
+        return desk.SIGN in [item.what for item in desk.list_tasks(council.moderator, clock.now())]
 
     for correction in (1, 2):
         assert asked()

@@ -8,7 +8,7 @@ from datetime import datetime
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_actions, vote_rules
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
@@ -29,7 +29,7 @@ def refused(code: str) -> Iterator[None]:
 
 
 @pytest.fixture
-def voting(council: Council, waiting: Waiting) -> Council:
+def voting(council: Council, waiting: FakeAgendaSource) -> Council:
     """Sixteen in the room and one online; a proposal's motion is being voted on, and nine have said no."""
     council.convene()
     council.open(16)
@@ -40,7 +40,7 @@ def voting(council: Council, waiting: Waiting) -> Council:
     return council
 
 
-def done(action: Callable[..., object], *args: object) -> None:
+def run_action(action: Callable[..., object], *args: object) -> None:
     """One act, now."""
     with begin_write() as now:
         action(*args, now)
@@ -48,12 +48,12 @@ def done(action: Callable[..., object], *args: object) -> None:
 
 def leave(council: Council, n: int, by: Actor | None = None) -> None:
     """Somebody is noted as gone."""
-    done(actions.leave, by or council.moderator, council.session, council.member(n).id)
+    run_action(actions.leave, by or council.moderator, council.session, council.member(n).id)
 
 
-def aside(council: Council, n: int, by: Actor | None = None) -> None:
+def record_recusal(council: Council, n: int, by: Actor | None = None) -> None:
     """Somebody is noted as standing aside."""
-    done(
+    run_action(
         recusal_actions.recuse,
         *(by or council.moderator, council.session, council.item(), council.member(n).id, "亲属"),
     )
@@ -65,33 +65,33 @@ def declare(council: Council) -> str:
         return vote_actions.declare(council.moderator, council.session, council.motion(), now)
 
 
-def test_nobody_stops_a_vote_whose_course_they_see(voting: Council) -> None:
+def test_vote_with_visible_tally_cannot_be_stopped(voting: Council) -> None:
     with refused("vote_running"):
         voting.put_off()
     assert declare(voting) == "lost"
 
 
-def test_a_vote_that_was_cast_is_taken_out_by_the_member_alone(voting: Council) -> None:
+def test_only_member_can_remove_own_vote(voting: Council) -> None:
     with refused("voted_now"):
         leave(voting, 1)
     with refused("voted_now"):
-        aside(voting, 2)
+        record_recusal(voting, 2)
     assert len(voting.hall.voted(voting.motion())) == 9
     leave(voting, 16)  # who has not voted, and went
     leave(voting, 1, voting.member(1))
-    aside(voting, 2, voting.member(2))
+    record_recusal(voting, 2, voting.member(2))
     assert len(voting.hall.voted(voting.motion())) == 7
 
 
-def test_the_chair_notes_a_word_only_of_who_can_be_heard_saying_it(voting: Council) -> None:
+def test_chair_records_recusal_only_for_member_in_room(voting: Council) -> None:
     for n in (17, 18):  # online; not here at all
         with refused("word_only_in_room"):
-            aside(voting, n)
-    aside(voting, 10)
+            record_recusal(voting, n)
+    record_recusal(voting, 10)
     assert voting.member(10).id in voting.hall.recused(voting.item())
 
 
-def test_nobodys_vote_is_cut_off(council: Council, waiting: Waiting) -> None:
+def test_chair_cannot_close_vote_prematurely(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
@@ -105,7 +105,7 @@ def test_nobodys_vote_is_cut_off(council: Council, waiting: Waiting) -> None:
     assert declare(council) == "carried"  # nine of sixteen: nobody else can change it
 
 
-def test_who_stays_silent_holds_nobody_up(council: Council, waiting: Waiting) -> None:
+def test_silent_member_does_not_block_result(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
@@ -118,12 +118,12 @@ def test_who_stays_silent_holds_nobody_up(council: Council, waiting: Waiting) ->
 @pytest.mark.parametrize(
     ("yes", "cast", "settled"), [(9, 9, True), (8, 9, False), (0, 8, True), (0, 7, False), (0, 16, True)]
 )
-def test_when_the_rest_can_change_nothing(yes: int, cast: int, settled: bool) -> None:
+def test_vote_can_close_when_remaining_votes_cannot_change_result(yes: int, cast: int, settled: bool) -> None:
     assert vote_rules.is_settled(yes, cast, 16, 9) is settled
 
 
-def test_another_divides_a_motion_only_on_the_movers_word_in_the_room(
-    council: Council, waiting: Waiting
+def test_dividing_motion_for_mover_requires_mover_present(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     waiting.due = False
     council.convene("楼道")
@@ -138,14 +138,14 @@ def test_another_divides_a_motion_only_on_the_movers_word_in_the_room(
         motion_actions.divide(by, council.session, council.motion(1), parts, now)
 
     with refused("word_only_in_room"):
-        done(divide, council.moderator)
+        run_action(divide, council.moderator)
     with refused("not_mover"):
-        done(divide, council.member(3))
-    done(divide, council.member(17))
+        run_action(divide, council.member(3))
+    run_action(divide, council.member(17))
     assert council.motion(1).state == "split"
 
 
-def test_the_vote_on_an_amendment_is_not_stopped_by_noting_a_withdrawal(council: Council) -> None:
+def test_motion_cannot_be_withdrawn_during_vote_on_its_amendment(council: Council) -> None:
     council.convene("楼道")
     council.open(16)
     council.open_item()

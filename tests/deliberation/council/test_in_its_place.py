@@ -6,8 +6,8 @@ import re
 from datetime import date, timedelta
 
 import pytest
-from deliberation.council.test_passed_on import OTHER, too_few
-from neighbourhood.troubles.test_urgent import ordered
+from deliberation.council.test_passed_on import OTHER, call_vote_with_four_eligible
+from neighbourhood.troubles.test_urgent import order_urgent_project
 
 from makers.council import Council
 from makers.cycles import dates
@@ -15,26 +15,26 @@ from makers.objecting import Objecting
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from makers.proposals import Story
-from makers.resolving import carries, minuted, priced
+from makers.resolving import carry_first_item, close_and_sign_minutes, priced_proposal
 from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles.pack import Pack
-from micro_projects.deliberation.council.desk import desk
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.deliberation.council.desk import list_tasks
 from micro_projects.deliberation.council.motions import vote_effects
 from micro_projects.disclosure.log import queries as log
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.proposals.proposal.page_queries import past
+from micro_projects.proposals.proposal.page_queries import load_history
 from micro_projects.proposals.screening import actions as screening_actions
 from micro_projects.proposals.screening import decision_actions
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.statements import counted
+from support.desks import find_task_lines
+from support.statements import record_statements
 from support.terms import takes_office
-from support.voting import Story as Voting
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 URGENT = "/proposals/FT-LH-2026-001"
@@ -49,12 +49,12 @@ def decides(council: Council, who: str, grant: bool) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("grant", [True, False])
-def test_page_letter_and_result_say_who_resolved(council: Council, grant: bool) -> None:
-    story, proposal = priced(council)
-    carries(council)
+def test_page_notification_and_result_name_deciding_body(council: Council, grant: bool) -> None:
+    story, proposal = priced_proposal(council)
+    carry_first_item(council)
     story.pass_until(proposal, "on_ballot")
-    assert too_few(council) == "to_office"
-    minuted(council)
+    assert call_vote_with_four_eligible(council) == "to_office"
+    close_and_sign_minutes(council)
     decides(council, "officer", grant)
     story.pass_days(1)
     visits = Objecting(story)
@@ -73,14 +73,14 @@ def urgent(council: Council, client) -> Objecting:
     """What `officer` ordered lies with the sub-district."""
     here = Neighbourhood(council.app, council.clock, council.founded)
     here.begin()
-    ordered(here, client)
+    order_urgent_project(here, client)
     here.pass_days(8)
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     return Objecting(here)
 
 
 @pytest.mark.parametrize("grant", [True, False])
-def test_nothing_says_that_the_council_ratified_or_refused(
+def test_subdistrict_ruling_on_urgent_order_is_not_attributed_to_council(
     council: Council, urgent: Objecting, grant: bool
 ) -> None:
     decides(council, "officer2", grant)
@@ -91,12 +91,14 @@ def test_nothing_says_that_the_council_ratified_or_refused(
         assert [phrase for phrase in untrue if phrase in page] == [], path
 
 
-def asked(council: Council) -> list[str]:
+def officers_with_task(council: Council) -> list[str]:
     """On whose desk it is."""
-    return [who for who in ("officer", "officer2") if desk_lines(council.as_(who), council.now, "交街道决定")]
+    return [
+        who for who in ("officer", "officer2") if find_task_lines(council.as_(who), council.now, "交街道决定")
+    ]
 
 
-def alone(council: Council) -> None:
+def remove_other_officers(council: Council) -> None:
     """The sub-district has no officer but `officer`."""
     with begin_write() as now:
         for other in people.holders(council.session.path, now, ("officer",)):
@@ -104,15 +106,15 @@ def alone(council: Council) -> None:
                 db.session.get_one(RoleHolding, other[0]).until_on = date(2026, 1, 2)
 
 
-def test_who_ordered_it_ratifies_it_only_where_the_sub_district_has_nobody_else(
+def test_officer_ratifies_own_order_only_if_no_other_officer_exists(
     council: Council, urgent: Objecting
 ) -> None:
     with pytest.raises(Refused, match="own_order"):
         decides(council, "officer", True)
-    assert asked(council) == ["officer2"]
+    assert officers_with_task(council) == ["officer2"]
     assert 'value="grant"' not in urgent.browser("officer").get(f"/sessions/{council.code}").text
-    alone(council)
-    assert "officer" in asked(council)
+    remove_other_officers(council)
+    assert "officer" in officers_with_task(council)
     decides(council, "officer", True)
     assert "已追认" in urgent.sees("", URGENT)
 
@@ -127,30 +129,28 @@ def contested(council: Council, what: str) -> Objecting:
         else:
             ruling = decision_actions.Ruling(False, "纪12号", date(2026, 6, 1), "不符合消防标准。", "safety")
             decision_actions.decide(story.as_("officer"), proposal, ruling, now)
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     return Objecting(story)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("what", ["appeal", "review"])
-def test_who_decided_confirms_it_only_where_the_sub_district_has_nobody_else(
-    council: Council, what: str
-) -> None:
+def test_officer_confirms_own_decision_only_if_no_other_officer_exists(council: Council, what: str) -> None:
     page = contested(council, what).browser("officer").get(f"/sessions/{council.code}").text
     assert ('value="grant"' in page, 'value="deny"' in page) == (True, False)
     with pytest.raises(Refused, match="own_decision"):
         decides(council, "officer", False)
-    assert asked(council) == ["officer2"]
-    alone(council)
-    assert "officer" in asked(council)
+    assert officers_with_task(council) == ["officer2"]
+    remove_other_officers(council)
+    assert "officer" in officers_with_task(council)
     decides(council, "officer", False)
     assert council.motion().state == "denied"
 
 
-def test_who_refused_does_not_come_to_deny_its_review_by_waiting(council: Council) -> None:
+def test_officer_cannot_deny_review_of_own_refusal_by_delay(council: Council) -> None:
     contested(council, "review")
     council.clock.forward(timedelta(days=60))
-    assert asked(council) == ["officer2"]
+    assert officers_with_task(council) == ["officer2"]
     with pytest.raises(Refused, match="own_decision"):
         decides(council, "officer", False)
     decides(council, "officer2", False)
@@ -159,7 +159,7 @@ def test_who_refused_does_not_come_to_deny_its_review_by_waiting(council: Counci
 
 @pytest.mark.parametrize("what", ["appeal", "review"])
 @pytest.mark.parametrize(("who", "grant"), [("officer", True), ("officer2", False)])
-def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
+def test_subdistrict_appeal_or_review_ruling_is_not_attributed_to_council(
     council: Council, what: str, who: str, grant: bool
 ) -> None:
     visits, own = contested(council, what), "/proposals/FT-LH-2026-001"
@@ -180,17 +180,17 @@ def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
 
 
 @pytest.mark.each_database
-def test_an_officer_with_an_interest_is_not_asked(council: Council) -> None:
+def test_officer_with_conflict_of_interest_gets_no_decision_task(council: Council) -> None:
     visits = contested(council, "appeal")
     takes_office(council.founded, "resident01", "officer", "FT")
     author = council.founded.actor("resident01", council.now)
-    assert not desk_lines(author, council.now, "交街道决定")
+    assert not find_task_lines(author, council.now, "交街道决定")
     page = visits.browser("resident01").get(f"/sessions/{council.code}").text
     assert ('value="grant"' in page, 'value="deny"' in page, "有利害关系" in page) == (False, False, True)
-    assert asked(council) == ["officer2"]
+    assert officers_with_task(council) == ["officer2"]
 
 
-def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: Council) -> None:
+def test_task_query_count_does_not_grow_with_own_decision_reviews(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     for proposal in (story.screened(False), story.screened(False, OTHER, "resident02")):
         with begin_write() as now:
@@ -199,30 +199,30 @@ def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: C
     def statements(who: str) -> int:
         actor = council.as_(who)
         db.session.rollback()
-        with counted() as every:
-            desk(actor, council.now)
+        with record_statements() as every:
+            list_tasks(actor, council.now)
         return len(every)
 
     without = statements("officer2")
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     with_one_review = statements("officer")
     council.open_item(2)
     for n in range(1, 18):
         council.recuse(n, 2)
     assert council.call(2) == "to_office"
-    assert asked(council) == ["officer2"]
+    assert officers_with_task(council) == ["officer2"]
     assert (statements("officer"), statements("officer2")) == (with_one_review, without)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("typed", ["by_office", '纪"BY OFFICE'])
-def test_nothing_that_an_officer_types_reads_as_a_decision_in_its_place(council: Council, typed: str) -> None:
+def test_officer_input_cannot_imitate_subdistrict_decision(council: Council, typed: str) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.selected()
     with begin_write() as now:
         ruling = decision_actions.Ruling(False, typed, date(2026, 6, 1), "不符合消防标准。", "safety")
         decision_actions.decide(story.as_("officer"), proposal, ruling, now)
-    assert past(proposal.id)[-1].act == "proposal.refuse"
+    assert load_history(proposal.id)[-1].act == "proposal.refuse"
     assert "街道代为决定" not in Objecting(story).sees("", f"/proposals/{proposal.code}")
 
 
@@ -235,17 +235,17 @@ def building(council: Council) -> ProjectPages:
     return ProjectPages(works.to_execution())
 
 
-def in_its_place(council: Council, grant: bool) -> None:
-    assert too_few(council) == "to_office"
+def decide_in_subdistrict(council: Council, grant: bool) -> None:
+    assert call_vote_with_four_eligible(council) == "to_office"
     decides(council, "officer", grant)
 
 
 @pytest.mark.parametrize("grant", [True, False])
-def test_a_variation_is_not_told_as_the_councils(
+def test_subdistrict_variation_is_not_attributed_to_council(
     council: Council, building: ProjectPages, grant: bool
 ) -> None:
     building.vary(1_900)
-    in_its_place(council, grant)
+    decide_in_subdistrict(council, grant)
     plan = building.read("", "/plan")
     assert ("动议已通过，待街道确认" if grant else "动议未通过") in plan
     if grant:
@@ -256,9 +256,11 @@ def test_a_variation_is_not_told_as_the_councils(
 
 
 @pytest.mark.parametrize("grant", [True, False])
-def test_nor_is_a_termination(council: Council, building: ProjectPages, grant: bool) -> None:
+def test_subdistrict_termination_is_not_attributed_to_council(
+    council: Council, building: ProjectPages, grant: bool
+) -> None:
     building.works.put_to_terminate()
-    in_its_place(council, grant)
+    decide_in_subdistrict(council, grant)
     if grant:
         assert "终止动议通过" in building.read("")
     else:
@@ -266,18 +268,18 @@ def test_nor_is_a_termination(council: Council, building: ProjectPages, grant: b
 
 
 @pytest.mark.parametrize("grant", [True, False])
-def test_nor_a_cycle(council: Council, grant: bool) -> None:
+def test_subdistrict_cycle_decision_is_not_attributed_to_council(council: Council, grant: bool) -> None:
     with begin_write() as now:
-        cycle_actions.plan(council.moderator, council.founded.place(), 2026, Pack(), dates(now), now)
+        cycle_actions.plan(council.moderator, council.founded.place(), 2026, Ruleset(), dates(now), now)
     with council.app.test_request_context():
-        in_its_place(council, grant)
+        decide_in_subdistrict(council, grant)
     visits = Visits(council.app, council.clock)
     for path in ("/c/FT-LH", "/c/FT-LH/2026", "/c/FT-LH/2026/open"):
         assert not re.search("议事会(已经同意|已通过|没有同意)", visits.sees("officer", path)), path
 
 
-def test_nor_the_adoption_of_a_result(council: Council) -> None:
-    story = Voting(council.app, council.clock, council.founded)
+def test_subdistrict_result_adoption_is_not_attributed_to_council(council: Council) -> None:
+    story = VotingScenario(council.app, council.clock, council.founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.to(story.freeze().opens_at)

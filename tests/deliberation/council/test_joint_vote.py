@@ -2,7 +2,7 @@
 
 import pytest
 
-from makers.council import Waiting
+from makers.council import FakeAgendaSource
 from makers.pressing import Person
 from micro_projects.community.journal import actions as journal
 from micro_projects.deliberation.council import checks
@@ -20,7 +20,7 @@ def chair(council, waiting, monkeypatch):
     for purpose in ("proposal.ratify", "proposal.resolve"):
         with begin_write():
             subject = Subject("proposal", journal.new_subject("proposal", purpose, place.id, place.path).id)
-        Waiting(subject).answer(purpose, monkeypatch, alone=False)
+        FakeAgendaSource(subject).answer(purpose, monkeypatch, alone=False)
     council.convene("停车")
     council.open()
     return Person(council.app, "moderator")
@@ -36,7 +36,7 @@ def declare(council, chair, status=303):
     return [item.number for item in council.hall.items if item.state == "decided"]
 
 
-def test_one_vote_decides_each_item(council, chair):
+def test_joint_vote_decides_every_included_item(council, chair):
     call(council, chair)
     assert "第1、2、3项合并表决" in chair.open(f"/sessions/{council.code}/live").text
     council.vote(yes=range(1, 16))
@@ -49,7 +49,7 @@ def test_one_vote_decides_each_item(council, chair):
     assert chair.open(f"/sessions/{council.code}/minutes").text.count("与第1项合并表决") == 2
 
 
-def test_objection_takes_an_item_out(council, chair):
+def test_member_objection_removes_item_from_joint_vote(council, chair):
     call(council, chair)
     Person(council.app, "council03").press(f"/sessions/{council.code}/seat", "第2项要单独表决")
     council.vote(yes=range(1, 17))

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from sqlalchemy import delete, event, select, text, update
 
-from makers.council import Council, Waiting
-from micro_projects.community.journal.models import JournalEntry
+from makers.council import Council, FakeAgendaSource
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.live import bells as live_bells
 from micro_projects.deliberation.council.live import checks as live_checks
@@ -27,8 +27,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.html_layout import compact_html
-from support.live import seen_is_kept
-from support.statements import counted
+from support.live import assert_live_state_matches_records
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -39,36 +39,36 @@ pytestmark = pytest.mark.founded
 AT = "/sessions/FT-LH-2026-S01"
 
 
-def seen(council: Council) -> dict[str, Any]:
+def checked_live_state(council: Council) -> dict[str, Any]:
     """What everybody sees now, held against what is kept."""
     session = council.session
-    seen_is_kept(session)
+    assert_live_state_matches_records(session)
     row = db.session.get(SessionLive, session.id, populate_existing=True)
     assert row is not None
     value: dict[str, Any] = json.loads(row.state)
     return value
 
 
-def test_a_session_called_before_there_was_such_a_row_gets_one(council: Council, waiting: Waiting) -> None:
+def test_legacy_session_gets_live_state_row(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene("楼道")
     with begin_write():
         db.session.execute(delete(SessionLive))
     db.session.expire_all()
     client = council.app.test_client()
     assert client.get(f"{AT}/projector").status_code == 404
-    assert [f.what for f in live_checks.seen()] == [
+    assert [f.what for f in live_checks.check_live_state()] == [
         "session FT-LH-2026-S01: nothing is kept for those who watch"
     ]
     with begin_write() as now:
         live.write_missing(now)
     assert client.get(f"{AT}/projector").status_code == 200
-    seen(council)
+    checked_live_state(council)
     with begin_write() as now:
         live.write_missing(now)
-    assert seen(council)["state"] == "convened"
+    assert checked_live_state(council)["state"] == "convened"
 
 
-def test_what_is_seen_is_what_is_kept_after_each_act(council: Council, waiting: Waiting) -> None:
+def test_live_state_matches_database_after_each_action(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene("楼道")
     steps: list[Callable[[], object]] = [
         council.begin,
@@ -78,40 +78,40 @@ def test_what_is_seen_is_what_is_kept_after_each_act(council: Council, waiting: 
     ]
     for step in steps:
         step()
-        seen(council)
+        checked_live_state(council)
     with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item(1)
-    item = seen(council)["items"][0]
+    item = checked_live_state(council)["items"][0]
     assert [r["reason"] for r in item["recused"]] == ["亲属住在三号楼"]
     assert item["motions"][0]["by_program"]
     council.call(1)
     council.vote(1, yes=(1, 2), no=(4,))
-    state = seen(council)
+    state = checked_live_state(council)
     motion = state["items"][0]["motions"][0]
     assert (motion["voted"], motion["may_vote"], len(motion["voters"])) == (3, 15, 3)
     assert "yes" not in json.dumps(motion)
     council.vote(1, yes=range(5, 11))
     council.declare(1)
-    state = seen(council)
+    state = checked_live_state(council)
     assert state["items"][0]["motions"][0]["ayes"] == 8
     assert state["current"] is None
     council.open_item(2)
     council.move("main", "清理楼道。", item=2)
-    seen(council)
+    checked_live_state(council)
     council.put_off(2)
-    seen(council)
+    checked_live_state(council)
     council.close()
-    over = seen(council)
+    over = checked_live_state(council)
     assert (over["state"], over["items"], over["presence"]) == ("over", [], {})
 
 
-def test_nobodys_id_is_seen(council: Council, waiting: Waiting) -> None:
+def test_live_state_exposes_no_person_ids(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
-    assert council.member(1).name in json.dumps(seen(council), ensure_ascii=False)
-    assert '_id"' not in json.dumps(seen(council))
+    assert council.member(1).name in json.dumps(checked_live_state(council), ensure_ascii=False)
+    assert '_id"' not in json.dumps(checked_live_state(council))
 
 
 # -- polling ------------------------------------------------------------------------------------------
@@ -122,18 +122,16 @@ def poll(client: FlaskClient, tag: str = "", view: str = "") -> Any:
     return client.get(f"{AT}/state?view={view}", headers={"If-None-Match": f'"{tag}"'} if tag else {})
 
 
-def test_a_poll_asks_nothing_while_nothing_changed_and_once_when_it_did(
-    council: Council, waiting: Waiting
-) -> None:
+def test_poll_queries_database_only_after_change(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     client = council.app.test_client()
     client.post("/sign-in", data={"login": "council01", "password": "micro-projects-demo", "next": ""})
-    with counted() as asked:
+    with record_statements() as asked:
         first = poll(client, view="wall")
     assert len(asked) == 1, asked
     assert first.json["state"]["state"] == "checking_in"
-    with counted() as asked:
+    with record_statements() as asked:
         for view in ("wall", "phone", ""):
             same = poll(client, first.json["tag"], view)
             assert (same.status_code, same.data) == (304, b"")
@@ -141,7 +139,7 @@ def test_a_poll_asks_nothing_while_nothing_changed_and_once_when_it_did(
     assert not asked
     assert again.json["html"] == first.json["html"]
     council.come(1)
-    with counted() as asked:
+    with record_statements() as asked:
         changed = poll(client, first.json["tag"], "wall")
         poll(client, first.json["tag"], "phone")
     assert len(asked) == 1, asked
@@ -149,7 +147,7 @@ def test_a_poll_asks_nothing_while_nothing_changed_and_once_when_it_did(
     assert council.member(1).name in changed.json["html"]
 
 
-def test_each_language_has_its_own_tag_and_part(council: Council, waiting: Waiting) -> None:
+def test_each_language_has_own_etag_and_fragment(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     client = council.app.test_client()
@@ -161,58 +159,58 @@ def test_each_language_has_its_own_tag_and_part(council: Council, waiting: Waiti
     assert "正在签到" in chinese["html"]
 
 
-def test_pages_and_polls_show_the_same(council: Council, waiting: Waiting) -> None:
+def test_live_page_contains_same_html_as_poll(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
     client = council.app.test_client()
     for page, view in (("/projector", "wall"), ("/live", "phone")):
-        with counted() as asked:
+        with record_statements() as asked:
             html = client.get(AT + page).get_data(as_text=True)
         assert len(asked) <= 4, asked
         assert compact_html(poll(client, view=view).json["html"]) in html
         assert '<noscript><meta http-equiv="refresh"' in html
 
 
-def test_what_was_not_rung_is_found_within_seconds(
-    tmp_path: Path, council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_unsignalled_change_is_detected_within_seconds(
+    tmp_path: Path, council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A crash between commit and memory, or another machine: the database is asked again."""
     council.convene()
     council.begin()
     client = council.app.test_client()
     tag = poll(client).json["tag"]
-    council.app.extensions["session_bells"] = live_bells.Bells(tmp_path / "of another machine")
+    council.app.extensions["session_bells"] = live_bells.ChangeSignals(tmp_path / "of another machine")
     council.come(1)
     assert poll(client, tag).status_code == 304
     monkeypatch.setattr(live_watch, "TRUSTED", 0.0)
     assert poll(client, tag).status_code == 200
 
 
-def test_without_shared_memory_every_poll_asks(council: Council, waiting: Waiting) -> None:
+def test_every_poll_queries_without_shared_memory(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
-    bells = live_bells.Bells(council.app.extensions["settings"].home / "nowhere" / "bells")
-    watch = live_watch.Watch(bells)
+    bells = live_bells.ChangeSignals(council.app.extensions["settings"].home / "nowhere" / "bells")
+    watch = live_watch.LiveStateCache(bells)
     for _ in range(2):
-        with counted() as asked:
+        with record_statements() as asked:
             watch.newest(council.code)
         assert len(asked) == 1
     bells.ring(council.code)
 
 
-def test_two_processes_hear_each_other(council: Council) -> None:
+def test_change_signal_crosses_processes(council: Council) -> None:
     path = council.app.extensions["settings"].home / "bells_of_two"
-    ours, theirs = live_bells.Bells(path), live_bells.Bells(path)
+    ours, theirs = live_bells.ChangeSignals(path), live_bells.ChangeSignals(path)
     before = ours.mark("FT-LH-2026-S01")
     theirs.ring("FT-LH-2026-S01")
     assert ours.mark("FT-LH-2026-S01") == theirs.mark("FT-LH-2026-S01") != before
 
 
-def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting) -> None:
+def test_change_is_signalled_only_after_commit(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.clock.move_to(council.session.starts_at)
-    mark = partial(live_bells.bells().mark, council.code)
+    mark = partial(live_bells.get_signals().mark, council.code)
     before, committing = mark(), []
 
     def about_to_commit(connection: object) -> None:
@@ -237,12 +235,12 @@ def test_a_bell_is_rung_after_the_commit_only(council: Council, waiting: Waiting
     assert mark() == rung
 
 
-def test_who_watches_is_remembered_for_few_sessions(
+def test_live_state_cache_keeps_only_recent_sessions(
     council: Council, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(live_watch, "KEPT", 2)
     codes = [council.convene("楼道堆物", days=4 + n).code for n in range(5)]
-    watch = live_watch.Watch(live_bells.bells())
+    watch = live_watch.LiveStateCache(live_bells.get_signals())
     for code in codes:
         watch.newest(code)
     assert list(watch._known) == codes[3:]
@@ -251,7 +249,9 @@ def test_who_watches_is_remembered_for_few_sessions(
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_a_version_only_grows(council: Council, waiting: Waiting) -> None:
+def test_database_requires_live_state_version_to_increase(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     with pytest.raises(Exception, match="session_live_grows"), begin_write():
         db.session.execute(text("UPDATE session_live SET version = version"))
@@ -262,15 +262,17 @@ def test_a_version_only_grows(council: Council, waiting: Waiting) -> None:
 
 def acts(council: Council) -> list[str]:
     """What the journal says about quorum and end."""
-    rows = db.session.scalars(select(JournalEntry.act).order_by(JournalEntry.id))
+    rows = db.session.scalars(select(AuditEntry.act).order_by(AuditEntry.id))
     return [a for a in rows if a in ("session.quorum_lost", "session.quorum_back", "session.adjourn")]
 
 
-def test_a_slip_of_the_finger_ends_no_meeting(council: Council, waiting: Waiting) -> None:
+def test_session_continues_if_quorum_returns_within_recall_period(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open(14)
     council.go(14)
-    lost = seen(council)
+    lost = checked_live_state(council)
     assert not lost["count"]["met"]
     assert lost["quorum_lost_at"] == council.now.isoformat()
     assert lost["recall_until"] == (council.now + timedelta(minutes=15)).isoformat()
@@ -278,14 +280,14 @@ def test_a_slip_of_the_finger_ends_no_meeting(council: Council, waiting: Waiting
     council.tick()
     assert council.session.state == "open"
     council.come(15)
-    assert seen(council)["quorum_lost_at"] is None
+    assert checked_live_state(council)["quorum_lost_at"] is None
     council.clock.forward(timedelta(minutes=30))
     council.tick()
     assert council.session.state == "open"
     assert acts(council) == ["session.quorum_lost", "session.quorum_back"]
 
 
-def test_the_clock_adjourns_when_nobody_comes_back(council: Council, waiting: Waiting) -> None:
+def test_scheduler_adjourns_when_quorum_does_not_return(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(15)
     council.open_item()
@@ -298,11 +300,11 @@ def test_the_clock_adjourns_when_nobody_comes_back(council: Council, waiting: Wa
     assert council.session.without_quorum
     assert council.motion().state == "lapsed"
     assert waiting.decided == []
-    assert seen(council)["without_quorum"]
+    assert checked_live_state(council)["without_quorum"]
     assert acts(council)[-1] == "session.adjourn"
 
 
-def test_the_clock_adjourns_nothing_that_has_its_quorum(council: Council, waiting: Waiting) -> None:
+def test_scheduler_does_not_adjourn_quorate_session(council: Council, waiting: FakeAgendaSource) -> None:
     from micro_projects.kernel.actor import CLOCK_ACTOR
 
     council.convene()
@@ -317,7 +319,9 @@ def test_the_clock_adjourns_nothing_that_has_its_quorum(council: Council, waitin
         assert refused.value.refusal.code == "within_recall", when
 
 
-def test_calling_without_quorum_does_not_wait(council: Council, waiting: Waiting) -> None:
+def test_calling_vote_without_quorum_adjourns_immediately(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open(14)
     council.open_item()
@@ -328,7 +332,7 @@ def test_calling_without_quorum_does_not_wait(council: Council, waiting: Waiting
 # -- two devices --------------------------------------------------------------------------------------
 
 
-def test_two_moderators_press_the_same_button(council: Council, waiting: Waiting) -> None:
+def test_repeated_chair_actions_are_refused(council: Council, waiting: FakeAgendaSource) -> None:
     """Each second press is refused with words, and nothing is there twice."""
     council.convene("楼道")
     council.open(16)
@@ -338,7 +342,7 @@ def test_two_moderators_press_the_same_button(council: Council, waiting: Waiting
             one_act(council.moderator, council.session, *args, now)
         with pytest.raises(Refused), begin_write() as now:
             one_act(council.moderator, council.session, *args, now)
-        seen_is_kept(council.session)
+        assert_live_state_matches_records(council.session)
 
     twice(motion_actions.open_item, council.item(1))
     council.call(1)
@@ -358,7 +362,7 @@ def test_two_moderators_press_the_same_button(council: Council, waiting: Waiting
 # -- the doctor ---------------------------------------------------------------------------------------
 
 
-def test_the_doctor_finds_what_is_shown_and_not_kept(council: Council, waiting: Waiting) -> None:
+def test_doctor_detects_live_state_mismatch(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
@@ -367,7 +371,7 @@ def test_the_doctor_finds_what_is_shown_and_not_kept(council: Council, waiting: 
         speech = speaking_actions.ask(council.member(1), council.session, council.member(1).id, "speech", now)
     with begin_write() as now:
         speaking_actions.give(council.moderator, council.session, speech, "", now)
-    assert [*live_checks.seen(), *live_checks.spoken()] == []
+    assert [*live_checks.check_live_state(), *live_checks.check_speeches()] == []
     with begin_write():
         db.session.execute(text("UPDATE session_live SET version = version + 1, state = '{}'"))
         db.session.execute(text("DROP TRIGGER attendance_unvoted"))
@@ -376,7 +380,7 @@ def test_the_doctor_finds_what_is_shown_and_not_kept(council: Council, waiting: 
             .where(Attendance.person_id == council.member(1).id)
             .values(left_at=Attendance.came_at)
         )
-    messages = [f.what for f in (*live_checks.seen(), *live_checks.spoken())]
+    messages = [f.what for f in (*live_checks.check_live_state(), *live_checks.check_speeches())]
     assert [w.split(":")[1].strip() for w in messages] == [
         "what is shown is not what is kept",
         "somebody spoke who was not there",

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.live import door_actions, door_rules
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support import photo
-from support.live import seen_is_kept
-from support.statements import counted
+from support.live import assert_live_state_matches_records
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from flask.testing import FlaskClient
@@ -27,19 +27,19 @@ def later(seconds: int) -> datetime:
     return NOW + timedelta(seconds=seconds)
 
 
-def test_a_code_holds_for_its_half_minute_and_the_next() -> None:
+def test_door_code_is_valid_for_two_half_minute_windows() -> None:
     code = door_rules.code("key", "S01", door_rules.slot(NOW))
-    held = [s for s in range(-31, 121) if door_rules.holds("key", "S01", code, later(s))]
+    held = [s for s in range(-31, 121) if door_rules.is_valid_code("key", "S01", code, later(s))]
     assert held == list(range(60))
-    assert not door_rules.holds("key", "S02", code, NOW)
-    assert not door_rules.holds("another key", "S01", code, NOW)
-    assert not door_rules.holds("key", "S01", "", NOW)
-    assert not door_rules.holds("key", "S01", "签到", NOW)
+    assert not door_rules.is_valid_code("key", "S02", code, NOW)
+    assert not door_rules.is_valid_code("another key", "S01", code, NOW)
+    assert not door_rules.is_valid_code("key", "S01", "", NOW)
+    assert not door_rules.is_valid_code("key", "S01", "签到", NOW)
 
 
-def test_a_scan_is_ones_own_and_holds_two_minutes() -> None:
+def test_scan_is_personal_and_valid_two_minutes() -> None:
     scan = door_rules.scan("key", "S01", 7, NOW)
-    assert door_rules.scanned("key", "S01", 7, scan, later(120))
+    assert door_rules.is_valid_scan("key", "S01", 7, scan, later(120))
     for session, person, given, when in (
         ("S01", 7, scan, later(121)),
         ("S01", 7, scan, later(-1)),
@@ -50,7 +50,7 @@ def test_a_scan_is_ones_own_and_holds_two_minutes() -> None:
         ("S01", 7, "٣.x", NOW),
         ("S01", 7, "9" * 40 + ".x", NOW),
     ):
-        assert not door_rules.scanned("key", session, person, given, when)
+        assert not door_rules.is_valid_scan("key", session, person, given, when)
 
 
 def signed_in(council: Council, login: str) -> FlaskClient:
@@ -60,11 +60,11 @@ def signed_in(council: Council, login: str) -> FlaskClient:
 
 
 @pytest.mark.founded
-def test_a_member_checks_in_at_the_door(council: Council, waiting: Waiting) -> None:
+def test_a_member_checks_in_at_the_door(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     chair, member = signed_in(council, "moderator"), signed_in(council, "council01")
-    with counted() as asked:
+    with record_statements() as asked:
         assert "door.svg" in chair.get(f"{AT}/door").text
     assert len(asked) <= 12
     drawn = chair.get(f"{AT}/door.svg")
@@ -76,7 +76,7 @@ def test_a_member_checks_in_at_the_door(council: Council, waiting: Waiting) -> N
     council.clock.forward(timedelta(seconds=100))  # to find one's glasses
     assert member.post(f"{AT}/door", data={"scan": scan[1]}).headers["Location"].endswith("/seat")
     assert council.hall.here[council.member(1).id].channel == "in_person"
-    seen_is_kept(council.session)
+    assert_live_state_matches_records(council.session)
     assert member.post(f"{AT}/door", data={"scan": scan[1]}).status_code == 409
     stolen = signed_in(council, "council02")
     for answer in (stolen.get(f"{AT}/door/{code}"), stolen.post(f"{AT}/door", data={"scan": scan[1]})):
@@ -86,16 +86,16 @@ def test_a_member_checks_in_at_the_door(council: Council, waiting: Waiting) -> N
 
 
 @pytest.mark.founded
-def test_the_code_itself_is_in_the_picture(council: Council, waiting: Waiting) -> None:
+def test_qr_image_contains_door_code(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     svg = signed_in(council, "moderator").get(f"{AT}/door.svg").text
     code = door_rules.code(door_actions.secret(), council.code, door_rules.slot(council.now))
-    assert photo.read_code(photo.drawn(svg)).endswith(f"{AT}/door/{code}")
+    assert photo.read_code(photo.rasterise_qr_svg(svg)).endswith(f"{AT}/door/{code}")
 
 
 @pytest.mark.founded
-def test_only_members_and_only_while_checking_in(council: Council, waiting: Waiting) -> None:
+def test_door_check_in_requires_member_and_open_check_in(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     scan = door_rules.scan(door_actions.secret(), council.code, council.member(1).id, council.now)
     refusals: list[tuple[Any, str]] = [

@@ -28,7 +28,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.live import now as live
 from micro_projects.deliberation.council.live.models import SessionLive
@@ -49,7 +49,7 @@ WAITS = ("seconded", "voting")
 
 
 @dataclass
-class Moved:
+class ExpectedMotion:
     """A motion as the book has it."""
 
     kind: str
@@ -63,13 +63,13 @@ class Moved:
 
 
 @dataclass
-class Book:
+class ExpectedSession:
     """What must be so, by the procedure's words."""
 
     here: set[int] = field(default_factory=set)
     aside: dict[int, set[int]] = field(default_factory=lambda: {1: set(), 2: set()})
     items: dict[int, str] = field(default_factory=lambda: {1: "waiting", 2: "waiting"})
-    motions: dict[int, Moved] = field(default_factory=dict)
+    motions: dict[int, ExpectedMotion] = field(default_factory=dict)
     challenged: dict[int, list[int]] = field(default_factory=lambda: {1: [], 2: []})
     voting: int = 0
     form: str = "open"
@@ -104,7 +104,7 @@ class Book:
         """Its base."""
         return 21 - len(self.out(number))
 
-    def pending(self, item: int) -> dict[int, Moved]:
+    def pending(self, item: int) -> dict[int, ExpectedMotion]:
         """What waits on an item."""
         return {n: m for n, m in self.motions.items() if m.item == item and m.state in WAITS}
 
@@ -115,13 +115,13 @@ class Book:
             self.rank(m) < self.rank(mine) for m in self.pending(mine.item).values() if not self.moot(m)
         )
 
-    def rank(self, moved: Moved) -> tuple[Any, ...]:
+    def rank(self, moved: ExpectedMotion) -> tuple[Any, ...]:
         """Recusals, to table, then each part with its amendments before it."""
         if moved.kind == "amendment":
             return (2, self.motions[moved.amends].place, 0)
         return {"recuse": (0,), "table": (1,), "main": (2, moved.place, 1)}[moved.kind]
 
-    def moot(self, moved: Moved) -> bool:
+    def moot(self, moved: ExpectedMotion) -> bool:
         """Whether who is challenged stands aside already."""
         return moved.kind == "recuse" and moved.target in self.aside[moved.item]
 
@@ -163,7 +163,7 @@ class Sessions(RuleBasedStateMachine):
 
     def __init__(self) -> None:
         super().__init__()
-        self.book = Book()
+        self.book = ExpectedSession()
         self.over = False
 
     @initialize(came=st.sets(MEMBERS, min_size=14), meant=st.lists(MEMBERS, max_size=2, unique=True))
@@ -224,7 +224,7 @@ class Sessions(RuleBasedStateMachine):
         self.book.items[item] = "open"
         for who in self.book.challenged[item]:
             if who not in self.book.aside[item]:
-                self.book.motions[len(self.book.motions) + 1] = Moved("recuse", item, target=who)
+                self.book.motions[len(self.book.motions) + 1] = ExpectedMotion("recuse", item, target=who)
         self.moves("main", 0)
 
     @precondition(lambda self: not self.over and self.book.item)
@@ -247,7 +247,7 @@ class Sessions(RuleBasedStateMachine):
             return
         number = self.council.move(kind, TEXT if kind == "main" else text, by=speakers[0], item=item).number
         self.council.second(number, by=speakers[1])
-        self.book.motions[number] = Moved(
+        self.book.motions[number] = ExpectedMotion(
             kind,
             item,
             amends=mains[0] if kind == "amendment" else 0,
@@ -271,7 +271,7 @@ class Sessions(RuleBasedStateMachine):
             parts = self.council.divide(number, *HALVES)
             moved.state = "split"
             for place, (motion, text) in enumerate(zip(parts, HALVES, strict=True), 1):
-                self.book.motions[motion.number] = Moved(
+                self.book.motions[motion.number] = ExpectedMotion(
                     "main", item, place=(*moved.place, place), text=text, mover=moved.mover
                 )
 
@@ -392,7 +392,9 @@ class Sessions(RuleBasedStateMachine):
             old = book.motions[moved.amends]
             old.state = "amended"
             new = max(book.motions) + 1
-            book.motions[new] = Moved("main", moved.item, place=old.place, text=moved.text, mover=old.mover)
+            book.motions[new] = ExpectedMotion(
+                "main", moved.item, place=old.place, text=moved.text, mover=old.mover
+            )
             for other in book.pending(moved.item).values():
                 if other.amends == moved.amends:
                     other.amends = new
@@ -464,7 +466,7 @@ def moved_to(carried: bool) -> str:
     return "carried" if carried else "lost"
 
 
-def test_random_sessions_keep_to_the_procedure(council: Council, waiting: Waiting) -> None:
+def test_random_sessions_keep_to_the_procedure(council: Council, waiting: FakeAgendaSource) -> None:
     waiting.due = False
     Sessions.council, Sessions.fault = council, None
     examples, steps = map(int, os.environ.get("COUNCIL_SESSIONS", "10x20").split("x"))

@@ -12,7 +12,7 @@ from sqlalchemy import text
 
 from makers.council import Council
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries
@@ -29,7 +29,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 from support.terms import takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -43,7 +43,7 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def run_action(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return act_of(*args, now, **more)
@@ -67,13 +67,13 @@ def kinds(council: Council) -> list[str]:
 def leave(council: Council, n: int, **more: Any) -> None:
     """A member's written resignation is registered as of tomorrow."""
     args = (council.as_("admin"), council.founded.place(), council.member(n).id)
-    done(member_actions.end_member, *args, today(council) + timedelta(days=1), **more)
+    run_action(member_actions.end_member, *args, today(council) + timedelta(days=1), **more)
 
 
 def announce(council: Council, number: int, *logins: str, how: str = "elected") -> Any:
     """A by-election in three days."""
     on = today(council) + timedelta(days=3)
-    return done(
+    return run_action(
         seat_election_actions.announce,
         council.as_("worker1"),
         council.founded.place(),
@@ -88,7 +88,7 @@ def announce(council: Council, number: int, *logins: str, how: str = "elected") 
 
 def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Council) -> None:
     place, by = council.founded.place(), council.member(5)
-    done(member_actions.resign, by, place, today(council) + timedelta(days=1))
+    run_action(member_actions.resign, by, place, today(council) + timedelta(days=1))
     vacancy = seat_queries.open_vacancy(seat(council, 5).id)
     assert vacancy is not None
     assert (vacancy.early, (vacancy.due_on - vacancy.since_on).days) == (True, 60)
@@ -98,9 +98,11 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     login = ("resident05", "elected", date(2026, 6, 1), date(2030, 1, 1))
     person = council.as_(login[0]).id
     with refused("by_election_only"):
-        done(member_actions.add_member, council.as_("admin"), place, person, seat(council, 5), *login[1:])
+        run_action(
+            member_actions.add_member, council.as_("admin"), place, person, seat(council, 5), *login[1:]
+        )
     with refused("not_allowed"):
-        done(
+        run_action(
             seat_election_actions.announce,
             council.as_("admin"),
             place,
@@ -122,20 +124,22 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
         announce(council, 5, "resident07")
     count = seat_election_actions.count
     with refused("not_held_yet"):
-        done(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+        run_action(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=3))
-    assert [task["late"] for task in desk_lines(council.as_("worker1"), council.now, "录入结果")] == [False]
+    assert [task["late"] for task in find_task_lines(council.as_("worker1"), council.now, "录入结果")] == [
+        False
+    ]
     row = seat_queries.by_election(place.id, row.id)
     with refused("counts_wrong"):
-        done(count, council.as_("worker1"), place, row, 100, 30, {1: 25, 2: 15}, "")
+        run_action(count, council.as_("worker1"), place, row, 100, 30, {1: 25, 2: 15}, "")
     row = seat_queries.by_election(place.id, row.id)
-    assert done(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    assert run_action(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     with refused("not_allowed"):
-        done(seat_election_actions.certify, council.as_("worker1"), place, row)
-    assert [i.endpoint for i in seat_desk.desk(council.as_("affairs"), council.now)] == [
+        run_action(seat_election_actions.certify, council.as_("worker1"), place, row)
+    assert [i.endpoint for i in seat_desk.list_tasks(council.as_("affairs"), council.now)] == [
         "council.council_seat"
     ]
-    done(seat_election_actions.certify, council.as_("affairs"), place, row)
+    run_action(seat_election_actions.certify, council.as_("affairs"), place, row)
     sitting = {m.number: m.person_id for m in queries.members(place.id, today(council))}
     assert sitting[5] == person
     assert {"seat.result", "member.seated"} <= set(kinds(council)[:4])
@@ -149,20 +153,22 @@ def test_a_by_election_stays_on_its_seats_page_however_many_follow_it(council: C
     announce(council, 5, "resident05")
     for _ in range(50):
         row = announce(council, 7, "resident06")
-        done(seat_election_actions.void, council.as_("worker1"), council.founded.place(), row, "台风")
+        run_action(seat_election_actions.void, council.as_("worker1"), council.founded.place(), row, "台风")
     visits, at = Visits(council.app, council.clock), "/c/FT-LH/council/seats/5"
     assert "党群服务中心" in visits.sees("", at)
     visits.sends("worker1", f"{at}/void", reason="台风")
 
 
-def test_a_tie_is_void_and_a_lot_is_drawn_from_the_log(council: Council) -> None:
+def test_tied_by_election_is_void_and_draw_needs_six_dice(council: Council) -> None:
     place = council.founded.place()
     leave(council, 7)
     council.pass_days(2)
     row = announce(council, 7, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
     row = seat_queries.by_election(place.id, row.id)
-    assert not done(seat_election_actions.count, council.as_("worker1"), place, row, 9, 8, {1: 4, 2: 4}, "")
+    assert not run_action(
+        seat_election_actions.count, council.as_("worker1"), place, row, 9, 8, {1: 4, 2: 4}, ""
+    )
     assert (row.state, kinds(council)[0]) == ("void", "seat.by_election_void")
     row = announce(council, 7, "resident05", "resident06", how="lot")
     assert row.log_root
@@ -171,13 +177,13 @@ def test_a_tie_is_void_and_a_lot_is_drawn_from_the_log(council: Council) -> None
     row = seat_queries.by_election(place.id, row.id)
     for wrong in ("", "a", "1", "352714"):
         with refused("not_six_dice"):
-            done(seat_election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, wrong)
+            run_action(seat_election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, wrong)
     row = seat_queries.by_election(place.id, row.id)
-    assert done(seat_election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, "352164")
+    assert run_action(seat_election_actions.count, council.as_("worker1"), place, row, 0, 0, {}, "352164")
     assert row.winner_id in {council.as_("resident05").id, council.as_("resident06").id}
 
 
-def test_no_one_removes_a_member(council: Council) -> None:
+def test_member_cannot_be_removed_unless_off_roll(council: Council) -> None:
     with refused("not_off_roll"):
         leave(council, 3, why="off_roll")
     with refused("wrong_choice"):
@@ -185,19 +191,19 @@ def test_no_one_removes_a_member(council: Council) -> None:
     entry = db.session.query(RollEntry).filter_by(person_id=council.member(3).id).one()
     with begin_write() as now:
         db.session.get_one(RollEntry, entry.id).removed_at = now
-    proposed = [i.what for i in seat_desk.desk(council.as_("admin"), council.now)]
+    proposed = [i.what for i in seat_desk.list_tasks(council.as_("admin"), council.now)]
     assert any("名册" in task for task in proposed)
     leave(council, 3, why="off_roll")
 
 
-def test_the_clock_notes_vacancies_reminds_and_says_what_is_late(council: Council) -> None:
+def test_scheduler_records_vacancies_reminds_and_reports_delays(council: Council) -> None:
     place = council.founded.place()
     holding = queries.holding(place.id, council.member(4).id, today(council))
     assert holding is not None
     with begin_write():
         db.session.get_one(RoleHolding, holding.id).until_on = today(council) + timedelta(days=20)
     council.pass_days(1)
-    letters = db.session.query(Letter).filter_by(person_id=council.member(4).id).all()
+    letters = db.session.query(Notification).filter_by(person_id=council.member(4).id).all()
     assert any("任期" in notification.msgid for notification in letters)
     council.clock.forward(timedelta(days=21))
     council.tick()
@@ -216,88 +222,88 @@ def test_the_clock_notes_vacancies_reminds_and_says_what_is_late(council: Counci
     assert again.overdue_at == first is not None
 
 
-def test_a_counted_by_election_is_late_with_those_who_certify(council: Council) -> None:
+def test_counted_by_election_delay_is_attributed_to_certifiers(council: Council) -> None:
     place = council.founded.place()
     leave(council, 5)
     council.pass_days(2)
     row = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
-    done(seat_election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    run_action(seat_election_actions.count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=61))
     council.tick()
     [late] = [e for e in notices.entries_below(place.path, 0, 20) if e.kind == "seat.vacant_overdue"]
     assert "由居务监督委员会负责" in late.sentence
-    notified = db.session.query(Letter).filter_by(msgid=late.sentence)
+    notified = db.session.query(Notification).filter_by(msgid=late.sentence)
     assert {notification.person_id for notification in notified} == {council.as_("affairs").id}
 
 
-def test_a_seat_is_made_once(council: Council) -> None:
+def test_adding_seat_or_member_refuses_duplicates_and_invalid_input(council: Council) -> None:
     place, admin = council.founded.place(), council.as_("admin")
     with refused("seat_number_taken"):
-        done(seat_actions.add_seat, admin, place, 1, "group", "商户", None, today(council))
+        run_action(seat_actions.add_seat, admin, place, 1, "group", "商户", None, today(council))
     with refused("seat_needs_grid"):
-        done(seat_actions.add_seat, admin, place, 30, "grid", "第9网格", None, today(council))
+        run_action(seat_actions.add_seat, admin, place, 30, "grid", "第9网格", None, today(council))
     with refused("not_allowed"):
-        done(seat_actions.add_seat, council.moderator, place, 30, "group", "商户", None, today(council))
-    new_seat = done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+        run_action(seat_actions.add_seat, council.moderator, place, 30, "group", "商户", None, today(council))
+    new_seat = run_action(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
     args = ("organisation", today(council), date(2030, 1, 1))
     with refused("already_member"):
-        done(member_actions.add_member, admin, place, council.member(1).id, new_seat, *args)
-    done(member_actions.add_member, admin, place, council.as_("resident09").id, new_seat, *args)
+        run_action(member_actions.add_member, admin, place, council.member(1).id, new_seat, *args)
+    run_action(member_actions.add_member, admin, place, council.as_("resident09").id, new_seat, *args)
     with refused("seat_taken"):
-        done(member_actions.add_member, admin, place, council.as_("resident10").id, new_seat, *args)
+        run_action(member_actions.add_member, admin, place, council.as_("resident10").id, new_seat, *args)
 
 
-def test_interests_are_new_rows_and_a_home_stays_sealed(council: Council) -> None:
+def test_interests_are_append_only_and_home_is_encrypted(council: Council) -> None:
     place, by = council.founded.place(), council.member(1)
     declare = interest_actions.declare
     with refused("interest_empty"):
-        done(declare, by, place, "employer", "")
+        run_action(declare, by, place, "employer", "")
     with refused("interest_credit_code"):
-        done(declare, by, place, "employer", "会计", credit_code="123")
+        run_action(declare, by, place, "employer", "会计", credit_code="123")
     with refused("interest_no_kin"):
-        done(declare, by, place, "kin", "妹妹", kin=("nobody", "张三"))
+        run_action(declare, by, place, "kin", "妹妹", kin=("nobody", "张三"))
     with refused("not_allowed"):
-        done(declare, council.as_("resident01"), place, "none", "")
-    row = done(declare, by, place, "employer", "在物业公司任职", credit_code="91440300MA5EXAMPX1")
+        run_action(declare, council.as_("resident01"), place, "none", "")
+    row = run_action(declare, by, place, "employer", "在物业公司任职", credit_code="91440300MA5EXAMPX1")
     standing = interest_queries.register(place.id, today(council))[by.id]
     assert [interest.kind for interest in standing] == [
         "employer"
     ]  # the earlier "nothing" has ended, and is kept
     assert len(interest_queries.register(place.id, today(council), ended=True)[by.id]) == 2
-    home = done(declare, by, place, "property", "")
+    home = run_action(declare, by, place, "property", "")
     from micro_projects.community.places import map_queries
-    from micro_projects.deliberation.council.recusals.rules import At
+    from micro_projects.deliberation.council.recusals.rules import Location
 
     map_ = map_queries.in_force(place.id)
     assert map_ is not None
     extent = map_.map.extent
-    where = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
-    done(interest_actions.put_on_map, by, place, home.id, where)
+    where = Location((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
+    run_action(interest_actions.put_on_map, by, place, home.id, where)
     assert home.point is not None
     assert str(where.lon).encode() not in home.point
     with refused("interest_has_point"):
-        done(interest_actions.put_on_map, by, place, home.id, where)
+        run_action(interest_actions.put_on_map, by, place, home.id, where)
     with refused("no_interest"):
-        done(interest_actions.end, council.member(2), place, row.id)
-    done(interest_actions.end, by, place, row.id)
+        run_action(interest_actions.end, council.member(2), place, row.id)
+    run_action(interest_actions.end, by, place, row.id)
     assert kinds(council)[0] == "member.interests"
-    items = [i.what for i in seat_desk.desk(council.member(21), council.now)]
+    items = [i.what for i in seat_desk.list_tasks(council.member(21), council.now)]
     assert any("利害关系" in task for task in items)
 
 
 @pytest.mark.parametrize("kind", ["kin", "property", "other"])
-def test_a_firm_is_declared_under_any_kind_of_interest(council: Council, kind: str) -> None:
+def test_company_can_be_declared_under_any_kind_of_interest(council: Council, kind: str) -> None:
     place, by = council.founded.place(), council.member(1)
     company = {"organisation": "青禾园林", "credit_code": "91440300MA5EXAMPX1"}
-    done(interest_actions.declare, by, place, kind, "妹妹开的公司", **company)
+    run_action(interest_actions.declare, by, place, kind, "妹妹开的公司", **company)
     [line] = interest_queries.register(place.id, today(council))[by.id]
     assert (line.organisation, line.credit_code) == tuple(company.values())
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_seats_by_itself(council: Council) -> None:
+def test_database_enforces_seat_rules(council: Council) -> None:
     place = council.founded.place()
     for sql, name in (
         ("UPDATE council_member SET seat_id = seat_id + 1", "council_member_fixed"),
@@ -345,14 +351,14 @@ def test_the_doctor_sees_a_seat_taken_twice_or_left_empty(council: Council) -> N
 
 @pytest.mark.parametrize("why", ["resigned", "deceased"])
 @pytest.mark.parametrize("by_election", ["none", "announced", "certified"])
-def test_a_member_leaves_sooner_than_was_said(council: Council, why: str, by_election: str) -> None:
+def test_member_can_leave_earlier_than_announced(council: Council, why: str, by_election: str) -> None:
     place, worker = council.founded.place(), council.as_("worker1")
-    done(member_actions.resign, council.member(5), place, today(council) + timedelta(days=30))
+    run_action(member_actions.resign, council.member(5), place, today(council) + timedelta(days=30))
     row = announce(council, 5, "resident05", "resident06") if by_election != "none" else None
     council.clock.forward(timedelta(days=3))
     if by_election == "certified":
-        done(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
-        done(seat_election_actions.certify, council.as_("affairs"), place, row)
+        run_action(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        run_action(seat_election_actions.certify, council.as_("affairs"), place, row)
     sooner = today(council) + timedelta(days=1)
     leave(council, 5, why=why)
     council.pass_days(3)
@@ -364,28 +370,30 @@ def test_a_member_leaves_sooner_than_was_said(council: Council, why: str, by_ele
     if by_election == "announced":
         with refused("by_election_runs"):
             announce(council, 5, "resident07")
-        done(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
-        done(seat_election_actions.certify, council.as_("affairs"), place, row)
+        run_action(seat_election_actions.count, worker, place, row, 100, 40, {1: 25, 2: 15}, "")
+        run_action(seat_election_actions.certify, council.as_("affairs"), place, row)
         assert 5 in {m.number for m in queries.members(place.id, today(council))}
 
 
 @pytest.mark.each_database
-def test_a_by_election_is_on_the_desks_of_offices_held_above_the_community(council: Council) -> None:
+def test_by_election_task_reaches_higher_level_offices(council: Council) -> None:
     def asked() -> list[list[str]]:
         logins = ("resident28", "resident29", "worker9")
-        lines = (desk_lines(council.as_(login), council.clock.now(), "第5席") for login in logins)
+        lines = (find_task_lines(council.as_(login), council.clock.now(), "第5席") for login in logins)
         return [[task["what"].removeprefix(f"{place.name}议事会第5席") for task in some] for some in lines]
 
     place = council.founded.place()
     takes_office(council.founded, "resident28", "worker", "FT")
     takes_office(council.founded, "resident29", "affairs", "FT")
-    done(member_actions.resign, council.member(5), place, today(council) + timedelta(days=1))
+    run_action(member_actions.resign, council.member(5), place, today(council) + timedelta(days=1))
     council.pass_days(1)
     assert asked() == [["空缺：公告补选"], [], []]
     row = announce(council, 5, "resident05", "resident06")
     council.clock.forward(timedelta(days=3))
     assert asked() == [["的补选：录入结果"], [], []]
-    done(seat_election_actions.count, council.as_("resident28"), place, row, 100, 40, {1: 25, 2: 15}, "")
+    run_action(
+        seat_election_actions.count, council.as_("resident28"), place, row, 100, 40, {1: 25, 2: 15}, ""
+    )
     assert asked() == [[], ["的补选：确认结果"], []]
-    done(seat_election_actions.certify, council.as_("resident29"), place, row)
+    run_action(seat_election_actions.certify, council.as_("resident29"), place, row)
     assert asked() == [[], [], []]

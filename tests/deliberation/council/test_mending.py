@@ -10,14 +10,14 @@ from deliberation.council.test_apologies import browser
 from sqlalchemy import text
 from sqlalchemy.exc import DatabaseError
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.pressing import Person
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
@@ -29,7 +29,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def moved(council: Council, waiting: Waiting) -> Council:
+def moved(council: Council, waiting: FakeAgendaSource) -> Council:
     """Sixteen are here, one moves that the stairs be cleaned."""
     waiting.due = False
     council.convene("楼道")
@@ -48,7 +48,7 @@ def listed(council: Council, *members: int) -> list[str]:
     return [names[council.member(n).id] for n in members]
 
 
-def test_all_others_in_favour_and_a_hand_noted_wrongly(moved: Council) -> None:
+def test_chair_records_bulk_ayes_and_corrects_wrong_vote(moved: Council) -> None:
     moved.second(1)
     moved.call()
     at, chair = f"/sessions/{moved.code}", browser(moved, "moderator")
@@ -71,7 +71,7 @@ def test_all_others_in_favour_and_a_hand_noted_wrongly(moved: Council) -> None:
     assert moved.motion().ayes == 12
 
 
-def test_a_typing_error_is_mended_before_anybody_seconds(moved: Council) -> None:
+def test_motion_typo_can_be_corrected_before_seconding(moved: Council) -> None:
     at, first = f"/sessions/{moved.code}", browser(moved, "council01")
     assert "改正动议的文字" in first.get(f"{at}/seat").text
     data = {"text": "楼道每周清理一次。", "own": "1"}
@@ -86,8 +86,8 @@ def test_a_typing_error_is_mended_before_anybody_seconds(moved: Council) -> None
         db.session.execute(text("UPDATE motion SET text_facts = 'another'"))
 
 
-def test_minutes_have_everybody_what_was_said_and_corrections_by_any_member(
-    council: Council, waiting: Waiting
+def test_minutes_list_absentees_and_speeches_and_accept_any_members_correction(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     waiting.due = False
     council.convene("楼道")
@@ -123,7 +123,7 @@ def corrects(client: Client, at: str, correction: str) -> None:
     assert client.post(f"{at}/suggestions", data={"paragraph": "1", "text": correction}).status_code == 303
 
 
-def test_a_refusal_leads_back_to_the_meeting(moved: Council) -> None:
+def test_error_page_links_back_to_session_but_never_off_site(moved: Council) -> None:
     at, chair = f"/sessions/{moved.code}", browser(moved, "moderator")
     came = {"Referer": f"{moved.app.extensions['settings'].base_url}{at}/chair"}
     refused = chair.post(f"{at}/motions/1/declare", headers=came)
@@ -133,7 +133,7 @@ def test_a_refusal_leads_back_to_the_meeting(moved: Council) -> None:
     assert "返回上一页" not in elsewhere.text
 
 
-def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waiting: Waiting) -> None:
+def test_mistaken_attendee_is_not_drawn_as_signer(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     council.come(*range(1, 18))
@@ -142,16 +142,14 @@ def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waitin
         actions.open_session(council.moderator, council.session, now)
     council.close()
     council.draw()
-    drawn = db.session.query(LotPlace).filter_by(lot_id=minutes_actions.minutes_of(council.session).lot_id)
+    drawn = db.session.query(DrawEntrant).filter_by(lot_id=minutes_actions.minutes_of(council.session).lot_id)
     assert {position.member_id for position in drawn} == {council.member(n).id for n in range(1, 17)}
 
 
 @pytest.mark.parametrize(
     ("login", "part", "label"), [("council02", "seat", "附议"), ("moderator", "chair", "登记附议")]
 )
-def test_who_seconds_means_the_words_that_were_shown(
-    moved: Council, login: str, part: str, label: str
-) -> None:
+def test_seconding_applies_only_to_displayed_text(moved: Council, login: str, part: str, label: str) -> None:
     who, path = Person(moved.app, login), f"/sessions/{moved.code}/{part}"
     typed = {"member": listed(moved, 2)[0].split()[0]} if part == "chair" else {}
     page = who.open(path)
@@ -171,12 +169,15 @@ def test_the_chair_is_told_that_no_vote_is_called_without_quorum(moved: Council)
     assert chair.post(f"/sessions/{moved.code}/motions/1/call", data={"form": "open"}).status_code == 409
 
 
-def test_signers_are_drawn_again_by_a_number_that_nobody_knows_yet(moved: Council) -> None:
+def test_signer_redraw_uses_future_seed(moved: Council) -> None:
     moved.close()
     with begin_write() as now:
-        minutes_actions.name_lot(
+        minutes_actions.announce_signer_draw(
             moved.moderator, moved.session, "双色球第26031期", now + timedelta(days=1), now
         )
     moved.pass_days(8)
     minutes = minutes_actions.minutes_of(moved.session)
-    assert (minutes.round, db.session.get_one(Lot, minutes.lot_id).number_source) == (2, minutes_actions.DICE)
+    assert (minutes.round, db.session.get_one(RandomDraw, minutes.lot_id).number_source) == (
+        2,
+        minutes_actions.DICE,
+    )

@@ -12,7 +12,7 @@ import pytest
 from conftest import START
 from pypdf import PdfReader
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.minutes import drafting_words
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
@@ -38,7 +38,7 @@ def later(council: Council, minutes: int = 1) -> None:
     council.clock.forward(timedelta(minutes=minutes))
 
 
-def order(council: Council, n: int, ruling: str, reason: str) -> None:
+def raise_point_of_order(council: Council, n: int, ruling: str, reason: str) -> None:
     """A member interrupts with a point of order; the chair rules on it a minute later."""
     with begin_write() as now:
         who = council.member(n)
@@ -70,7 +70,7 @@ def give(council: Council, number: int, reason: str = "") -> None:
         speaking_actions.end(council.moderator, council.session, speech, now)
 
 
-def everything(council: Council, waiting: Waiting) -> str:
+def hold_full_session(council: Council, waiting: FakeAgendaSource) -> str:
     """Held, and its minutes' text."""
     waiting.interested = {council.member(3).id}
     council.convene("会议室开放时间", "下季度安排")
@@ -86,13 +86,13 @@ def everything(council: Council, waiting: Waiting) -> str:
         actions.open_session(council.moderator, council.session, now)
     later(council, 5)
     council.come(17)
-    proposal(council)
-    free(council)
-    lost(council)
+    run_proposal_item(council)
+    run_free_item(council)
+    lose_quorum(council)
     return text(council)
 
 
-def proposal(council: Council) -> None:
+def run_proposal_item(council: Council) -> None:
     """Item 1: recusals, a challenge voted, speeches, a motion to defer that falls, a roll call."""
     council.open_item(1)
     council.call(1)
@@ -105,9 +105,9 @@ def proposal(council: Council) -> None:
             speaking_actions.ask(council.member(n), council.session, council.member(n).id, "speech", now)
     give(council, 4, "要先走。")
     give(council, 3)
-    order(council, 10, "sustained", "第六条规定先议程序动议。")
-    order(council, 11, "not_sustained", "人数够")
-    order(council, 12, "", "")
+    raise_point_of_order(council, 10, "sustained", "第六条规定先议程序动议。")
+    raise_point_of_order(council, 11, "not_sustained", "人数够")
+    raise_point_of_order(council, 12, "", "")
     council.move("defer", by=11)
     with begin_write() as now:
         motion_actions.let_fall(council.moderator, council.session, council.motion(3), now)
@@ -123,7 +123,7 @@ def proposal(council: Council) -> None:
     council.declare(2)
 
 
-def free(council: Council) -> None:
+def run_free_item(council: Council) -> None:
     """Item 2: moved, amended, divided, one part secret, one part tied; then a motion withdrawn."""
     later(council)
     council.open_item(2)
@@ -144,7 +144,7 @@ def free(council: Council) -> None:
     council.declare(second_part)
 
 
-def lost(council: Council) -> None:
+def lose_quorum(council: Council) -> None:
     """Item 3: opened, a motion moved; members leave, one comes back, they leave again, and nobody returns."""
     later(council)
     council.open_item(3)
@@ -166,7 +166,7 @@ def text(council: Council) -> str:
     return minutes_actions.text_of(minutes, [])
 
 
-TOLD = (
+EXPECTED_MINUTES = (
     "1. 莲花社区居民议事会会议FT-LH-2026-S01于2026年3月6日 周五 09:00在二楼会议室召开，由召集人魏浩然主持，09:36结束。\n"
     "2. 会议开始时应到21人，法定人数14人，实到16人，符合开会条件。现场到会14人：朱浩然、梁雨桐、冯子涵、董思远、叶静怡、沈明哲、陈若曦、孙俊杰、罗欣怡、许泽宇、肖嘉怡、余一鸣、丁晨曦、张博文。线"
     "上到会1人：周诗涵。电话到会1人：何天佑。未到会4人：彭立新、蒋红梅、魏大伟、李秀英。居民1人登记旁听。\n"
@@ -195,8 +195,8 @@ TOLD = (
 )
 
 
-def test_a_session_with_everything_is_told_word_for_word(council: Council, waiting: Waiting) -> None:
-    assert everything(council, waiting) == TOLD
+def test_full_session_minutes_match_expected_text(council: Council, waiting: FakeAgendaSource) -> None:
+    assert hold_full_session(council, waiting) == EXPECTED_MINUTES
     minutes = queries.minutes(council.session.id)
     assert minutes is not None
     with council.app.test_request_context(headers={"Cookie": "lang=en"}):
@@ -220,7 +220,7 @@ def test_minutes_say_who_wrote_down_a_recusal(council: Council) -> None:
     assert "梁雨桐主动回避：亲属住在三号楼。冯子涵口头声明回避，由召集人登记：开锁店。" in text(council)
 
 
-def test_nothing_that_can_happen_is_without_its_sentence() -> None:
+def test_every_event_kind_has_minutes_sentence() -> None:
     assert set(drafting_words.FOUND) == set(recusal_rules.GROUNDS.values())
     assert set(drafting_words.RULED) == {*speaking_rules.RULINGS, ""}
     assert set(drafting_words.CALLED) == set(vote_rules.FORMS)
@@ -231,7 +231,7 @@ def test_nothing_that_can_happen_is_without_its_sentence() -> None:
     assert minuted | before | after == set(rules.MOTION_STATES)
 
 
-def test_corrections_are_tracked_word_by_word_and_the_newest_accepted_is_read() -> None:
+def test_corrections_are_diffed_and_latest_accepted_text_applies() -> None:
     def asked(
         number: int, text: str, at: int, state: str = "open", decided: int | None = None
     ) -> SimpleNamespace:
@@ -250,16 +250,16 @@ def test_corrections_are_tracked_word_by_word_and_the_newest_accepted_is_read() 
     second = asked(2, "会议九点半开始，到会十七人。", 3)
     third = asked(3, "会议十点开始，到会十六人。", 1, "rejected", 2)
     all_ = [first, second, third]
-    assert minutes_rules.reads(draft, all_) == first.text
-    assert minutes_rules.reads(draft, all_, START + timedelta(hours=1)) == draft
-    tracked = minutes_rules.tracked([draft], all_)
+    assert minutes_rules.paragraph_text_at(draft, all_) == first.text
+    assert minutes_rules.paragraph_text_at(draft, all_, START + timedelta(hours=1)) == draft
+    tracked = minutes_rules.diff_corrections([draft], all_)
     gone = {n: "".join(c.text for c in t.changes if c.kind != "new") for n, t in tracked.items()}
     assert gone == {1: draft, 2: first.text, 3: draft}
     second.state, second.decided_at = "accepted", START + timedelta(hours=4)
-    assert minutes_rules.reads(draft, all_) == second.text
+    assert minutes_rules.paragraph_text_at(draft, all_) == second.text
 
 
-def test_a_paragraph_is_corrected_in_its_own_words(council: Council) -> None:
+def test_correction_form_prefills_paragraph_and_refuses_unchanged_text(council: Council) -> None:
     council.convene("楼道照明")
     council.open()
     council.close()
@@ -283,8 +283,8 @@ def test_a_paragraph_is_corrected_in_its_own_words(council: Council) -> None:
     assert "第1段不对，提出更正" in form
 
 
-def test_a_carried_challenge_and_a_tabled_item_are_told_and_paper_says_the_same(
-    council: Council, waiting: Waiting
+def test_page_and_printed_minutes_include_challenge_and_tabled_item(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     waiting.due = False
     council.convene("会议室开放时间")
@@ -314,13 +314,13 @@ def test_a_carried_challenge_and_a_tabled_item_are_told_and_paper_says_the_same(
     assert paragraphs[4].endswith("通过。")
     assert paragraphs[5].endswith("没有付诸表决。")
     assert paragraphs[6] == "本项没有议决，留待下次会议。"
-    on_paper(council, "正在核对、签署", *paragraphs)
+    assert_in_pdf_and_page(council, "正在核对、签署", *paragraphs)
     council.pass_days(40)
     assert council.session.state == "stood"
-    on_paper(council, "未按期签署", "两次期限内签署不全", *paragraphs)
+    assert_in_pdf_and_page(council, "未按期签署", "两次期限内签署不全", *paragraphs)
 
 
-def on_paper(council: Council, *phrases: str) -> None:
+def assert_in_pdf_and_page(council: Council, *phrases: str) -> None:
     """The minutes' PDF says each of these, and so does the page."""
     at = f"/sessions/{council.code}/minutes"
     client = council.app.test_client()

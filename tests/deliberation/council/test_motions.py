@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.kernel.refusal import Refused
@@ -29,7 +29,7 @@ def refused(code: str) -> Iterator[None]:
 
 
 @pytest.fixture
-def free(council: Council, waiting: Waiting) -> Council:
+def free(council: Council, waiting: FakeAgendaSource) -> Council:
     """A session at a free item, its motion seconded."""
     waiting.due = False
     council.convene("楼道", "停车")
@@ -47,7 +47,7 @@ def decide(council: Council, motion: int, yes: int) -> str:
     return council.declare(motion)
 
 
-def test_a_tabled_item_is_put_off_and_what_waited_on_it_lapses(free: Council) -> None:
+def test_tabling_defers_item_and_lapses_pending_motions(free: Council) -> None:
     free.move("table", by=3)
     free.second(2, by=4)
     with refused("first_others"):
@@ -66,7 +66,9 @@ def test_a_lost_motion_to_table_changes_nothing(free: Council) -> None:
     assert free.item(1).state == "decided"
 
 
-def test_a_proposal_may_be_tabled_and_nothing_is_decided_about_it(council: Council, waiting: Waiting) -> None:
+def test_a_proposal_may_be_tabled_and_nothing_is_decided_about_it(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -76,7 +78,7 @@ def test_a_proposal_may_be_tabled_and_nothing_is_decided_about_it(council: Counc
     assert (council.item().state, waiting.decided) == ("put_off", [])
 
 
-def test_parts_are_voted_one_by_one_and_the_item_waits_for_the_last(free: Council) -> None:
+def test_divided_motion_is_voted_in_order_and_item_ends_after_last_part(free: Council) -> None:
     with refused("wrong_parts"):
         free.divide(1, "楼道每周清理两次，", "由物业负责；门口装两盏灯。")
     with refused("wrong_parts"):
@@ -108,8 +110,8 @@ def test_a_part_keeps_its_place_when_it_is_amended_or_divided_again(free: Counci
     assert [m.part for m in free.hall.mains(free.item(1))] == ["1.1", "1.2", "2"]
 
 
-def test_only_the_mover_or_the_chair_divides_and_not_what_the_program_put(
-    free: Council, waiting: Waiting
+def test_motion_cannot_be_divided_by_other_member_or_during_vote(
+    free: Council, waiting: FakeAgendaSource
 ) -> None:
     with refused("not_mover"), begin_write() as now:
         motion_actions.divide(free.member(2), free.session, free.motion(1), [TEXT], now)
@@ -118,7 +120,7 @@ def test_only_the_mover_or_the_chair_divides_and_not_what_the_program_put(
         free.divide(1, "楼道每周清理一次，", "由物业负责；门口装两盏灯。")
 
 
-def test_an_amendment_is_not_amended_and_a_withdrawn_motion_takes_its_amendments_along(free: Council) -> None:
+def test_amendment_cannot_be_amended_and_lapses_when_motion_is_withdrawn(free: Council) -> None:
     free.move("amendment", "改成每两周。", by=3)
     free.second(2, by=4)
     with refused("no_second_amendment"), begin_write() as now:
@@ -138,7 +140,7 @@ def test_an_amendment_is_not_amended_and_a_withdrawn_motion_takes_its_amendments
     assert free.motion(3).state == "withdrawn"
 
 
-def test_doctor_finds_nothing_in_the_parts_of_a_motion_that_its_mover_divided(free: Council) -> None:
+def test_doctor_accepts_motion_divided_by_its_mover(free: Council) -> None:
     parts = ["楼道每周清理一次，由物业负责；", "门口装两盏灯。"]
     with begin_write() as now:
         motion_actions.divide(free.member(1), free.session, free.motion(1), parts, now)
@@ -146,9 +148,7 @@ def test_doctor_finds_nothing_in_the_parts_of_a_motion_that_its_mover_divided(fr
 
 
 @pytest.mark.parametrize("amendment", ["moved", "seconded", "voting"])
-def test_nor_in_an_amendment_that_went_with_the_motion_its_mover_withdrew(
-    free: Council, amendment: str
-) -> None:
+def test_doctor_accepts_amendment_withdrawn_with_its_motion(free: Council, amendment: str) -> None:
     free.move("amendment", "改成每两周。", by=3)
     if amendment != "moved":
         free.second(2, by=4)
@@ -158,8 +158,8 @@ def test_nor_in_an_amendment_that_went_with_the_motion_its_mover_withdrew(
     assert (free.motion(2).state, examined.findings()) == ("lapsed", [])
 
 
-def test_a_challenged_member_does_not_vote_on_it_and_stands_aside_when_it_is_carried(
-    council: Council, waiting: Waiting
+def test_challenged_member_cannot_vote_on_challenge_and_is_recused_if_it_carries(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     council.convene()
     council.challenge(3)
@@ -184,8 +184,8 @@ def test_a_challenged_member_does_not_vote_on_it_and_stands_aside_when_it_is_car
     assert council.item().state == "open"
 
 
-def test_a_lost_recusal_leaves_the_member_and_one_declared_makes_it_moot(
-    council: Council, waiting: Waiting
+def test_failed_challenge_recuses_nobody_and_self_recusal_makes_challenge_moot(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     council.convene()
     council.challenge(3)
@@ -209,16 +209,16 @@ CLAUSES = st.lists(st.text("楼道灯，。；、 \n", min_size=1, max_size=8), 
 
 
 @given(CLAUSES, st.sets(st.integers(0, 48), max_size=5))
-def test_what_is_cut_at_its_places_is_the_text(text: str, chosen: set[int]) -> None:
-    places = vote_rules.cuts(text)
+def test_divided_parts_match_original_text(text: str, chosen: set[int]) -> None:
+    places = vote_rules.find_split_points(text)
     picked = [p for p in places if p in chosen]
     assert vote_rules.divides(text, vote_rules.cut(text, picked)) == bool(picked)
     assert all(text[:p].strip() and text[p:].strip() for p in places)
 
 
 @given(CLAUSES, st.integers(0, 40), st.characters(categories=["Lo"]))
-def test_one_letter_more_is_not_the_text(text: str, at: int, letter: str) -> None:
-    places = vote_rules.cuts(text)
+def test_divided_parts_with_extra_character_do_not_match(text: str, at: int, letter: str) -> None:
+    places = vote_rules.find_split_points(text)
     if places:
         parts = vote_rules.cut(text, places[:1])
         at = min(at, len(parts[0]))
@@ -226,11 +226,11 @@ def test_one_letter_more_is_not_the_text(text: str, at: int, letter: str) -> Non
 
 
 @given(st.lists(st.integers(1, 9), unique=True), st.data())
-def test_a_roll_is_called_once_then_the_silent_once_more(order: list[int], data: st.DataObject) -> None:
+def test_roll_call_repeats_once_for_silent_members(order: list[int], data: st.DataObject) -> None:
     answered: set[int] = set()
     passes: dict[int, int] = {}
     called: list[int] = []
-    while (person := vote_rules.turn(order, answered, passes)) is not None:
+    while (person := vote_rules.next_in_roll_call(order, answered, passes)) is not None:
         called.append(person)
         if data.draw(st.booleans()):
             answered.add(person)

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ONE, OTHER = "王伟（第3席）", "王伟（第7席）"
@@ -35,7 +35,7 @@ def visits(council: Council) -> Visits:
     return Visits(council.app, council.clock)
 
 
-def never_bare(text: str) -> str:
+def assert_disambiguated(text: str) -> str:
     assert "王伟" not in text.replace(ONE, "").replace(OTHER, "")
     return text
 
@@ -46,11 +46,11 @@ def minutes_of(council: Council) -> str:
     )
 
 
-def test_the_chair_ticks_the_one_who_came(council: Council, visits: Visits) -> None:
+def test_check_in_distinguishes_namesakes(council: Council, visits: Visits) -> None:
     council.convene("楼道堆物")
     council.begin()
     at = f"/sessions/{council.code}"
-    page = never_bare(visits.sees("moderator", f"{at}/chair"))
+    page = assert_disambiguated(visits.sees("moderator", f"{at}/chair"))
     assert ONE in page
     assert OTHER in page
     token = next(m.token for m in council.hall.members if m.name == OTHER)
@@ -60,7 +60,7 @@ def test_the_chair_ticks_the_one_who_came(council: Council, visits: Visits) -> N
     assert list(council.hall.here) == [council.member(7).id]
 
 
-def test_votes_recusals_and_minutes_tell_which(council: Council, visits: Visits) -> None:
+def test_votes_recusals_and_minutes_distinguish_namesakes(council: Council, visits: Visits) -> None:
     council.convene("楼道堆物", "电梯停运")
     council.challenge(3, item=2)
     council.open()
@@ -74,7 +74,7 @@ def test_votes_recusals_and_minutes_tell_which(council: Council, visits: Visits)
     council.open_item(2)
     at = f"/sessions/{council.code}"
     for page in ("", "/chair", "/recusals"):
-        text = never_bare(visits.sees("moderator", at + page))
+        text = assert_disambiguated(visits.sees("moderator", at + page))
         assert ONE in text
         assert OTHER in text
     council.put_off(2)
@@ -82,21 +82,21 @@ def test_votes_recusals_and_minutes_tell_which(council: Council, visits: Visits)
     with begin_write() as now:
         minutes_actions.suggest(council.member(7), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
-    assert f"反对：{OTHER}。" in never_bare(minutes_of(council))
-    assert f"{OTHER}提出更正" in never_bare(visits.sees("", f"{at}/minutes"))
+    assert f"反对：{OTHER}。" in assert_disambiguated(minutes_of(council))
+    assert f"{OTHER}提出更正" in assert_disambiguated(visits.sees("", f"{at}/minutes"))
 
 
-def test_a_committee_names_the_one_who_is_on_it(council: Council, visits: Visits) -> None:
+def test_committee_lists_correct_namesake(council: Council, visits: Visits) -> None:
     chosen = [council.member(n).id for n in range(1, 7)] + [council.member(9).id]
     limits = (["project.vary"], Money(50_000_00), date(2027, 12, 31))
     with begin_write() as now:
         committee_actions.draft(council.moderator, council.founded.place(), chosen, *limits, now)
-    [due] = committee_actions.set_due(council.founded.community, council.now)
-    assert ONE in never_bare(due.text.chinese())
-    assert ONE in never_bare(visits.sees("", "/c/FT-LH/council/committee"))
+    [due] = committee_actions.list_due_establishment(council.founded.community, council.now)
+    assert ONE in assert_disambiguated(due.text.chinese())
+    assert ONE in assert_disambiguated(visits.sees("", "/c/FT-LH/council/committee"))
 
 
-def test_the_community_lists_both_who_hold_one_role(council: Council, visits: Visits) -> None:
+def test_community_page_lists_both_namesakes_with_same_role(council: Council, visits: Visits) -> None:
     with begin_write():
         workers = [council.as_(login).id for login in ("worker1", "worker2")]
         db.session.execute(update(Person).where(Person.id.in_(workers)).values(public_name="李静"))
@@ -123,16 +123,16 @@ def still_signed(council: Council) -> bool:
 
 
 @pytest.mark.each_database
-def test_signed_minutes_stay_as_they_are_when_a_name_is_put_right(stood: Council) -> None:
+def test_signed_minutes_survive_name_correction(stood: Council) -> None:
     rename(stood, "陈改名", 5)
     assert still_signed(stood)
     assert "须重新签" not in Visits(stood.app, stood.clock).sees("", f"/sessions/{stood.code}/minutes")
 
 
 @pytest.mark.each_database
-def test_so_do_those_signed_with_an_older_version(stood: Council, database_url: str) -> None:
+def test_legacy_signed_minutes_survive_name_correction(stood: Council, database_url: str) -> None:
     db.session.rollback()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     migrations.downgrade(db.engine, "0032")
     migrations.upgrade(db.engine)
     rename(stood, "陈改名", 5)

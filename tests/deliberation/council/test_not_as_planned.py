@@ -7,13 +7,13 @@ from datetime import date, timedelta
 import pytest
 
 from makers import conditions, cycles
-from makers.council import Council, Waiting
-from makers.pressing import Person, published, unfolded
+from makers.council import Council, FakeAgendaSource
+from makers.pressing import Person, is_expanded, published_facts
 from makers.proposals import Story
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
 from micro_projects.deliberation.council.seats import election_actions, member_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
@@ -32,11 +32,11 @@ def disclosed(council: Council) -> list[str]:
     return [e.kind for e in notices.entries_below(council.founded.place().path, 0, 20)]
 
 
-def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Council) -> None:
+def test_attendees_are_notified_of_move_or_cancellation(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     council.convene()
     chair, author, listener = (Person(council.app, n) for n in ("moderator", "resident01", "resident09"))
     here = f"/sessions/{council.code}"
@@ -46,7 +46,7 @@ def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Coun
     assert (early.text.count("至少"), early.html.count("会议室漏水")) == (1, 1)
     chair.press(here, "改期，并通知全体成员", venue="三楼", reason="会议室漏水")
     empty = chair.press(here, CANCEL, 422)
-    assert unfolded(empty, "取消会议")
+    assert is_expanded(empty, "取消会议")
     after = chair.press(empty, CANCEL, reason="台风")
     assert "会议取消了。原因：台风" in after.text
     assert "将表决的动议" not in after.text
@@ -55,12 +55,13 @@ def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Coun
         inbox = person.open("/letters").text
         assert ("会议室漏水" in inbox, "取消：台风" in inbox) == (True, True)
     assert {
-        notification.weight for notification in db.session.query(Letter).filter(Letter.msgid.contains("取消"))
+        notification.weight
+        for notification in db.session.query(Notification).filter(Notification.msgid.contains("取消"))
     } == {DEADLINE}
     assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
 
 
-def test_a_cancelled_session_does_not_answer_a_requirement(council: Council) -> None:
+def test_cancelled_session_does_not_satisfy_petition(council: Council) -> None:
     with begin_write() as now:
         required = requirement_actions.start(council.member(1), council.founded.place(), "电梯", now)
         for n in range(2, 6):
@@ -76,7 +77,7 @@ def test_a_cancelled_session_does_not_answer_a_requirement(council: Council) -> 
     assert not queries.unmet(council.founded.place().id)
 
 
-def test_withdrawn_called_off_put_off_and_adjourned(council: Council) -> None:
+def test_pages_withdraw_motion_cancel_secret_vote_defer_item_and_adjourn(council: Council) -> None:
     council.convene("楼道", "停车")
     council.open(14)
     council.open_item()
@@ -110,7 +111,7 @@ def test_withdrawn_called_off_put_off_and_adjourned(council: Council) -> None:
     assert str(chair.open(NEW).form("/new").values["topics"]).split() == ["楼道", "停车"]
 
 
-def test_the_sub_district_decides_each_thing_that_was_passed_on(council: Council) -> None:
+def test_subdistrict_decides_each_referred_item(council: Council) -> None:
     council.convene("楼道", "停车")
     council.open(21)
     chair, officer = Person(council.app, "moderator"), Person(council.app, "officer")
@@ -143,7 +144,7 @@ def test_the_sub_district_decides_each_thing_that_was_passed_on(council: Council
 
 @pytest.mark.parametrize(("button", "aside"), [("同意这项动议", True), ("不同意", False)])
 def test_a_recusal_that_the_sub_district_decided_holds_at_the_next_session(
-    council: Council, waiting: Waiting, button: str, aside: bool
+    council: Council, waiting: FakeAgendaSource, button: str, aside: bool
 ) -> None:
     council.convene()
     council.challenge(3)
@@ -158,10 +159,10 @@ def test_a_recusal_that_the_sub_district_decided_holds_at_the_next_session(
     assert council.hall.recused(council.item()) == ({council.member(3).id} if aside else set())
 
 
-def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
+def test_pages_show_challenge_results_and_rejected_cycle(council: Council) -> None:
     with begin_write() as now:
         dates = cycles.dates(now + timedelta(days=20))
-        cycle_actions.plan(council.moderator, council.founded.place(), 2026, Pack(), dates, now)
+        cycle_actions.plan(council.moderator, council.founded.place(), 2026, Ruleset(), dates, now)
     with council.app.test_request_context():
         council.convene()
     council.challenge(3)
@@ -182,7 +183,7 @@ def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
     assert year.link("/c/FT-LH/cycles/new")
 
 
-def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> None:
+def test_by_election_can_be_voided_before_or_after_count(council: Council) -> None:
     place, here = council.founded.place(), "/c/FT-LH/council/seats/5"
     with begin_write() as now:
         member_actions.resign(council.member(5), place, date(2026, 3, 3), now)
@@ -197,7 +198,7 @@ def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> No
     announce()
     worker = Person(council.app, "worker1")
     empty = worker.press(here, "登记无效，重新补选", 422)
-    assert unfolded(empty, "补选没有办成")
+    assert is_expanded(empty, "补选没有办成")
     assert "台风" in worker.press(empty, "登记无效，重新补选", reason="台风").text
     assert "第5席空缺：公告补选" in worker.open("/desk").text
     announce()
@@ -206,7 +207,7 @@ def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> No
     counted = worker.press(here, "录入结果", entitled="100", took_part="60", **{"votes-1": "55"})
     assert "不确认" not in counted.text
     empty = affairs.press(here, "不确认，重新补选", 422)
-    assert unfolded(empty, "补选没有按公告举行")
+    assert is_expanded(empty, "补选没有按公告举行")
     assert "没有当众计票" in affairs.press(empty, "不确认，重新补选", reason="没有当众计票").text
     assert disclosed(council).count("seat.by_election_void") == 2
     assert seat_queries.open_vacancy(seat_queries.seat(place.id, 5).id) is not None
@@ -221,9 +222,7 @@ def test_an_interest_that_ended_stays_in_the_register(council: Council) -> None:
 
 
 @pytest.mark.parametrize("opened", [True, False])
-def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
-    council: Council, opened: bool
-) -> None:
+def test_abandoned_quorate_session_is_not_reported_as_inquorate(council: Council, opened: bool) -> None:
     council.convene("楼道")
     if opened:
         council.open(16)
@@ -232,7 +231,7 @@ def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
         council.come(*range(1, 17))
     council.pass_days(1 if opened else 10)
     assert queries.without_quorum(council.founded.community) == [False]
-    (facts,) = published("session.adjourned" if opened else "session.unrecorded")
+    (facts,) = published_facts("session.adjourned" if opened else "session.unrecorded")
     assert "needed" not in facts
     resident = Person(council.app, "resident01")
     for path in (f"/sessions/{council.code}", "/c/FT-LH/sessions"):

@@ -21,7 +21,7 @@ COMMITTEE = "/c/FT-LH/council/committee"
 
 
 @pytest.mark.parametrize("who", ["resident02", "worker1"])
-def test_nobody_signs_a_requirement_that_they_were_not_shown(council: Council, who: str) -> None:
+def test_stale_page_cannot_sign_different_petition(council: Council, who: str) -> None:
     visits, place = Visits(council.app, council.clock), council.founded.place().id
     typed = (
         {"entry": people.entry_of(council.founded.actor("resident02", council.now).id).code}
@@ -42,7 +42,7 @@ def test_nobody_signs_a_requirement_that_they_were_not_shown(council: Council, w
     assert queries.requirement(place, "residents")[1] == 2
 
 
-def test_only_the_draft_of_a_committee_that_was_shown_is_taken_back(council: Council) -> None:
+def test_stale_page_cannot_withdraw_different_committee_draft(council: Council) -> None:
     visits, place = Visits(council.app, council.clock), council.founded.place().id
     drafted = {
         "members": tokens(council, 1, 2, 3, 4, 5),
@@ -57,7 +57,7 @@ def test_only_the_draft_of_a_committee_that_was_shown_is_taken_back(council: Cou
     assert committee_queries.drafted(place) is not None
 
 
-def test_a_form_of_the_counter_that_is_left_empty_is_not_the_workers_own(council: Council) -> None:
+def test_empty_assisted_form_is_not_attributed_to_worker(council: Council) -> None:
     visits, place = Visits(council.app, council.clock), council.founded.place().id
     with begin_write() as now:
         people_actions.enrol(place, None, council.as_("worker1").id, "9-901", now)

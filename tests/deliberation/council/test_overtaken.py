@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from makers import conditions
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from makers.objecting import Objecting
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.council.motions import vote_effects
@@ -32,14 +32,14 @@ def opened(story: Story, council: Council) -> Proposal:
     """A proposal whose item is open."""
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     council.convene("楼道堆物")
     council.open()
     council.open_item(1)
     return proposal
 
 
-def goes_on(visits: Objecting, council: Council) -> None:
+def assert_item_deferred_and_session_continues(visits: Objecting, council: Council) -> None:
     at = f"/sessions/{council.code}"
     assert council.item().state == "put_off"
     assert WHY in visits.sees("moderator", f"{at}/chair")
@@ -50,14 +50,14 @@ def goes_on(visits: Objecting, council: Council) -> None:
 
 
 @pytest.mark.parametrize("what", ["withdraw", "amend"])
-def test_no_vote_is_called_on_what_has_changed(story: Story, council: Council, what: str) -> None:
+def test_vote_cannot_open_on_changed_subject(story: Story, council: Council, what: str) -> None:
     proposal, visits = opened(story, council), Objecting(story)
     if what == "withdraw":
         visits.sends("resident01", f"/proposals/{proposal.code}/withdraw")
     else:
         visits.presses("resident01", f"/proposals/{proposal.code}/amend", "", title="两张座椅")
     visits.sends("moderator", f"/sessions/{council.code}/motions/1/call", form="open")
-    goes_on(visits, council)
+    assert_item_deferred_and_session_continues(visits, council)
 
 
 def test_the_session_goes_on_when_the_author_withdraws_during_the_vote(
@@ -68,10 +68,10 @@ def test_the_session_goes_on_when_the_author_withdraws_during_the_vote(
     council.vote(yes=range(1, 17))
     visits.sends("resident01", f"/proposals/{proposal.code}/withdraw")
     visits.sends("moderator", f"/sessions/{council.code}/motions/1/declare")
-    goes_on(visits, council)
+    assert_item_deferred_and_session_continues(visits, council)
 
 
-def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Council) -> None:
+def test_proposal_cannot_be_changed_during_vote(story: Story, council: Council) -> None:
     other = story.screened(True, OTHER, "resident02")
     proposal = opened(story, council)
     author, joint = story.as_("resident01"), replace(TEXT, title="两张座椅")
@@ -82,7 +82,7 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
     for change in (
         lambda now: text_actions.amend(author, proposal, joint, now),
         lambda now: text_actions.answer_merge(author, offer, proposal, True, now),
-        lambda now: conditions.opine(story.as_("officer"), proposal, Money.yuan(9_000), now),
+        lambda now: conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(9_000), now),
     ):
         with pytest.raises(Refused) as caught, begin_write() as now:
             change(now)
@@ -91,10 +91,12 @@ def test_nobody_undoes_a_vote_by_changing_the_proposal(story: Story, council: Co
     assert proposals.by_id(proposal.id).state == "not_advanced"
 
 
-def test_what_changed_while_with_the_sub_district_is_only_denied(
+def test_subject_changed_after_referral_can_only_be_denied(
     story: Story, council: Council, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    waits = Waiting(Subject("proposal", story.screened(False).id)).answer("proposal.readmit", monkeypatch)
+    waits = FakeAgendaSource(Subject("proposal", story.screened(False).id)).answer(
+        "proposal.readmit", monkeypatch
+    )
     council.convene()
     council.open(21)
     council.open_item(1)

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import vote_rules
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.sessions import queries
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -43,7 +43,7 @@ class People:
     def get(self, login: str, path: str, status: int = 200) -> str:
         """Open a page, within its statements."""
         client = self.of(login)
-        with counted() as seen:
+        with record_statements() as seen:
             answer = client.get(path)
         assert answer.status_code == status, (path, answer.status_code)
         most = AGENDA if path.endswith("/sessions/new") else SIGNED_IN if login else SIGNED_OUT
@@ -74,7 +74,9 @@ def tokens(council: Council, *members: int) -> list[str]:
 AT = "/sessions/FT-LH-2026-S01"
 
 
-def test_a_session_over_http(council: Council, waiting: Waiting, people: People) -> None:
+def test_session_runs_from_convening_to_signed_minutes_over_http(
+    council: Council, waiting: FakeAgendaSource, people: People
+) -> None:
     is_called_and_opened(council, people)
     decides_a_proposal(council, people)
     assert waiting.decided == ["carry"]
@@ -202,8 +204,8 @@ def writes_its_minutes(council: Council, people: People) -> None:
     assert people.of("").get(at + "/state").json["version"]
 
 
-def test_by_elections_recusals_and_the_committee_over_http(
-    council: Council, people: People, waiting: Waiting
+def test_by_election_recusal_and_committee_pages_work_over_http(
+    council: Council, people: People, waiting: FakeAgendaSource
 ) -> None:
     post, get = people.post, people.get
     base, at = "/c/FT-LH/council", "/c/FT-LH/council/seats/7"
@@ -261,7 +263,7 @@ def test_by_elections_recusals_and_the_committee_over_http(
     post("moderator", f"{base}/committee/withdraw")
 
 
-def test_members_and_requirements_over_http(council: Council, people: People) -> None:
+def test_member_and_petition_pages_work_over_http(council: Council, people: People) -> None:
     post, get = people.post, people.get
     base = "/c/FT-LH/council"
     get("moderator", f"{base}/seats/new", 403)
@@ -313,13 +315,13 @@ def test_members_and_requirements_over_http(council: Council, people: People) ->
     assert "电梯停运" in get("moderator", "/c/FT-LH/sessions/new")
 
 
-def test_not_there(people: People) -> None:
+def test_unknown_council_pages_are_not_found(people: People) -> None:
     people.get("", "/sessions/FT-LH-2026-S99", 404)
     people.get("", "/c/NOWHERE/sessions", 404)
     people.get("", "/sessions/FT-LH-2026-S99/minutes", 404)
 
 
-def test_a_signature_at_the_counter_under_a_wrong_number_says_so_and_keeps_it(people: People) -> None:
+def test_assisted_signature_with_wrong_number_shows_error_and_keeps_input(people: People) -> None:
     where = "/c/FT-LH/sessions/requirement"
     people.post("resident01", where, by="residents", topic="电梯停运")
     unknown = people.post("worker1", where + "/sign", 404, by="residents", entry="DEMO9")

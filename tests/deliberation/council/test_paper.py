@@ -9,15 +9,15 @@ from sqlalchemy import select
 
 from makers import resolving
 from makers.pictures import picture
-from makers.pressing import Person, published
-from micro_projects.community.letters.models import Letter
+from makers.pressing import Person, published_facts
+from micro_projects.community.letters.models import Notification
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.convening.actions import due_motions
 from micro_projects.deliberation.council.paper.queries import became_due_after, find_record
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
-from support.statements import SIGNED_IN, counted
+from support.statements import SIGNED_IN, record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -71,7 +71,9 @@ def test_record_takes_effect_on_confirmation_with_real_times(council, waiting):
     entered_at = council.now
     assert "赞成11票，反对2票，弃权1票" in page.text
     assert (council.session.state, council.hall.motions, council.hall.attendance) == ("convened", [], [])
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url.endswith("/paper/review")))
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url.endswith("/paper/review"))
+    )
     assert set(notified) == set(council.hall.names)
 
     council.clock.forward(timedelta(hours=5))
@@ -97,7 +99,7 @@ def test_record_takes_effect_on_confirmation_with_real_times(council, waiting):
     assert run_checks() == []
 
 
-def test_mistakes_are_named_and_keep_the_input(council, waiting):
+def test_invalid_paper_record_shows_error_and_keeps_input(council, waiting):
     waiting.interested = {council.member(9).id}
     hold_on_paper(council, "楼道照明")
     first_member = get_tokens(council, 1)
@@ -167,7 +169,7 @@ def test_unconfirmed_record_lapses_without_a_claim_about_quorum(council, waiting
     council.pass_days(1)
     assert council.session.state == "convened"
     council.pass_days(1)
-    assert (len(published("session.unrecorded")), published("session.adjourned")) == (1, [])
+    assert (len(published_facts("session.unrecorded")), published_facts("session.adjourned")) == (1, [])
     assert "人数不够" not in Person(council.app, "resident01").open(f"/sessions/{council.code}").text
 
 
@@ -184,14 +186,14 @@ def test_pages_stay_within_the_query_budget(council, waiting):
     enter(council)
     moderator = Person(council.app, "moderator")
     for page in ("paper", "paper/review"):
-        with counted() as statements:
+        with record_statements() as statements:
             moderator.open(f"/sessions/{council.code}/{page}")
         assert len(statements) <= SIGNED_IN
 
 
 @pytest.mark.integration
 def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
-    _, proposal = resolving.priced(council)
+    _, proposal = resolving.priced_proposal(council)
     findings = run_checks()  # the builder opens the cycle without a session
     assert became_due_after("proposal.advance", proposal.id, proposal.state_since - timedelta(seconds=1))
     hold_on_paper(council)
@@ -203,4 +205,4 @@ def test_notice_runs_from_confirmation_and_verifies(council, tmp_path):
     assert proposal.state == "advanced"
     assert notices.newest(proposal.id, "D2")[0].posted_at == council.now
     assert run_checks() == findings
-    assert resolving.faults(council, "FT-LH/2026", tmp_path) == []
+    assert resolving.verify_bundle(council, "FT-LH/2026", tmp_path) == []

@@ -8,14 +8,20 @@ from zipfile import ZipFile
 
 import pytest
 from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import asked, found
+from verification.verifying.conftest import finding_codes, run_verifier
 
 from makers import conditions
-from makers.council import Council, Waiting
-from makers.objecting import Objecting, newest
+from makers.council import Council, FakeAgendaSource
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, Story
-from makers.resolving import carries, faults, minuted, priced, table
-from micro_projects.cycles.pack import Pack
+from makers.resolving import (
+    carry_first_item,
+    close_and_sign_minutes,
+    priced_proposal,
+    read_open_data_table,
+    verify_bundle,
+)
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council import desk
 from micro_projects.deliberation.council.committee import actions as committee_actions
 from micro_projects.deliberation.council.convening import actions as convening_actions
@@ -27,7 +33,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def too_few(council: Council) -> str:
+def call_vote_with_four_eligible(council: Council) -> str:
     """A session on whose first item all but four stand aside."""
     council.convene()
     council.open(21)
@@ -37,14 +43,14 @@ def too_few(council: Council) -> str:
     return council.call()
 
 
-def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Council) -> None:
-    story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by="council"))
+def test_referral_messages_mention_no_vote_that_does_not_take_place(council: Council) -> None:
+    story = Story(council.app, council.clock, council.founded).begin(Ruleset(resolve_by="council"))
     other = story.screened(True, OTHER, "resident02")
     proposal = story.deliberating()
     for candidate in (other, proposal):
         with begin_write() as now:
-            conditions.opine(story.as_("officer"), candidate, candidate.estimate, now)
-    assert too_few(council) == "to_residents"
+            conditions.give_opinions(story.as_("officer"), candidate, candidate.estimate, now)
+    assert call_vote_with_four_eligible(council) == "to_residents"
     council.open_item(2)
     council.call(2)
     council.vote(2, yes=range(1, 22))
@@ -58,22 +64,24 @@ def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Coun
     assert "交居民投票" not in entry.sentence
     for path in (at, f"{at}/minutes"):
         assert "交居民投票" not in visits.sees("", path)
-    d2 = visits.sees("", f"/notices/{newest(other, 'D2').code}")
+    d2 = visits.sees("", f"/notices/{latest_notice(other, 'D2').code}")
     assert "有2件提案交付表决，其中1件扣除回避后应到不足五人，没有经过议事会表决" in d2
     assert ("赞成21、" in d2, "赞成0、" in d2) == (True, False)
     assert "议事会同意提案" not in visits.sees("resident02", "/letters")
     assert "议事会同意提案" in visits.sees("resident01", "/letters")
 
 
-def test_what_lies_with_the_sub_district_is_on_no_agenda_while_its_time_runs(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_item_referred_to_subdistrict_stays_off_agendas_until_deadline(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def waits() -> tuple[int, int]:
-        asked = [item for item in desk.desk(council.moderator, council.now) if item.what == desk.CONVENE]
+        asked = [
+            item for item in desk.list_tasks(council.moderator, council.now) if item.what == desk.CONVENE
+        ]
         return len(convening_actions.due_motions(council.founded.place().id, council.now)), len(asked)
 
     waiting.answer("proposal.resolve", monkeypatch)
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     council.close()
     assert waits() == (0, 0)
     council.clock.move_to(council.motion().due_at)
@@ -108,43 +116,42 @@ def test_a_topic_that_the_committee_passed_back_waits_for_the_council(council: C
     assert not offered()
 
 
-def test_open_data_has_no_figures_of_a_void_vote_where_the_repeat_had_none(
-    council: Council, tmp_path: Path
-) -> None:
-    story, proposal = priced(council)
-    carries(council)
+def test_open_data_omits_voided_vote_counts_when_repeat_had_no_vote(council: Council, tmp_path: Path) -> None:
+    story, proposal = priced_proposal(council)
+    carry_first_item(council)
     visits = Objecting(story)
     visits.decides(
-        visits.takes_up(visits.objects("resident05", newest(proposal, "D2"), proposal.code)), "procedure"
+        visits.takes_up(visits.objects("resident05", latest_notice(proposal, "D2"), proposal.code)),
+        "procedure",
     )
-    assert too_few(council) == "to_residents"
-    minuted(council)
-    assert faults(council, "FT-LH/2026", tmp_path) == []
-    assert [(row["stage"], row["council_yes"]) for row in table("proposals.csv")] == [("advanced", "")]
+    assert call_vote_with_four_eligible(council) == "to_residents"
+    close_and_sign_minutes(council)
+    assert verify_bundle(council, "FT-LH/2026", tmp_path) == []
+    assert [(row["stage"], row["council_yes"]) for row in read_open_data_table("proposals.csv")] == [
+        ("advanced", "")
+    ]
 
 
 @pytest.mark.parametrize("resolve_by", ["residents", "council"])
 def test_no_page_says_that_the_council_agreed_where_it_could_not_vote(
     council: Council, resolve_by: str
 ) -> None:
-    story, proposal = priced(council, resolve_by)
-    assert too_few(council) == "to_residents"
-    minuted(council)
+    story, proposal = priced_proposal(council, resolve_by)
+    assert call_vote_with_four_eligible(council) == "to_residents"
+    close_and_sign_minutes(council)
     visits, own = Objecting(story), f"/proposals/{proposal.code}"
     assert [path for path in (own, "/c/FT-LH") if "议事会同意" in visits.sees("", path)] == []
-    visits.objects("resident05", newest(proposal, "D2"), proposal.code)
+    visits.objects("resident05", latest_notice(proposal, "D2"), proposal.code)
     assert "议事会同意" not in visits.sees("", own)
 
 
 @pytest.mark.parametrize("grant", [True, False])
-def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
-    council: Council, tmp_path: Path, grant: bool
-) -> None:
-    story, proposal = priced(council)
-    carries(council)
+def test_result_notice_shows_subdistrict_decision(council: Council, tmp_path: Path, grant: bool) -> None:
+    story, proposal = priced_proposal(council)
+    carry_first_item(council)
     story.pass_until(proposal, "on_ballot")
-    assert too_few(council) == "to_office"
-    minuted(council)
+    assert call_vote_with_four_eligible(council) == "to_office"
+    close_and_sign_minutes(council)
     with begin_write() as now:
         vote_effects.decide_in_office(
             council.as_("officer"), council.session, council.motion(), grant, "已核实。", now
@@ -152,38 +159,42 @@ def test_d3_says_what_the_sub_district_decided_in_the_councils_place(
     story.pass_days(1)
     visits = Objecting(story)
     assert "其中1个扣除回避后应到不足五人，由街道代为决定" in visits.sees(
-        "", f"/notices/{newest(proposal, 'D3').code}"
+        "", f"/notices/{latest_notice(proposal, 'D3').code}"
     )
     assert "逐项表决完毕" not in visits.sees("", "/log/QH/entries")
-    assert faults(council, "FT-LH/2026", tmp_path) == []
+    assert verify_bundle(council, "FT-LH/2026", tmp_path) == []
 
 
 def test_open_data_has_the_result_of_a_round_that_the_council_resolved(
     council: Council, tmp_path: Path
 ) -> None:
-    story, proposal = priced(council)
-    carries(council)
+    story, proposal = priced_proposal(council)
+    carry_first_item(council)
     story.pass_until(proposal, "on_ballot")
-    carries(council)
-    (row,) = table("rounds.csv")
+    carry_first_item(council)
+    (row,) = read_open_data_table("rounds.csv")
     assert (row["winners"], row["spent_cny"], bool(row["adopted_at"])) == ("1", "18000.00", True)
-    assert faults(council, "FT-LH/2026", tmp_path) == []
+    assert verify_bundle(council, "FT-LH/2026", tmp_path) == []
 
     with ZipFile(tmp_path / "b.zip") as opened:
         files = {name: opened.read(name) for name in opened.namelist()}
     before = files["data/rounds.csv"].replace(f",1,18000.00,,{row['adopted_at']},".encode(), b",,,,,")
-    ended, report = asked(zipped(with_manifest(files | {"data/rounds.csv": before}), tmp_path / "older.zip"))
-    assert (ended, ("readable", "table_earlier") in found(report, "cannot")) == (0, True)
+    ended, report = run_verifier(
+        zipped(with_manifest(files | {"data/rounds.csv": before}), tmp_path / "older.zip")
+    )
+    assert (ended, ("readable", "table_earlier") in finding_codes(report, "cannot")) == (0, True)
 
 
-def test_what_the_council_chose_and_is_deferred_tells_of_no_residents_vote(council: Council) -> None:
-    story, proposal = priced(council)
-    carries(council)
+def test_deferred_council_choice_mentions_no_residents_vote(council: Council) -> None:
+    story, proposal = priced_proposal(council)
+    carry_first_item(council)
     story.pass_until(proposal, "on_ballot")
-    carries(council)
+    carry_first_item(council)
     story.pass_days(1)
     visits = Objecting(story)
-    visits.decides(visits.takes_up(visits.objects("resident05", newest(proposal, "D3"), proposal.code)))
+    visits.decides(
+        visits.takes_up(visits.objects("resident05", latest_notice(proposal, "D3"), proposal.code))
+    )
     page = visits.sees("", f"/proposals/{proposal.code}")
     assert ("顺延" in page, "议事会表决入选" in page, "居民投票入选" in page) == (True, True, False)
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from makers.conditions import opine
+from makers.conditions import give_opinions
 from makers.council import Council
 from makers.proposals import Story
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
@@ -11,19 +11,21 @@ from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
-from support.register import beside
+from support.register import register_for_test
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
 @pytest.mark.each_database
-def test_from_call_to_minutes(council: Council, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_session_runs_from_convening_to_final_minutes(
+    council: Council, monkeypatch: pytest.MonkeyPatch
+) -> None:
     heard: list[object] = []
-    beside(monkeypatch, discussion_hooks.minutes_finalized.bind(lambda *a: heard.append(a)))
+    register_for_test(monkeypatch, discussion_hooks.minutes_finalized.bind(lambda *a: heard.append(a)))
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
     with begin_write() as now:
-        opine(story.as_("officer"), proposal, proposal.estimate, now)
+        give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     assert council.convene("楼道堆物怎么办").code == "FT-LH-2026-S01"
     council.open(16)
     council.open_item(1)

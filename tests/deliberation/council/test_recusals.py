@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from makers.conditions import opine
-from makers.council import Council, Waiting
+from makers.conditions import give_opinions
+from makers.council import Council, FakeAgendaSource
 from makers.pressing import Person
 from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
@@ -22,18 +22,18 @@ from micro_projects.deliberation.council.recusals import actions as recusal_acti
 from micro_projects.deliberation.council.recusals import interest_actions
 from micro_projects.deliberation.council.recusals import queries as recusal_queries
 from micro_projects.deliberation.council.recusals import rules as recusal_rules
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.council.seats import desk as seat_desk
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location as Where
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
 
 pytestmark = pytest.mark.founded
-FIRM = credit(1)
+CREDIT_CODE = credit(1)
 
 
 @contextmanager
@@ -44,13 +44,13 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def run_action(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return action(*args, now, **more)
 
 
-def aside(council: Council) -> dict[int, tuple[str, str]]:
+def recusals_on_first_item(council: Council) -> dict[int, tuple[str, str]]:
     """Who stands aside from the first item: source and reason."""
     stood = council.hall.recusals[council.item().id]
     return {recusal.person_id: (recusal.source, recusal.reason) for recusal in stood}
@@ -59,18 +59,18 @@ def aside(council: Council) -> dict[int, tuple[str, str]]:
 @pytest.mark.parametrize(
     ("a", "b", "metres"),
     [
-        (At(114_000_000, 22_500_000), At(114_000_000, 22_500_000), 0),
-        (At(114_000_000, 22_500_000), At(114_000_000, 22_500_270), 30.02),
-        (At(114_000_000, 22_500_000), At(114_000_292, 22_500_000), 30.00),
-        (At(0, 0), At(180_000_000, 0), 20_015_114.4),
+        (Location(114_000_000, 22_500_000), Location(114_000_000, 22_500_000), 0),
+        (Location(114_000_000, 22_500_000), Location(114_000_000, 22_500_270), 30.02),
+        (Location(114_000_000, 22_500_000), Location(114_000_292, 22_500_000), 30.00),
+        (Location(0, 0), Location(180_000_000, 0), 20_015_114.4),
     ],
 )
-def test_metres_on_a_sphere(a: At, b: At, metres: float) -> None:
+def test_great_circle_distance_in_metres(a: Location, b: Location, metres: float) -> None:
     assert recusal_rules.metres(a, b) == pytest.approx(metres, abs=0.05)
     assert not recusal_rules.is_near(a, None, 10**9)
 
 
-def waits(council: Council, kind: str, there: At) -> None:
+def queue_item_at_location(council: Council, kind: str, there: Location) -> None:
     """A proposal of resident31 that lies `there` waits for the council, or a variation of its project does."""
     works = Works(council.app, council.clock, council.founded)
     works.begin()
@@ -78,93 +78,95 @@ def waits(council: Council, kind: str, there: At) -> None:
         proposal = proposals.by_id(works.born(who="resident31").project.proposal_id)
     else:
         proposal = works.deliberating(who="resident31")
-        done(opine, works.as_("officer"), proposal, proposal.estimate)
-    done(set_point, works.as_("worker1"), proposal, Where(tuple(there)))
+        run_action(give_opinions, works.as_("officer"), proposal, proposal.estimate)
+    run_action(set_point, works.as_("worker1"), proposal, Where(tuple(there)))
     if kind == "project":
         ProjectPages(works.registered().procuring().quoted().awarded().contracted().executing()).vary(1_900)
 
 
 @pytest.mark.parametrize("kind", ["proposal", "project"])
-def test_found_by_household_kin_firm_and_distance(council: Council, kind: str) -> None:
+def test_conflicts_are_detected_by_household_kin_contractor_and_distance(council: Council, kind: str) -> None:
     place = council.founded.place()
     author = council.as_("resident31").id
     map_ = map_queries.in_force(place.id)
     assert map_ is not None
     extent = map_.map.extent
-    there = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
-    waits(council, kind, there)
+    there = Location((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
+    queue_item_at_location(council, kind, there)
     household = db.session.query(RollEntry).filter_by(person_id=author).one()
     mate = db.session.query(RollEntry).filter_by(person_id=council.member(1).id).one()
     with begin_write():
         db.session.get_one(RollEntry, mate.id).household = household.household
     declare = interest_actions.declare
     name = people.secret(author, "name") or ""
-    done(
+    run_action(
         declare, council.member(3), place, "kin", "弟弟提了提案", relation="弟弟", kin=(household.code, name)
     )
-    done(declare, council.member(5), place, "employer", "任会计", credit_code=FIRM.lower())
-    ended = done(declare, council.member(6), place, "post", "曾任监事", credit_code=FIRM)
-    done(interest_actions.end, council.member(6), place, ended.id)
+    run_action(declare, council.member(5), place, "employer", "任会计", credit_code=CREDIT_CODE.lower())
+    ended = run_action(declare, council.member(6), place, "post", "曾任监事", credit_code=CREDIT_CODE)
+    run_action(interest_actions.end, council.member(6), place, ended.id)
     for n, off in ((7, 200), (9, 300)):
-        home = done(declare, council.member(n), place, "property", "")
-        done(
+        home = run_action(declare, council.member(n), place, "property", "")
+        run_action(
             interest_actions.put_on_map,
             council.member(n),
             place,
             home.id,
-            At(there.lon, there.lat + off),
+            Location(there.lon, there.lat + off),
         )
     council.convene()
     grounds, built = recusal_rules.GROUNDS, kind == "project"
-    assert aside(council) == {
+    assert recusals_on_first_item(council) == {
         council.member(1).id: ("found", grounds["household_party" if built else "household"]),
         council.member(3).id: ("found", grounds["kin_party" if built else "kin"]),
         **({council.member(5).id: ("found", grounds["firm"])} if built else {}),
         council.member(7).id: ("found", grounds["property"]),
     }
     assert council.hall.count(council.item()).base == (17 if built else 18)
-    assert member_queries.next_aside(place.id, council.member(7).id)[0].reason == grounds["property"]
-    reasons = "".join(recusal[1] for recusal in aside(council).values())
+    assert (
+        member_queries.list_upcoming_recusals(place.id, council.member(7).id)[0].reason == grounds["property"]
+    )
+    reasons = "".join(recusal[1] for recusal in recusals_on_first_item(council).values())
     assert not set("0123456789") & set(reasons)
 
 
-def test_a_challenge_is_told_put_and_decided(council: Council, waiting: Waiting) -> None:
+def test_recusal_challenge_is_validated_queued_and_decided(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     target = council.member(2).id
     challenge = recusal_actions.challenge
     args = (council.session, council.item())
     for who in ("officer", "neighbour01"):
         with refused("not_on_roll"):
-            done(challenge, council.as_(who), *args, target, "他是店主")
+            run_action(challenge, council.as_(who), *args, target, "他是店主")
     with refused("challenge_not_yourself"):
-        done(challenge, council.member(2), *args, target, "x")
+        run_action(challenge, council.member(2), *args, target, "x")
     with refused("challenge_no_reason"):
-        done(challenge, council.as_("resident01"), *args, target, "")
+        run_action(challenge, council.as_("resident01"), *args, target, "")
     with refused("no_such_member"):
-        done(challenge, council.as_("resident01"), *args, council.as_("resident02").id, "x")
-    first = done(challenge, council.as_("resident01"), *args, target, "他的店就在楼下")
+        run_action(challenge, council.as_("resident01"), *args, council.as_("resident02").id, "x")
+    first = run_action(challenge, council.as_("resident01"), *args, target, "他的店就在楼下")
     with refused("challenged_already"):
-        done(challenge, council.as_("resident01"), *args, target, "又一次")
-    second = done(challenge, council.member(4), *args, target, "也这样看")
-    third = done(challenge, council.as_("resident01"), *args, council.member(6).id, "他的亲戚施工")
-    assert any(i.endpoint == "council.recusals" for i in seat_desk.desk(council.member(2), council.now))
+        run_action(challenge, council.as_("resident01"), *args, target, "又一次")
+    second = run_action(challenge, council.member(4), *args, target, "也这样看")
+    third = run_action(challenge, council.as_("resident01"), *args, council.member(6).id, "他的亲戚施工")
+    assert any(i.endpoint == "council.recusals" for i in seat_desk.list_tasks(council.member(2), council.now))
     put = recusal_queries.open_challenges(council.item().id)
     assert [(c.id, c.person_id) for c in put] == [(first.id, target), (third.id, council.member(6).id)]
     with begin_write() as now:
         row = recusal_queries.challenge(first.id)
         recusal_actions.challenge_decided(row, True, council.moderator, now)
-    assert aside(council)[target] == ("challenged", recusal_rules.CARRIED)
+    assert recusals_on_first_item(council)[target] == ("challenged", recusal_rules.CARRIED)
     assert [recusal_queries.challenge(c.id).state for c in (first, second)] == ["carried", "carried"]
-    done(recusal_actions.recuse, council.member(6), *args, council.member(6).id, "")
+    run_action(recusal_actions.recuse, council.member(6), *args, council.member(6).id, "")
     assert recusal_queries.challenge(third.id).state == "moot"
 
 
-def test_a_challenge_of_an_item_that_is_over_is_settled_by_the_clock(
-    council: Council, waiting: Waiting
-) -> None:
+def test_scheduler_settles_challenge_on_finished_item(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
-    row = done(
+    row = run_action(
         recusal_actions.challenge,
         council.as_("resident01"),
         council.session,
@@ -178,24 +180,24 @@ def test_a_challenge_of_an_item_that_is_over_is_settled_by_the_clock(
     assert recusal_queries.challenge(row.id).state == "moot"
 
 
-def test_nobody_is_challenged_over_a_result(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_result_adoption_allows_no_recusal_or_challenge(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waiting.answer("result.adopt", monkeypatch)
     waiting.interested = {council.member(1).id}
     council.convene()
-    assert aside(council) == {}
+    assert recusals_on_first_item(council) == {}
     with refused("nobody_recused"):
         args = (council.session, council.item(), council.member(2).id, "x")
-        done(recusal_actions.challenge, council.as_("resident01"), *args)
+        run_action(recusal_actions.challenge, council.as_("resident01"), *args)
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_recusals_by_itself(council: Council, waiting: Waiting) -> None:
+def test_database_enforces_recusal_rules(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     args = (council.session, council.item(), council.member(2).id, "他是店主")
-    done(recusal_actions.challenge, council.as_("resident01"), *args)
+    run_action(recusal_actions.challenge, council.as_("resident01"), *args)
     for sql, name in (
         ("UPDATE recusal_challenge SET state = 'carried'", "recusal_challenge_carried"),
         ("UPDATE recusal_challenge SET reason = 'x'", "recusal_challenge_fixed"),
@@ -205,7 +207,7 @@ def test_the_database_keeps_recusals_by_itself(council: Council, waiting: Waitin
             db.session.execute(text(sql))
 
 
-def test_no_challenge_is_taken_that_would_never_be_put(council: Council, waiting: Waiting) -> None:
+def test_challenge_that_cannot_reach_vote_is_refused(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     resident, here = Person(council.app, "resident01"), f"/sessions/{council.code}/recusals"

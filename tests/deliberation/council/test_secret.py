@@ -12,7 +12,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy import text
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects import registry
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.live import now as live
@@ -41,7 +41,7 @@ def refused(code: str) -> Iterator[None]:
 
 
 @contextmanager
-def guarded(name: str) -> Iterator[None]:
+def rejected_by_trigger(name: str) -> Iterator[None]:
     """The database refuses, by that trigger."""
     with pytest.raises(Exception, match=name), begin_write():
         yield
@@ -57,7 +57,7 @@ class TakenBackError(Exception):
 
 
 @contextmanager
-def taken_back() -> Iterator[datetime]:
+def rolled_back() -> Iterator[datetime]:
     """An act that fails at its very end."""
     with suppress(TakenBackError), begin_write() as now:
         yield now
@@ -65,7 +65,7 @@ def taken_back() -> Iterator[datetime]:
 
 
 @pytest.fixture
-def secret(council: Council, waiting: Waiting) -> Council:
+def secret(council: Council, waiting: FakeAgendaSource) -> Council:
     """A free motion in a secret vote: 1 to 14 in the room, 15 by phone, 16 online."""
     waiting.due = False
     council.convene("楼道", "停车")
@@ -108,7 +108,7 @@ def by_slip(council: Council, code: str, choice: str) -> None:
         )
 
 
-def test_cast_changed_counted(secret: Council) -> None:
+def test_secret_vote_can_be_cast_changed_and_counted(secret: Council) -> None:
     secret.vote(yes=range(1, 10), no=range(10, 13))
     secret.vote(no=[1], abstain=[16])
     with refused("secret_by_phone"):
@@ -125,7 +125,7 @@ def test_cast_changed_counted(secret: Council) -> None:
     assert list(checks.results()) == list(checks.secret_votes()) == []
 
 
-def test_fewer_than_five_may_not(council: Council, waiting: Waiting) -> None:
+def test_secret_vote_needs_five_voters(council: Council, waiting: FakeAgendaSource) -> None:
     waiting.due = False
     council.convene("楼道")
     council.open(16)
@@ -148,7 +148,7 @@ def test_fewer_than_five_may_not(council: Council, waiting: Waiting) -> None:
     assert council.declare() == "carried"
 
 
-def test_called_off_while_few_have_voted_nothing_was_read_and_another_form_follows(secret: Council) -> None:
+def test_cancelled_secret_vote_stays_unread_and_allows_another_form(secret: Council) -> None:
     secret.vote(yes=range(1, 5))
     (key,) = files()
     secret.call_off()
@@ -165,7 +165,7 @@ def whose_turn_is(council: Council, n: int) -> bool:
     return turn is not None and turn.person_id == council.member(n).id
 
 
-def test_leaving_and_standing_aside_take_the_sealed_vote_away(secret: Council) -> None:
+def test_leaving_or_recusal_removes_sealed_vote(secret: Council) -> None:
     secret.vote(yes=range(1, 10), no=(10, 11))
     slip(secret, 12)
     secret.go(1, 12)
@@ -178,7 +178,7 @@ def test_leaving_and_standing_aside_take_the_sealed_vote_away(secret: Council) -
 
 
 @pytest.mark.each_database
-def test_adjournment_drops_what_was_cast_unread_and_the_key_goes(secret: Council) -> None:
+def test_adjournment_discards_sealed_votes_and_key(secret: Council) -> None:
     secret.vote(yes=range(1, 10))
     secret.go(14, 16, 15)
     assert secret.declare() == "adjourned"
@@ -187,16 +187,16 @@ def test_adjournment_drops_what_was_cast_unread_and_the_key_goes(secret: Council
     assert files() == []
 
 
-def test_an_act_that_fails_leaves_the_vote_and_its_key(secret: Council) -> None:
+def test_failed_action_preserves_vote_and_key(secret: Council) -> None:
     secret.vote(yes=range(1, 10))
-    with taken_back() as now:
+    with rolled_back() as now:
         vote_actions.declare(secret.moderator, secret.session, secret.motion(), now + PATIENCE)
     assert len(files()) == 1
     assert secret.declare() == "carried"
     assert files() == []
 
 
-def test_a_key_left_behind_goes_with_the_next_tick_and_a_running_one_stays(secret: Council) -> None:
+def test_tick_deletes_orphan_key_and_keeps_active_one(secret: Council) -> None:
     secret_keys.pairs().make()
     assert len(files()) == 2
     tick(secret.app)
@@ -216,7 +216,7 @@ def test_a_key_left_behind_goes_with_the_next_tick_and_a_running_one_stays(secre
 # -- who can learn what -------------------------------------------------------------------------------
 
 
-def everything(council: Council) -> dict[str, list[str]]:
+def dump_tables(council: Council) -> dict[str, list[str]]:
     """Every row of every table, without what is random and without the key pair."""
     found = {}
     for table in Base.metadata.sorted_tables:
@@ -228,26 +228,26 @@ def everything(council: Council) -> dict[str, list[str]]:
     return found
 
 
-def test_two_houses_that_differ_in_who_voted_what_are_the_same_before_and_after(secret: Council) -> None:
+def test_stored_data_does_not_reveal_individual_votes(secret: Council) -> None:
     """The same people vote at the same instants: only the choices change places, and no row tells."""
     seen = []
     for yes, no in ((range(1, 10), range(10, 13)), (range(4, 13), range(1, 4))):
         choice = dict.fromkeys(yes, "yes") | dict.fromkeys(no, "no")
-        with taken_back() as now:  # the other application begins where this one began
+        with rolled_back() as now:  # the other application begins where this one began
             session, motion = secret.session, secret.motion()
             for n in sorted(choice):
                 vote_actions.vote(secret.member(n), session, motion, choice[n], now)
-            before = everything(secret)
+            before = dump_tables(secret)
             sealed = [len(row[2]) for row in db.session.execute(text("SELECT * FROM secret_sealed"))]
             assert vote_actions.declare(secret.moderator, session, motion, now + PATIENCE) == "carried"
             assert rows("secret_sealed") == rows("secret_vote") == []
-            seen.append((before, set(sealed), everything(secret), live.state(session)))
+            seen.append((before, set(sealed), dump_tables(secret), live.state(session)))
     assert seen[0] == seen[1]
     assert len(seen[0][1]) == 1
 
 
 @pytest.mark.each_database
-def test_ballots_lie_in_the_order_of_random_numbers_whoever_voted_first(secret: Council) -> None:
+def test_ballots_are_stored_in_random_order(secret: Council) -> None:
     voters = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
     secret.vote(yes=voters[:6])
     secret.vote(no=voters[6:])
@@ -263,7 +263,7 @@ def test_ballots_lie_in_the_order_of_random_numbers_whoever_voted_first(secret: 
     assert columns["secret_sealed"] == {"motion_id", "person_id", "sealed"}
 
 
-def test_the_journal_says_that_somebody_voted_and_the_result_by_name_says_nothing(secret: Council) -> None:
+def test_audit_trail_records_participation_but_not_choice(secret: Council) -> None:
     secret.vote(yes=range(1, 10), no=(10, 11))
     written = db.session.execute(text("SELECT facts FROM journal WHERE act = 'motion.vote'"))
     facts = [json.loads(row[0]) if isinstance(row[0], str) else row[0] for row in written]
@@ -276,7 +276,7 @@ def test_the_journal_says_that_somebody_voted_and_the_result_by_name_says_nothin
     assert secret.hall.votes.get(secret.motion().id, []) == []
 
 
-def test_database_and_back_ups_without_the_key_open_nothing_and_the_honest_limit_with_it(
+def test_sealed_votes_open_only_with_key_that_is_deleted_after_count(
     secret: Council,
 ) -> None:
     from micro_projects.kernel import sealing
@@ -297,7 +297,7 @@ def test_database_and_back_ups_without_the_key_open_nothing_and_the_honest_limit
 # -- codes for the tablet -----------------------------------------------------------------------------
 
 
-def test_a_slip_is_used_once_replaced_while_unused_and_never_voted_over(secret: Council) -> None:
+def test_voting_slip_is_single_use_replaceable_and_cannot_override_vote(secret: Council) -> None:
     first = slip(secret, 1)
     second = slip(secret, 1)
     with refused("no_slip"):
@@ -323,7 +323,7 @@ def test_a_slip_is_used_once_replaced_while_unused_and_never_voted_over(secret: 
     assert second.replace("-", "") not in entries
 
 
-def test_only_the_member_signed_in_votes_over_what_was_cast_by_their_code(secret: Council) -> None:
+def test_only_signed_in_member_can_override_vote_cast_by_code(secret: Council) -> None:
     by_slip(secret, slip(secret, 1), "yes")
     (before,) = rows("secret_sealed")
     secret.vote(no=[1])
@@ -335,14 +335,14 @@ def test_only_the_member_signed_in_votes_over_what_was_cast_by_their_code(secret
 
 
 @pytest.mark.each_database
-def test_the_database_keeps_a_secret_vote(secret: Council) -> None:
+def test_database_enforces_secret_vote_rules(secret: Council) -> None:
     motion, here, away = secret.motion(), secret.member(1).id, secret.member(20).id
     secret.vote(yes=range(2, 12))
     insert = "INSERT INTO secret_mark (motion_id, person_id) VALUES (:m, :p)"
     for person in (away, secret.member(15).id):
-        with guarded("secret_mark_entitled"):
+        with rejected_by_trigger("secret_mark_entitled"):
             sql(insert, m=motion.id, p=person)
-    with guarded("council_vote_entitled"):
+    with rejected_by_trigger("council_vote_entitled"):
         sql(
             "INSERT INTO council_vote (motion_id, person_id, choice, at, entered_by) "
             "VALUES (:m, :p, 'yes', :at, :p)",
@@ -350,14 +350,14 @@ def test_the_database_keeps_a_secret_vote(secret: Council) -> None:
             p=here,
             at=secret.now.isoformat(),
         )
-    with guarded("attendance_unvoted"):
+    with rejected_by_trigger("attendance_unvoted"):
         sql("UPDATE attendance SET left_at = came_at WHERE person_id = :p", p=secret.member(2).id)
-    with guarded("secret_mark_no_update"):
+    with rejected_by_trigger("secret_mark_no_update"):
         sql("UPDATE secret_mark SET person_id = :p WHERE person_id = :q", p=here, q=secret.member(2).id)
     typed = "UPDATE motion SET state = 'carried', ayes = :n, noes = 0, abstentions = 0, entitled = 16, base = 21, quorum = 14, needed = 9"
-    with guarded("motion_counted"):
+    with rejected_by_trigger("motion_counted"):
         sql(typed, n=10)
-    with guarded("motion_counted"):  # ballots typed in beside the marks
+    with rejected_by_trigger("motion_counted"):  # ballots typed in beside the marks
         for n in range(11):
             sql(
                 "INSERT INTO secret_ballot (motion_id, id, choice) VALUES (:m, :i, 'yes')",
@@ -366,9 +366,9 @@ def test_the_database_keeps_a_secret_vote(secret: Council) -> None:
             )
         sql("DELETE FROM secret_sealed")
         sql(typed, n=11)
-    with guarded("motion_called_off"):
+    with rejected_by_trigger("motion_called_off"):
         sql("UPDATE motion SET state = 'seconded'")
-    with guarded("motion_lapsed_unread"):
+    with rejected_by_trigger("motion_lapsed_unread"):
         sql("UPDATE motion SET state = 'lapsed'")
     assert secret.declare() == "carried"
     for statement, trigger in (
@@ -380,11 +380,13 @@ def test_the_database_keeps_a_secret_vote(secret: Council) -> None:
             "secret_ballot_opened",
         ),
     ):
-        with guarded(trigger):
+        with rejected_by_trigger(trigger):
             sql(statement)
 
 
-def test_a_member_asks_and_the_chair_sees_it(council: Council, waiting: Waiting) -> None:
+def test_first_request_for_secret_vote_is_recorded_where_allowed(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene("楼道")
     council.open(16)
     council.open_item(1)

@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 from sqlalchemy import func, select, text
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.checks import transitions
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.council.convening import actions as convening_actions
-from micro_projects.deliberation.council.desk import desk
+from micro_projects.deliberation.council.desk import list_tasks
 from micro_projects.deliberation.council.minutes import actions as minutes_actions
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_actions, vote_effects
@@ -29,8 +29,8 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
-from support.overtaken import overtaken
+from support.desks import find_task_lines
+from support.overtaken import run_job_after_change
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -43,7 +43,7 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def run_action(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return action(*args, now, **more)
@@ -58,12 +58,12 @@ def now_of(now: datetime) -> str:
 
 
 @pytest.mark.fast
-def test_called_too_late(council: Council, waiting: Waiting) -> None:
+def test_short_notice_session_is_refused(council: Council, waiting: FakeAgendaSource) -> None:
     with refused("too_late_to_call"):
         council.convene(days=2)
 
 
-def test_an_agenda_needs_something(council: Council, waiting: Waiting) -> None:
+def test_empty_agenda_is_refused(council: Council, waiting: FakeAgendaSource) -> None:
     waiting.due = False
     with refused("empty_agenda"):
         council.convene()
@@ -71,41 +71,41 @@ def test_an_agenda_needs_something(council: Council, waiting: Waiting) -> None:
 
 
 @pytest.mark.fast
-def test_only_the_moderator_of_the_place_calls(council: Council, waiting: Waiting) -> None:
+def test_only_local_moderator_can_call_session(council: Council, waiting: FakeAgendaSource) -> None:
     place = council.founded.place()
     when = council.now + timedelta(days=5)
     for login in ("council01", "moderator9", "worker1", "admin", "resident01"):
         with refused("not_allowed"):
-            done(convening_actions.convene, council.as_(login), place, when, "x")
+            run_action(convening_actions.convene, council.as_(login), place, when, "x")
     with refused("ordinary_is_moderators"):
-        done(convening_actions.convene, council.as_("officer"), place, when, "x")
+        run_action(convening_actions.convene, council.as_("officer"), place, when, "x")
 
 
 @pytest.mark.fast
-def test_the_call_is_disclosed_and_members_told(council: Council, waiting: Waiting) -> None:
+def test_the_call_is_disclosed_and_members_told(council: Council, waiting: FakeAgendaSource) -> None:
     session = council.convene()
     (entry,) = notices.entries_of(session.ref)
     assert entry.kind == "session.called"
     notified = db.session.scalar(
-        select(func.count()).select_from(Letter).where(Letter.url == f"/sessions/{council.code}")
+        select(func.count()).select_from(Notification).where(Notification.url == f"/sessions/{council.code}")
     )
     assert notified == 21
 
 
-def test_what_is_on_an_agenda_is_not_listed_twice(council: Council, waiting: Waiting) -> None:
+def test_item_already_on_agenda_is_no_longer_due(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     assert convening_actions.due_motions(council.founded.community, council.now) == []
 
 
-def test_cancelled_before_its_time_only(council: Council, waiting: Waiting) -> None:
+def test_session_can_be_cancelled_only_before_start(council: Council, waiting: FakeAgendaSource) -> None:
     session = council.convene()
     with refused("empty_reason"):
-        done(convening_actions.cancel, council.moderator, session, "")
+        run_action(convening_actions.cancel, council.moderator, session, "")
     council.clock.move_to(session.starts_at)
     with refused("already_started"):
-        done(convening_actions.cancel, council.moderator, council.session, "停电")
+        run_action(convening_actions.cancel, council.moderator, council.session, "停电")
     other = council.convene("停电")
-    done(convening_actions.cancel, council.moderator, other, "会议室停电")
+    run_action(convening_actions.cancel, council.moderator, other, "会议室停电")
     assert council.session.state == "cancelled"
 
 
@@ -113,50 +113,54 @@ def test_cancelled_before_its_time_only(council: Council, waiting: Waiting) -> N
 
 
 @pytest.mark.fast
-def test_not_opened_below_quorum_nor_before_its_time(council: Council, waiting: Waiting) -> None:
+def test_session_refuses_early_check_in_and_opening_without_quorum(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     with refused("too_early"):
-        done(actions.begin, council.moderator, council.session)
+        run_action(actions.begin, council.moderator, council.session)
     council.begin()
     council.come(*range(1, 14))
     with refused("no_quorum"):
-        done(actions.open_session, council.moderator, council.session)
+        run_action(actions.open_session, council.moderator, council.session)
     council.come(14)
-    done(actions.open_session, council.moderator, council.session)
+    run_action(actions.open_session, council.moderator, council.session)
     with refused("has_quorum"):
-        done(actions.adjourn, council.moderator, council.session)
+        run_action(actions.adjourn, council.moderator, council.session)
 
 
-def test_opening_waits_for_the_hour(council: Council, waiting: Waiting) -> None:
+def test_session_cannot_open_before_start_time(council: Council, waiting: FakeAgendaSource) -> None:
     session = council.convene()
     council.clock.move_to(session.starts_at - timedelta(hours=1))
-    done(actions.begin, council.moderator, council.session)
+    run_action(actions.begin, council.moderator, council.session)
     council.come(*range(1, 17))
     with refused("not_yet_due"):
-        done(actions.open_session, council.moderator, council.session)
+        run_action(actions.open_session, council.moderator, council.session)
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_opens_no_session_without_a_count(council: Council, waiting: Waiting) -> None:
+def test_the_database_opens_no_session_without_a_count(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     with pytest.raises(Exception, match="council_session_opened"), begin_write():
         db.session.execute(text("UPDATE council_session SET state = 'open' WHERE state = 'checking_in'"))
 
 
-def test_no_proxies(council: Council, waiting: Waiting) -> None:
+def test_proxy_attendance_is_refused(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.begin()
     with refused("online_only"):
-        done(deliberation.check_in, council.member(1), council.session, council.member(2).id, "online")
+        run_action(deliberation.check_in, council.member(1), council.session, council.member(2).id, "online")
     with refused("online_only"):
-        done(deliberation.check_in, council.member(1), council.session, council.member(1).id, "in_person")
-    done(deliberation.check_in, council.member(1), council.session, council.member(1).id, "online")
+        run_action(
+            deliberation.check_in, council.member(1), council.session, council.member(1).id, "in_person"
+        )
+    run_action(deliberation.check_in, council.member(1), council.session, council.member(1).id, "online")
     with refused("already_here"):
         council.come(1)
     with refused("no_such_member"):
-        done(
+        run_action(
             deliberation.check_in,
             council.moderator,
             council.session,
@@ -165,8 +169,8 @@ def test_no_proxies(council: Council, waiting: Waiting) -> None:
         )
 
 
-def test_below_quorum_the_session_adjourns_and_what_was_decided_stands(
-    council: Council, waiting: Waiting
+def test_lost_quorum_adjourns_session_and_keeps_earlier_decisions(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     council.convene("楼道", "电梯")
     council.open(15)
@@ -188,7 +192,7 @@ def test_below_quorum_the_session_adjourns_and_what_was_decided_stands(
     assert waiting.decided == ["carry"]
 
 
-def test_quorum_lost_while_the_roll_is_called(council: Council, waiting: Waiting) -> None:
+def test_quorum_lost_during_vote_lapses_motion(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(14)
     council.open_item()
@@ -202,7 +206,9 @@ def test_quorum_lost_while_the_roll_is_called(council: Council, waiting: Waiting
     assert council.session.without_quorum
 
 
-def test_quorum_gone_at_closing(council: Council, waiting: Waiting) -> None:
+def test_closing_without_quorum_is_minuted_with_earlier_decisions_valid(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open(14)
     council.go(1)
@@ -210,7 +216,9 @@ def test_quorum_gone_at_closing(council: Council, waiting: Waiting) -> None:
     assert "此前议决的有效" in minutes_text(council)
 
 
-def test_only_one_item_lacks_its_quorum(council: Council, waiting: Waiting) -> None:
+def test_item_without_quorum_is_deferred_while_session_continues(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene("楼道")
     council.open(14)
     council.recuse(1)
@@ -223,20 +231,22 @@ def test_only_one_item_lacks_its_quorum(council: Council, waiting: Waiting) -> N
     council.open_item(2)
 
 
-def test_a_third_session_after_two(council: Council, waiting: Waiting) -> None:
+def test_third_session_follows_two_without_quorum(council: Council, waiting: FakeAgendaSource) -> None:
     for _ in range(2):
         council.convene()
         with refused("not_yet_due"):
-            done(actions.adjourn, council.moderator, council.session)
+            run_action(actions.adjourn, council.moderator, council.session)
         council.begin()
         council.come(1, 2)
-        done(actions.adjourn, council.moderator, council.session)
+        run_action(actions.adjourn, council.moderator, council.session)
         assert council.session.state == "adjourned"
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/sessions/new")).all()
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url == "/c/FT-LH/sessions/new")
+    ).all()
     assert set(notified) == {council.as_("officer").id, council.as_("officer2").id}
     with refused("third_is_officers"):
         place = council.founded.place()
-        done(
+        run_action(
             convening_actions.convene,
             council.moderator,
             place,
@@ -256,7 +266,7 @@ def test_a_third_session_after_two(council: Council, waiting: Waiting) -> None:
         council.convene("再开", third=True)
 
 
-def test_nobody_opened_it(council: Council, waiting: Waiting) -> None:
+def test_scheduler_ends_unopened_session(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.clock.move_to(council.session.starts_at + timedelta(days=9, hours=23, minutes=59))
     council.tick()
@@ -268,7 +278,7 @@ def test_nobody_opened_it(council: Council, waiting: Waiting) -> None:
     assert len(convening_actions.due_motions(council.founded.community, council.now)) == 1
 
 
-def test_nobody_closed_it(council: Council, waiting: Waiting) -> None:
+def test_scheduler_ends_unclosed_session(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     council.clock.forward(timedelta(hours=24))
@@ -279,7 +289,7 @@ def test_nobody_closed_it(council: Council, waiting: Waiting) -> None:
 # -- recusal ------------------------------------------------------------------------------------------
 
 
-def test_the_program_finds_the_author(council: Council, waiting: Waiting) -> None:
+def test_author_is_recused_automatically(council: Council, waiting: FakeAgendaSource) -> None:
     waiting.interested = {council.member(5).id}
     council.convene()
     council.open()
@@ -290,7 +300,9 @@ def test_the_program_finds_the_author(council: Council, waiting: Waiting) -> Non
     assert council.hall.count(council.item())[:2] == (14, 19)  # a housemate stands aside too
 
 
-def test_an_interest_found_while_voting_takes_the_vote_back(council: Council, waiting: Waiting) -> None:
+def test_conflict_of_interest_found_during_vote_removes_members_vote(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -302,7 +314,7 @@ def test_an_interest_found_while_voting_takes_the_vote_back(council: Council, wa
     assert (motion.ayes, motion.entitled, motion.base, motion.state) == (8, 14, 19, "carried")
 
 
-def test_recused_after_voting(council: Council, waiting: Waiting) -> None:
+def test_recusal_after_voting_removes_members_vote(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -313,7 +325,7 @@ def test_recused_after_voting(council: Council, waiting: Waiting) -> None:
         council.recuse(2)
     assert [v.person_id for v in council.hall.votes[council.motion().id]] == [council.member(1).id]
     with refused("ordinary_is_moderators"):
-        done(
+        run_action(
             recusal_actions.recuse,
             council.member(1),
             council.session,
@@ -325,7 +337,9 @@ def test_recused_after_voting(council: Council, waiting: Waiting) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_takes_no_vote_of_the_recused_or_absent(council: Council, waiting: Waiting) -> None:
+def test_the_database_takes_no_vote_of_the_recused_or_absent(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     council.recuse(1)
@@ -357,7 +371,7 @@ def test_the_database_takes_no_vote_of_the_recused_or_absent(council: Council, w
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_takes_no_typed_result(council: Council, waiting: Waiting) -> None:
+def test_database_rejects_manually_entered_result(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -387,7 +401,9 @@ def test_the_database_takes_no_typed_result(council: Council, waiting: Waiting) 
             db.session.execute(text(sql))
 
 
-def test_too_few_left_a_proposal_goes_to_the_residents(council: Council, waiting: Waiting) -> None:
+def test_proposal_goes_to_residents_when_too_few_can_vote(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open(21)
     for n in range(1, 18):
@@ -399,8 +415,8 @@ def test_too_few_left_a_proposal_goes_to_the_residents(council: Council, waiting
     assert "motion.to_residents" in [e.kind for e in notices.entries_of(council.session.ref)]
 
 
-def test_too_few_left_another_motion_goes_to_the_sub_district(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+def test_other_motion_goes_to_subdistrict_when_too_few_can_vote(
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waiting.answer("project.vary", monkeypatch)
     council.convene()
@@ -410,15 +426,15 @@ def test_too_few_left_another_motion_goes_to_the_sub_district(
     council.open_item()
     assert council.call() == "to_office"
     assert waiting.decided == []
-    (item,) = desk(council.as_("officer"), council.now)
+    (item,) = list_tasks(council.as_("officer"), council.now)
     assert item.deadline is not None
     args = (council.session, council.motion(), True, "造价核实无误。")
     with refused("not_allowed"):
-        done(vote_effects.decide_in_office, council.moderator, *args)
+        run_action(vote_effects.decide_in_office, council.moderator, *args)
     waiting.interested = {council.as_("officer").id}
     with refused("office_interested"):
-        done(vote_effects.decide_in_office, council.as_("officer"), *args)
-    done(
+        run_action(vote_effects.decide_in_office, council.as_("officer"), *args)
+    run_action(
         vote_effects.decide_in_office,
         council.as_("officer2"),
         council.session,
@@ -428,7 +444,7 @@ def test_too_few_left_another_motion_goes_to_the_sub_district(
     )
     assert waiting.decided == ["carry"]
     with refused("wrong_state"):
-        done(
+        run_action(
             vote_effects.decide_in_office,
             council.as_("officer2"),
             council.session,
@@ -439,7 +455,7 @@ def test_too_few_left_another_motion_goes_to_the_sub_district(
 
 
 def test_nobody_is_recused_from_adopting_a_result(
-    council: Council, waiting: Waiting, monkeypatch: pytest.MonkeyPatch
+    council: Council, waiting: FakeAgendaSource, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waiting.answer("result.adopt", monkeypatch)
     council.convene()
@@ -451,7 +467,7 @@ def test_nobody_is_recused_from_adopting_a_result(
 # -- motions ------------------------------------------------------------------------------------------
 
 
-def test_procedure_is_voted_first_and_a_tie_is_lost(council: Council, waiting: Waiting) -> None:
+def test_procedural_motion_is_voted_first_and_tie_fails(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open(16)
     council.open_item()
@@ -475,7 +491,9 @@ def test_procedure_is_voted_first_and_a_tie_is_lost(council: Council, waiting: W
     assert council.motion(1).state == "lapsed"
 
 
-def test_amendment_first_and_the_text_is_frozen(council: Council, waiting: Waiting) -> None:
+def test_amendment_is_voted_first_and_replaces_main_motion(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     waiting.due = False
     council.convene("楼道")
     council.open(16)
@@ -504,7 +522,9 @@ def test_amendment_first_and_the_text_is_frozen(council: Council, waiting: Waiti
     assert waiting.decided == []
 
 
-def test_papers_changed_after_the_call(council: Council, waiting: Waiting) -> None:
+def test_item_cannot_open_if_its_text_changed_after_convening(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     waiting.text = "同意提案一(改过)交付居民表决。"
@@ -513,13 +533,15 @@ def test_papers_changed_after_the_call(council: Council, waiting: Waiting) -> No
     council.put_off()
 
 
-def test_votes_change_until_declared_and_words_are_recorded(council: Council, waiting: Waiting) -> None:
+def test_votes_can_change_until_declared_and_chair_records_only_spoken_votes(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.begin()
     council.come(*range(1, 14))
     council.come(14, channel="phone")
     council.come(15, channel="online")
-    done(actions.open_session, council.moderator, council.session)
+    run_action(actions.open_session, council.moderator, council.session)
     council.open_item()
     with refused("not_voting"):
         council.vote(yes=[1])
@@ -529,13 +551,13 @@ def test_votes_change_until_declared_and_words_are_recorded(council: Council, wa
     record = vote_actions.record_votes
     args = (council.moderator, council.session, council.motion())
     with refused("own_vote"):
-        done(record, *args, [council.member(1).id], "yes")
+        run_action(record, *args, [council.member(1).id], "yes")
     with refused("votes_online"):
-        done(record, *args, [council.member(15).id], "yes")
+        run_action(record, *args, [council.member(15).id], "yes")
     with refused("not_here"):
-        done(record, *args, [council.member(16).id], "yes")
-    done(record, *args, [council.member(14).id], "yes")
-    done(record, *args, [council.member(14).id], "abstain")
+        run_action(record, *args, [council.member(16).id], "yes")
+    run_action(record, *args, [council.member(14).id], "yes")
+    run_action(record, *args, [council.member(14).id], "abstain")
     council.declare()
     motion = council.motion()
     assert (motion.ayes, motion.noes, motion.abstentions) == (0, 1, 1)
@@ -543,40 +565,44 @@ def test_votes_change_until_declared_and_words_are_recorded(council: Council, wa
         council.vote(yes=[2])
 
 
-def test_who_may_chair(council: Council, waiting: Waiting) -> None:
+def test_only_local_moderator_declares_result_and_open_vote_blocks_closing(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     council.open_item()
     council.call()
     for login in ("council01", "officer", "moderator9", "admin"):
         with refused("not_allowed"):
-            done(vote_actions.declare, council.as_(login), council.session, council.motion())
+            run_action(vote_actions.declare, council.as_(login), council.session, council.motion())
     with refused("vote_running"):
         council.close()
 
 
-def test_a_member_brings_up_an_item(council: Council, waiting: Waiting) -> None:
+def test_present_member_can_add_agenda_item(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     with refused("not_here"):
-        done(motion_actions.move_new_item, council.member(20), council.session, "感谢志愿者。")
+        run_action(motion_actions.move_new_item, council.member(20), council.session, "感谢志愿者。")
     with refused("word_only_in_room"):
-        done(
+        run_action(
             motion_actions.move_new_item,
             council.member(1),
             council.session,
             "x",
             mover_id=council.member(2).id,
         )
-    item = done(motion_actions.move_new_item, council.member(1), council.session, "感谢志愿者。")
+    item = run_action(motion_actions.move_new_item, council.member(1), council.session, "感谢志愿者。")
     assert item.number == 2
     council.open_item(2)
     council.second(1)
-    done(motion_actions.withdraw, council.member(1), council.session, council.motion(1))
+    run_action(motion_actions.withdraw, council.member(1), council.session, council.motion(1))
     assert council.motion(1).state == "withdrawn"
 
 
-def test_a_term_that_ends_during_the_session(council: Council, waiting: Waiting) -> None:
+def test_member_whose_term_ends_during_vote_is_left_out_of_count(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     from micro_projects.deliberation.council.seats import member_actions
 
     council.convene()
@@ -585,7 +611,7 @@ def test_a_term_that_ends_during_the_session(council: Council, waiting: Waiting)
     council.call()
     council.vote(yes=range(1, 10))
     today = queries.day_of(council.session)
-    done(
+    run_action(
         member_actions.end_member, council.as_("admin"), council.founded.place(), council.member(1).id, today
     )
     assert council.declare() == "carried" or council.motion().state == "lost"
@@ -595,7 +621,9 @@ def test_a_term_that_ends_during_the_session(council: Council, waiting: Waiting)
 # -- voids --------------------------------------------------------------------------------------------
 
 
-def test_an_objection_to_the_procedure_voids_the_session(council: Council, waiting: Waiting) -> None:
+def test_only_upheld_procedural_objection_voids_sessions_votes(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -615,7 +643,7 @@ def test_an_objection_to_the_procedure_voids_the_session(council: Council, waiti
     assert council.motion().state == "voided"
 
 
-def test_a_proposal_that_goes_back_voids_its_vote(council: Council, waiting: Waiting) -> None:
+def test_returning_proposal_voids_its_council_vote(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.open()
     council.open_item()
@@ -644,7 +672,7 @@ def minutes_text(council: Council) -> str:
 
 
 @pytest.fixture
-def ended(council: Council, waiting: Waiting) -> Council:
+def ended(council: Council, waiting: FakeAgendaSource) -> Council:
     """A session that has closed with one result."""
     council.convene()
     council.open()
@@ -656,15 +684,15 @@ def ended(council: Council, waiting: Waiting) -> Council:
     return council
 
 
-def test_minutes_signed_since_the_clock_looked_are_not_redrawn(ended: Council) -> None:
+def test_concurrently_signed_minutes_get_no_signer_redraw(ended: Council) -> None:
     ended.draw()
     minutes = minutes_actions.minutes_of(ended.session)
     ended.clock.move_to(minutes.due_at)
-    overtaken(ended.app, "minutes.deadline", ended.sign)
+    run_job_after_change(ended.app, "minutes.deadline", ended.sign)
     assert (ended.session.state, minutes.round) == ("stood", 1)
 
 
-def test_unsigned_minutes_are_redrawn_once_then_stand(ended: Council) -> None:
+def test_unsigned_minutes_get_new_signers_once_then_become_final(ended: Council) -> None:
     ended.draw()
     first = {s.person_id for s in queries.sign_lines(ended.session.id)}
     assert len(first) == 3
@@ -676,7 +704,7 @@ def test_unsigned_minutes_are_redrawn_once_then_stand(ended: Council) -> None:
     assert minutes.lot_id is not None
     ended.clock.forward(timedelta(days=3))
     for login in ("moderator", "worker1"):
-        done(minutes_actions.enter_number, ended.as_(login), ended.session, "123456")
+        run_action(minutes_actions.enter_number, ended.as_(login), ended.session, "123456")
     second = {
         s.person_id for s in queries.sign_lines(ended.session.id) if s.round == 2 and s.part == "member"
     }
@@ -690,16 +718,16 @@ def test_unsigned_minutes_are_redrawn_once_then_stand(ended: Council) -> None:
 
 
 @pytest.mark.each_database
-def test_the_signers_number_is_asked_for_once_while_it_is_of_use(ended: Council, client) -> None:
+def test_signer_draw_seed_is_requested_once_while_needed(ended: Council, client) -> None:
     def asked(login):
-        return desk_lines(ended.as_(login), ended.now, "抽签")
+        return find_task_lines(ended.as_(login), ended.now, "抽签")
 
-    draw = done(minutes_actions.name_lot, ended.moderator, ended.session, "", None)
+    draw = run_action(minutes_actions.announce_signer_draw, ended.moderator, ended.session, "", None)
     page, until = f"/lots/{draw.code}", queries.minutes(ended.session.id).due_at
     assert [(task["deadline"], bool(task["blocked"])) for task in asked("worker1")] == [(until, True)]
     ended.clock.move_to(draw.number_due_at)
     assert [(task["late"], task["blocked"]) for task in asked("worker1")] == [(False, [])]
-    done(minutes_actions.enter_number, ended.as_("worker1"), ended.session, "123456")
+    run_action(minutes_actions.enter_number, ended.as_("worker1"), ended.session, "123456")
     assert (len(asked("worker1")), len(asked("moderator"))) == (0, 1)
     assert "不用再抽" not in client.get(page).text
     ended.pass_days(8)
@@ -710,44 +738,44 @@ def test_the_signers_number_is_asked_for_once_while_it_is_of_use(ended: Council,
     assert asked("moderator") == []
 
 
-def test_signed_by_those_drawn_only_and_after_corrections(ended: Council) -> None:
+def test_only_drawn_signers_sign_minutes_after_corrections(ended: Council) -> None:
     ended.draw()
     signers = [s.person_id for s in queries.sign_lines(ended.session.id)]
     outsider = next(ended.member(n) for n in range(1, 17) if ended.member(n).id not in signers)
     with refused("not_signer"):
-        done(minutes_actions.sign, outsider, ended.session)
-    done(minutes_actions.sign, ended.moderator, ended.session)
+        run_action(minutes_actions.sign, outsider, ended.session)
+    run_action(minutes_actions.sign, ended.moderator, ended.session)
     with refused("already_signed"):
-        done(minutes_actions.sign, ended.moderator, ended.session)
+        run_action(minutes_actions.sign, ended.moderator, ended.session)
     with refused("no_paragraph"):
-        done(minutes_actions.suggest, outsider, ended.session, 99, "x")
-    done(minutes_actions.suggest, outsider, ended.session, 1, "会议晚开五分钟。")
+        run_action(minutes_actions.suggest, outsider, ended.session, 99, "x")
+    run_action(minutes_actions.suggest, outsider, ended.session, 1, "会议晚开五分钟。")
     with refused("open_suggestions"):
-        done(minutes_actions.sign, ended.moderator, ended.session)
-    done(minutes_actions.decide_suggestion, ended.moderator, ended.session, 1, True, "")
+        run_action(minutes_actions.sign, ended.moderator, ended.session)
+    run_action(minutes_actions.decide_suggestion, ended.moderator, ended.session, 1, True, "")
     with refused("already_decided"):
-        done(minutes_actions.decide_suggestion, ended.moderator, ended.session, 1, False, "x")
+        run_action(minutes_actions.decide_suggestion, ended.moderator, ended.session, 1, False, "x")
     assert "会议晚开五分钟" in minutes_text(ended)
     ended.sign()  # the moderator's first signature was over the text before
     assert ended.session.state == "stood"
     with refused("already_signed"):
-        done(minutes_actions.sign, ended.moderator, ended.session)
+        run_action(minutes_actions.sign, ended.moderator, ended.session)
 
 
-def test_a_member_who_was_not_there_corrects_too_and_no_resident(ended: Council) -> None:
-    done(minutes_actions.suggest, ended.member(20), ended.session, 1, "x")
+def test_absent_member_can_correct_minutes_but_resident_cannot(ended: Council) -> None:
+    run_action(minutes_actions.suggest, ended.member(20), ended.session, 1, "x")
     with refused("not_allowed"):
-        done(minutes_actions.suggest, ended.as_("resident10"), ended.session, 1, "y")
+        run_action(minutes_actions.suggest, ended.as_("resident10"), ended.session, 1, "y")
 
 
-def test_the_number_is_named_before_it_is_known(ended: Council) -> None:
+def test_draw_seed_source_is_announced_in_advance(ended: Council) -> None:
     with refused("number_past"):
-        done(minutes_actions.name_lot, ended.moderator, ended.session, "x", ended.now)
+        run_action(minutes_actions.announce_signer_draw, ended.moderator, ended.session, "x", ended.now)
     with refused("no_lot"):
-        done(minutes_actions.enter_number, ended.moderator, ended.session, "1")
+        run_action(minutes_actions.enter_number, ended.moderator, ended.session, "1")
     ended.draw()
     with refused("lot_named"):
-        done(minutes_actions.name_lot, ended.moderator, ended.session, "x", None)
+        run_action(minutes_actions.announce_signer_draw, ended.moderator, ended.session, "x", None)
 
 
 @pytest.mark.each_database
@@ -760,32 +788,34 @@ def test_drafted_minutes_never_change(ended: Council) -> None:
 # -- requirements -------------------------------------------------------------------------------------
 
 
-def test_a_fifth_requires_a_session_and_overdue_is_disclosed(council: Council, waiting: Waiting) -> None:
+def test_fifth_of_members_petition_for_session_and_delay_is_disclosed(
+    council: Council, waiting: FakeAgendaSource
+) -> None:
     place = council.founded.place()
-    petition = done(requirement_actions.start, council.member(1), place, "电梯停运")
+    petition = run_action(requirement_actions.start, council.member(1), place, "电梯停运")
     for n in (2, 3, 4):
-        done(requirement_actions.sign, council.member(n), petition)
+        run_action(requirement_actions.sign, council.member(n), petition)
     assert petition.state == "open"
-    done(requirement_actions.sign, council.member(5), petition)
+    run_action(requirement_actions.sign, council.member(5), petition)
     assert petition.state == "reached"
     with refused("no_requirement"):
-        done(requirement_actions.sign, council.member(6), petition)
-    assert any(i.endpoint == "council.convene" for i in desk(council.moderator, council.now))
+        run_action(requirement_actions.sign, council.member(6), petition)
+    assert any(i.endpoint == "council.convene" for i in list_tasks(council.moderator, council.now))
     council.pass_days(8)
     assert petition.overdue_at is not None
     kinds = [e.kind for e in notices.entries_below(place.path, 0, 5)]
     assert "session.requirement_overdue" in kinds
     when = council.now + timedelta(days=4)
-    session = done(convening_actions.convene, council.as_("officer"), place, when, "二楼")
+    session = run_action(convening_actions.convene, council.as_("officer"), place, when, "二楼")
     assert petition.state == "met"
     assert petition.session_id == session.id
     council.code = session.code
     assert "电梯停运" in council.item(2).text_zh
 
 
-def test_a_requirement_lapses(council: Council) -> None:
-    petition = done(requirement_actions.start, council.member(1), council.founded.place(), "电梯停运")
-    (line,) = desk_lines(council.member(2), council.now, "看是否联署")
+def test_session_petition_expires(council: Council) -> None:
+    petition = run_action(requirement_actions.start, council.member(1), council.founded.place(), "电梯停运")
+    (line,) = find_task_lines(council.member(2), council.now, "看是否联署")
     assert line["deadline"] == council.now + timedelta(days=30)
     council.pass_days(31)
     assert petition.state == "lapsed"

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from sqlalchemy import select, text, update
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
@@ -17,14 +17,14 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.live import seen_is_kept
-from support.statements import counted
+from support.live import assert_live_state_matches_records
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def open_item(council: Council, waiting: Waiting) -> Council:
+def open_item(council: Council, waiting: FakeAgendaSource) -> Council:
     """A session of sixteen, dealing with a free item; member 3 stands aside."""
     waiting.due = False
     council.convene("楼道", "电梯")
@@ -50,7 +50,7 @@ def press(council: Council, what: Any, number: int, *more: Any, by: Actor | None
     with begin_write() as now:
         speech = speaking_queries.speech(council.session.id, number)
         what(by or council.moderator, council.session, speech, *more, now)
-    seen_is_kept(council.session)
+    assert_live_state_matches_records(council.session)
 
 
 def give(council: Council, number: int, reason: str = "") -> None:
@@ -73,7 +73,7 @@ def refused(code: str, what: Any, *args: Any, **more: Any) -> None:
     assert caught.value.refusal.code == code
 
 
-def test_who_has_spoken_least_comes_first(open_item: Council) -> None:
+def test_member_who_spoke_least_goes_first(open_item: Council) -> None:
     council = open_item
     first, second = ask(council, 1), ask(council, 2)
     assert queue(council) == [first, second]
@@ -88,7 +88,7 @@ def test_who_has_spoken_least_comes_first(open_item: Council) -> None:
     assert ask(council, 5) == queue(council)[2], "a point of order is not counted as speaking"
 
 
-def test_out_of_order_needs_a_reason_that_is_public(open_item: Council) -> None:
+def test_giving_floor_out_of_turn_needs_public_reason(open_item: Council) -> None:
     council = open_item
     ask(council, 1)
     later = ask(council, 2)
@@ -100,13 +100,13 @@ def test_out_of_order_needs_a_reason_that_is_public(open_item: Council) -> None:
     assert speech.out_of_order_reason == "她要赶去接孩子"
 
 
-def test_a_reason_is_not_kept_when_it_is_their_turn(open_item: Council) -> None:
+def test_out_of_turn_reason_is_dropped_for_speaker_in_turn(open_item: Council) -> None:
     number = ask(open_item, 1)
     give(open_item, number, "没有理由")
     assert speaking_queries.speech(open_item.session.id, number).out_of_order_reason == ""
 
 
-def test_what_is_refused(open_item: Council) -> None:
+def test_invalid_speaking_requests_are_refused(open_item: Council) -> None:
     council = open_item
     refused("recused_silent", ask, council, 3)
     refused("recused_silent", ask, council, 3, "point_of_order")
@@ -148,12 +148,12 @@ def test_a_vote_ends_the_speech_and_only_points_of_order_are_heard(open_item: Co
     assert queue(council) == [waits]
 
 
-def test_all_ends_with_the_item(open_item: Council) -> None:
+def test_speeches_and_requests_end_with_item(open_item: Council) -> None:
     council = open_item
     speaking, waits = ask(council, 1), ask(council, 2)
     give(council, speaking)
     council.put_off(1)
-    seen_is_kept(council.session)
+    assert_live_state_matches_records(council.session)
     assert speaking_queries.speech(council.session.id, speaking).ended_at == council.now
     assert speaking_queries.speech(council.session.id, waits).withdrawn_at == council.now
     assert queue(council) == []
@@ -220,7 +220,7 @@ def test_an_interrupted_speaker_who_leaves_has_spoken_until_the_interruption(ope
     assert speaking_queries.floor(council.session).given == []
 
 
-def test_who_leaves_or_stands_aside_does_not_wait(open_item: Council) -> None:
+def test_departed_or_recused_member_leaves_queue(open_item: Council) -> None:
     council = open_item
     speaking, aside, left = ask(council, 1), ask(council, 2), ask(council, 4)
     give(council, speaking)
@@ -233,7 +233,7 @@ def test_who_leaves_or_stands_aside_does_not_wait(open_item: Council) -> None:
         assert speaking_queries.speech(council.session.id, number).given_at is None
 
 
-def test_the_cycles_other_sessions_count(open_item: Council) -> None:
+def test_speaking_order_counts_other_sessions_of_cycle(open_item: Council) -> None:
     council = open_item
     speak(council, ask(council, 1), 90)
     council.close()
@@ -247,7 +247,7 @@ def test_the_cycles_other_sessions_count(open_item: Council) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_it_too(open_item: Council) -> None:
+def test_database_enforces_speaking_rules(open_item: Council) -> None:
     council = open_item
     first, second = ask(council, 1), ask(council, 2)
     give(council, first)
@@ -288,7 +288,7 @@ def test_the_database_keeps_it_too(open_item: Council) -> None:
     write(again, "(?i)unique|uq_speech_asked")
 
 
-def test_over_http(open_item: Council) -> None:
+def test_speaking_queue_works_over_http(open_item: Council) -> None:
     council = open_item
     at = f"/sessions/{council.code}"
 
@@ -319,7 +319,7 @@ def test_over_http(open_item: Council) -> None:
     assert "我讲完了" in member.get(f"{at}/seat").text
     assert "结束发言" in chair.get(f"{at}/chair").text
     for browser_of, page in ((member, "seat"), (chair, "chair")):
-        with counted() as asked:
+        with record_statements() as asked:
             browser_of.get(f"{at}/{page}")
         assert len(asked) <= 12, asked
     council.clock.forward(timedelta(minutes=2))

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from micro_projects.deliberation.council.speaking.rules import Asked, in_order, seconds
+from micro_projects.deliberation.council.speaking.rules import SpeakingRequest, in_order, seconds
 
 pytestmark = pytest.mark.integration
 
@@ -19,15 +19,18 @@ SPOKEN = st.dictionaries(PEOPLE, st.integers(0, 3))
 
 
 @st.composite
-def waiting(draw: st.DrawFn) -> list[Asked]:
+def waiting(draw: st.DrawFn) -> list[SpeakingRequest]:
     kinds = st.sampled_from(["speech", "point_of_order"])
     asked = draw(st.lists(st.tuples(PEOPLE, kinds, st.integers(0, 3)), max_size=10))
-    return [Asked(n, who, kind, START + timedelta(seconds=s)) for n, (who, kind, s) in enumerate(asked, 1)]
+    return [
+        SpeakingRequest(n, who, kind, START + timedelta(seconds=s))
+        for n, (who, kind, s) in enumerate(asked, 1)
+    ]
 
 
 @given(waiting(), SPOKEN, SPOKEN)
-def test_each_stands_before_those_the_procedure_puts_later(
-    asked: list[Asked], here: dict[int, int], before: dict[int, int]
+def test_speaking_order_follows_procedure(
+    asked: list[SpeakingRequest], here: dict[int, int], before: dict[int, int]
 ) -> None:
     order = in_order(asked, here, before)
     assert sorted(order) == sorted(asked)
@@ -44,12 +47,12 @@ def test_each_stands_before_those_the_procedure_puts_later(
 
 
 @given(waiting(), SPOKEN, SPOKEN, st.randoms())
-def test_it_does_not_matter_how_they_are_listed(asked, here, before, random) -> None:
+def test_speaking_order_ignores_input_order(asked, here, before, random) -> None:
     mixed = list(asked)
     random.shuffle(mixed)
     assert in_order(mixed, here, before) == in_order(asked, here, before)
 
 
-def test_a_clock_set_back_counts_nothing() -> None:
+def test_backward_clock_jump_adds_no_speaking_time() -> None:
     assert seconds(START, START + timedelta(seconds=9.9)) == 9
     assert seconds(START, START - timedelta(seconds=5)) == 0

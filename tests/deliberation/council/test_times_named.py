@@ -19,7 +19,7 @@ NEW, ODD, TYPING = "/c/FT-LH/sessions/new", timedelta(seconds=40, microseconds=7
 WHERE = {"venue": "二楼会议室", "topics": "楼道堆物怎么办"}
 
 
-def named(page: str, after: str) -> datetime:
+def parse_time_after(page: str, after: str) -> datetime:
     """The time that follows these words, as it is read."""
     match = re.search(after + r"(?:\d+年)?(\d+)月(\d+)日 周. (\d\d):(\d\d)", page)
     assert match is not None
@@ -31,24 +31,26 @@ def typed(at: datetime) -> str:
     return f"{at:%Y-%m-%dT%H:%M}"
 
 
-def test_a_session_is_called_for_the_earliest_time_that_its_form_names(council: Council) -> None:
+def test_earliest_time_shown_on_convening_form_is_accepted(council: Council) -> None:
     people = People(council)
     council.clock.forward(ODD)
-    earliest = named(people.get("moderator", NEW), "最早可以在")
+    earliest = parse_time_after(people.get("moderator", NEW), "最早可以在")
     council.clock.forward(TYPING)
     people.post("moderator", NEW, starts_at=typed(earliest), **WHERE)
 
 
-def test_a_session_is_called_and_moved_to_the_time_that_a_refusal_asks_for(council: Council) -> None:
+def test_time_suggested_by_error_is_accepted_for_convening_and_moving(council: Council) -> None:
     people = People(council)
     for path, more in ((NEW, {}), (AT + "/move", {"reason": "会议室另有用处"})):
         council.clock.forward(ODD + timedelta(hours=1))
         refused = people.post("moderator", path, 422, starts_at="2026-03-04T19:00", **WHERE, **more)
         council.clock.forward(TYPING)
-        people.post("moderator", path, starts_at=typed(named(refused, "请把开会时间改到")), **WHERE, **more)
+        people.post(
+            "moderator", path, starts_at=typed(parse_time_after(refused, "请把开会时间改到")), **WHERE, **more
+        )
 
 
-def test_a_forum_is_called_for_the_time_that_a_refusal_asks_for(council: Council) -> None:
+def test_time_suggested_by_error_is_accepted_for_forum(council: Council) -> None:
     def call(at: datetime) -> None:
         plan = forums.Plan(
             form="talk",
@@ -71,12 +73,12 @@ def test_a_forum_is_called_for_the_time_that_a_refusal_asks_for(council: Council
     call(refused.value.facts["earliest"].replace(second=0, microsecond=0))
 
 
-def test_the_dice_are_entered_from_the_minute_that_the_minutes_name(council: Council) -> None:
+def test_draw_seed_is_accepted_from_time_shown_on_minutes_page(council: Council) -> None:
     people = People(council)
     council.convene("楼道堆物")
     council.open()
     council.close()
     council.clock.forward(ODD)
     people.post("moderator", AT + "/lot", source="", due_at="")
-    council.clock.move_to(named(people.get("moderator", AT + "/minutes"), "点数；"))
+    council.clock.move_to(parse_time_after(people.get("moderator", AT + "/minutes"), "点数；"))
     people.post("moderator", AT + "/lot-number", number="352164")

@@ -11,16 +11,22 @@ from makers import conditions, cycles
 from makers.council import Council
 from makers.objecting import Objecting
 from makers.proposals import Story
-from makers.resolving import carries, faults, minuted, priced, table
+from makers.resolving import (
+    carry_first_item,
+    close_and_sign_minutes,
+    priced_proposal,
+    read_open_data_table,
+    verify_bundle,
+)
 from micro_projects.community.places import map_queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.council import checks
 from micro_projects.deliberation.council.convening import actions as convening_actions
 from micro_projects.deliberation.council.recusals import interest_actions
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.disclosure.log import queries as log
 from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location as Where
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.evidence import queries as evidence
 from micro_projects.web.transactions import begin_write
@@ -36,18 +42,22 @@ def voted(council: Council, yes: int, item: int = 1) -> str:
     return council.declare(item)
 
 
-def test_a_session_about_last_year_alone_is_in_last_years_files(council: Council, tmp_path: Path) -> None:
-    _, proposal = priced(council, "residents")
+def test_session_with_only_last_years_items_is_in_last_years_open_data(
+    council: Council, tmp_path: Path
+) -> None:
+    _, proposal = priced_proposal(council, "residents")
     cycles.opened(council.founded, council.now, year=2027)
-    code = carries(council)
+    code = carry_first_item(council)
     for scope in ("FT-LH/2026", "FT-LH/2027", proposal.code):
-        assert faults(council, scope, tmp_path) == []
-    assert [(row["session"], row["about"]) for row in table("decisions.csv")] == [(code, proposal.code)]
-    assert table("sessions.csv", 2027) == []
+        assert verify_bundle(council, scope, tmp_path) == []
+    assert [(row["session"], row["about"]) for row in read_open_data_table("decisions.csv")] == [
+        (code, proposal.code)
+    ]
+    assert read_open_data_table("sessions.csv", 2027) == []
 
 
 @pytest.mark.parametrize("ends", [False, True])
-def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
+def test_open_data_shows_proposal_outcome_from_another_years_session(
     council: Council, tmp_path: Path, ends: bool
 ) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
@@ -55,7 +65,7 @@ def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
     later = cycles.opened(council.founded, council.now, year=2027)
     council.convene("别的事", days=60 if ends else 5)
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     with begin_write() as now:
         due = convening_actions.due_motions(proposal.place_id, now)
         convening_actions.add_items(council.session, due, [], now, after=1)
@@ -67,15 +77,13 @@ def test_open_data_knows_what_a_session_of_another_year_made_of_a_proposal(
     council.call()
     council.vote(no=range(1, 17))
     council.declare()
-    minuted(council)
-    assert faults(council, "FT-LH/2026", tmp_path) == []
-    assert [row["stage"] for row in table("proposals.csv")] == ["not_advanced"]
+    close_and_sign_minutes(council)
+    assert verify_bundle(council, "FT-LH/2026", tmp_path) == []
+    assert [row["stage"] for row in read_open_data_table("proposals.csv")] == ["not_advanced"]
 
 
 @pytest.mark.each_database
-def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
-    council: Council, tmp_path: Path
-) -> None:
+def test_session_is_in_evidence_bundle_of_each_year_on_its_agenda(council: Council, tmp_path: Path) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal = story.deliberating()
     cycles.opened(council.founded, council.now, year=2027)
@@ -84,7 +92,7 @@ def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
     size = evidence.heads(evidence.scope("FT-LH/2026"))[-1].size
     before = b"".join(bundle.make("FT-LH/2026"))
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     with begin_write() as now:
         due = convening_actions.due_motions(proposal.place_id, now)
         convening_actions.add_items(council.session, due, [], now, after=1)
@@ -94,13 +102,16 @@ def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
     council.call()
     council.vote(yes=range(1, 17))
     council.declare()
-    minuted(council)
+    close_and_sign_minutes(council)
     entry_paths = {f"logs/QH/disclosures/{entry.index}.json" for entry in log.entries_of(council.session.ref)}
     for scope in ("FT-LH/2026", "FT-LH/2027", proposal.code):
-        assert faults(council, scope, tmp_path) == []
+        assert verify_bundle(council, scope, tmp_path) == []
         with ZipFile(tmp_path / "b.zip") as opened:
             assert entry_paths <= set(opened.namelist()), scope
-    assert (table("decisions.csv"), len(table("sessions.csv", 2027))) == ([], 1), "open data counts it once"
+    assert (read_open_data_table("decisions.csv"), len(read_open_data_table("sessions.csv", 2027))) == (
+        [],
+        1,
+    ), "open data counts it once"
     assert b"".join(bundle.make("FT-LH/2026", size)) == before
 
 
@@ -110,11 +121,11 @@ def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
 def test_a_motion_needs_the_majority_of_its_subjects_year(
     council: Council, own: int, later: int, results: str
 ) -> None:
-    story = Story(council.app, council.clock, council.founded).begin(Pack(majority=own))
+    story = Story(council.app, council.clock, council.founded).begin(Ruleset(majority=own))
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
-    cycles.opened(council.founded, council.now, Pack(majority=later), 2027)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
+    cycles.opened(council.founded, council.now, Ruleset(majority=later), 2027)
     council.convene("楼道堆物")
     council.open()
     first = voted(council, 9)
@@ -127,18 +138,18 @@ def test_a_motion_needs_the_majority_of_its_subjects_year(
     assert list(checks.results()) == []
 
 
-def test_who_lives_near_stands_aside_by_the_distance_of_the_proposals_year(council: Council) -> None:
-    story, proposal = priced(council, "residents")
+def test_recusal_distance_follows_proposals_cycle(council: Council) -> None:
+    story, proposal = priced_proposal(council, "residents")
     place, member = council.founded.place(), council.member(7)
     map_ = map_queries.in_force(place.id)
     assert map_ is not None
     extent = map_.map.extent
-    there = At((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
+    there = Location((extent.west + extent.east) // 2, (extent.south + extent.north) // 2)
     with begin_write() as now:
         set_point(story.as_("worker1"), proposal, Where(at=there), now)
         home = interest_actions.declare(member, place, "property", "", now)
-        interest_actions.put_on_map(member, place, home.id, At(there.lon, there.lat + 200), now)
-    cycles.opened(council.founded, council.now, Pack(recusal_metres=10), 2027)
+        interest_actions.put_on_map(member, place, home.id, Location(there.lon, there.lat + 200), now)
+    cycles.opened(council.founded, council.now, Ruleset(recusal_metres=10), 2027)
     council.convene()
     assert council.hall.recused(council.item()) == {member.id}
     assert "不超过30米" in Objecting(story).sees("", f"/sessions/{council.code}/recusals")

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 import pytest
 from sqlalchemy import text
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.sessions import actions
 from micro_projects.extensions import db
@@ -27,7 +27,7 @@ def refused(code: str) -> Iterator[None]:
 
 
 @contextmanager
-def guarded(name: str) -> Iterator[None]:
+def rejected_by_trigger(name: str) -> Iterator[None]:
     """The database refuses, by that trigger."""
     with pytest.raises(Exception, match=name), begin_write():
         yield
@@ -39,7 +39,7 @@ def sql(statement: str, **values: object) -> None:
 
 
 @pytest.fixture
-def called(council: Council, waiting: Waiting) -> Council:
+def called(council: Council, waiting: FakeAgendaSource) -> Council:
     """A proposal's motion in a roll call: 1 to 14 in the room, 15 by phone, 16 online."""
     council.convene()
     council.begin()
@@ -71,7 +71,7 @@ def answer(council: Council, n: int, choice: str = "yes") -> None:
             )
 
 
-def test_names_are_called_by_seat_answers_are_final_and_the_silent_called_once_more(called: Council) -> None:
+def test_roll_call_follows_seat_order_with_final_answers_and_second_call(called: Council) -> None:
     with refused("not_your_turn"):
         answer(called, 2)
     for n in range(1, 17):
@@ -95,7 +95,7 @@ def test_names_are_called_by_seat_answers_are_final_and_the_silent_called_once_m
     assert (motion.ayes, motion.noes, motion.abstentions, motion.entitled) == (14, 1, 0, 16)
 
 
-def test_who_comes_is_called_in_their_place_and_who_leaves_takes_answer_and_silence_along(
+def test_roll_call_adds_arrivals_and_drops_departures(
     called: Council,
 ) -> None:
     answer(called, 1)
@@ -108,8 +108,8 @@ def test_who_comes_is_called_in_their_place_and_who_leaves_takes_answer_and_sile
     assert called.hall.voted(called.motion()) == {called.member(2).id}
 
 
-def test_a_form_is_chosen_before_the_vote_and_an_unknown_one_refused(
-    council: Council, waiting: Waiting
+def test_voting_method_must_be_allowed_and_is_fixed_once_vote_opens(
+    council: Council, waiting: FakeAgendaSource
 ) -> None:
     council.convene()
     council.open(16)
@@ -119,34 +119,34 @@ def test_a_form_is_chosen_before_the_vote_and_an_unknown_one_refused(
     with refused("not_secret"):
         council.call(form="secret")
     council.call()
-    with guarded("motion_fixed"):
+    with rejected_by_trigger("motion_fixed"):
         sql("UPDATE motion SET form = 'roll_call'")
 
 
 @pytest.mark.each_database
-def test_the_database_keeps_a_roll_call(called: Council) -> None:
+def test_database_enforces_roll_call_rules(called: Council) -> None:
     answer(called, 1)
     motion = called.motion()
-    with guarded("council_vote_changed"):
+    with rejected_by_trigger("council_vote_changed"):
         sql("UPDATE council_vote SET choice = 'no'")
     called.pass_over(2)
-    with guarded("roll_pass_no_update"):
+    with rejected_by_trigger("roll_pass_no_update"):
         sql("UPDATE roll_pass SET round = 2")
-    with guarded("roll_pass_called"):
+    with rejected_by_trigger("roll_pass_called"):
         sql(
             "INSERT INTO roll_pass (motion_id, person_id, round, at) VALUES (:m, :p, 1, :at)",
             m=motion.id,
             p=called.member(20).id,
             at=called.now.isoformat(),
         )
-    with guarded("motion_counted"):  # nobody else was called yet
+    with rejected_by_trigger("motion_counted"):  # nobody else was called yet
         sql(
             "UPDATE motion SET state = 'lost', ayes = 1, noes = 0, abstentions = 0, entitled = 16, base = 21, "
             "quorum = 14, needed = 9"
         )
-    with guarded("motion_called_off"):
+    with rejected_by_trigger("motion_called_off"):
         sql("UPDATE motion SET state = 'seconded'")
-    with guarded("council_vote_entitled"):  # a vote slipped in of somebody who is not here
+    with rejected_by_trigger("council_vote_entitled"):  # a vote slipped in of somebody who is not here
         sql(
             "INSERT INTO council_vote (motion_id, person_id, choice, at, entered_by) "
             "VALUES (:m, :p, 'yes', :at, :p)",
@@ -157,13 +157,13 @@ def test_the_database_keeps_a_roll_call(called: Council) -> None:
 
 
 @pytest.mark.each_database
-def test_the_database_keeps_the_challenged_from_voting(council: Council, waiting: Waiting) -> None:
+def test_the_database_keeps_the_challenged_from_voting(council: Council, waiting: FakeAgendaSource) -> None:
     council.convene()
     council.challenge(3)
     council.open(16)
     council.open_item()
     council.call(1)
-    with guarded("council_vote_entitled"):
+    with rejected_by_trigger("council_vote_entitled"):
         sql(
             "INSERT INTO council_vote (motion_id, person_id, choice, at, entered_by) "
             "VALUES (:m, :p, 'no', :at, :p)",
@@ -172,7 +172,7 @@ def test_the_database_keeps_the_challenged_from_voting(council: Council, waiting
             at=council.now.isoformat(),
         )
     council.vote(1, yes=range(4, 14))
-    with guarded("motion_counted"):  # counted as if the challenged could vote
+    with rejected_by_trigger("motion_counted"):  # counted as if the challenged could vote
         sql(
             "UPDATE motion SET state = 'carried', ayes = 10, noes = 0, abstentions = 0, entitled = 16, "
             "base = 21, quorum = 14, needed = 9 WHERE number = 1"

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from makers.council import Council, Waiting
+from makers.council import Council, FakeAgendaSource
 from micro_projects.deliberation.council.motions import vote_rules
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -43,7 +43,7 @@ class Room:
     def get(self, login: str, path: str) -> str:
         """Open a page of the session, within its statements."""
         client = self.of(login)
-        with counted() as seen:
+        with record_statements() as seen:
             answer = client.get(self.base + path)
         assert answer.status_code == 200
         assert len(seen) <= (SIGNED_IN if login else SIGNED_OUT), "\n".join(seen)
@@ -62,7 +62,7 @@ class Room:
 
 
 @pytest.fixture
-def room(council: Council, waiting: Waiting) -> Room:
+def room(council: Council, waiting: FakeAgendaSource) -> Room:
     """The package."""
     waiting.due = False
     return Room(council)
@@ -96,10 +96,10 @@ def test_a_motion_is_divided_and_its_parts_voted_by_roll_call_and_secretly(room:
         room.post("moderator", "/motions/2/pass-over", member=room.token(n))
     room.post("moderator", "/motions/2/declare")
     assert room.council.motion(2).state == "lost"
-    secretly(room)
+    vote_secretly_on_second_part(room)
 
 
-def secretly(room: Room) -> None:
+def vote_secretly_on_second_part(room: Room) -> None:
     """The second part, secret: on phones and on the tablet."""
     assert "现在没有无记名表决" in room.get("", "/secret")
     room.post("moderator", "/motions/3/call", form="secret")
@@ -120,7 +120,7 @@ def secretly(room: Room) -> None:
         f"{room.base}/secret", data={"code": codes[0].lower(), "choice": "no"}, follow_redirects=True
     ).get_data(as_text=True)
     assert "已经用过" in room.post("", "/secret", 409, code=codes[0], choice="yes")
-    show(room)
+    assert_pages_reveal_no_votes(room)
     room.post("moderator", "/motions/3/declare", 409)  # others may still vote
     room.council.clock.forward(vote_rules.PATIENCE)
     room.post("moderator", "/motions/3/declare")
@@ -130,7 +130,7 @@ def secretly(room: Room) -> None:
     assert "无记名表决，只公布票数" in page
 
 
-def show(room: Room) -> None:
+def assert_pages_reveal_no_votes(room: Room) -> None:
     """Nothing in the answer a member or the chair gets says what was voted; all are kept by no cache."""
     answer = room.of("").get(f"{room.base}/secret")
     assert answer.headers["Cache-Control"] == "no-store"
@@ -138,7 +138,7 @@ def show(room: Room) -> None:
     assert all("赞成：" not in page for page in pages.values())
 
 
-def test_a_code_that_nobody_has_waits_after_many_tries(room: Room) -> None:
+def test_wrong_voting_codes_are_rate_limited(room: Room) -> None:
     from micro_projects.deliberation.council.secret_votes.queries import TRIES
     from micro_projects.kernel import base32
 
@@ -155,7 +155,7 @@ def test_a_code_that_nobody_has_waits_after_many_tries(room: Room) -> None:
     assert room.council.hall.voted(room.council.motion(1)) == {room.council.member(7).id}
 
 
-def test_a_program_is_answered_with_the_slips(room: Room) -> None:
+def test_programmatic_request_returns_voting_slips(room: Room) -> None:
     room.post("council01", "/items/1/motions", kind="main", text=TEXT)
     room.post("council02", "/motions/1/second")
     room.post("moderator", "/motions/1/call", form="secret")

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
-from deliberation.council.test_passed_on import too_few
+from deliberation.council.test_passed_on import call_vote_with_four_eligible
 
 from makers.council import Council
 from makers.objecting import Objecting
@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
-def late(subject) -> list[str]:
+def overdue_messages(subject) -> list[str]:
     entries = [entry for entry in log.entries_of(subject.ref) if entry.kind.endswith(".overdue")]
     return [
         format_message(entry.sentence, canonical.load(entry.sentence_facts.encode()), "zh")
@@ -33,12 +33,12 @@ def late(subject) -> list[str]:
     ]
 
 
-def test_an_appeal_against_screening(council: Council) -> None:
+def test_referred_screening_appeal_delay_is_attributed_to_subdistrict(council: Council) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
     proposal, visits = story.screened(passed=False), Objecting(story)
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     council.close()
     until, page = council.motion().due_at, f"/proposals/{proposal.code}"
     assert f"等待街道代为决定，期限 {last_minute(until)}" in visits.sees("", page)
@@ -46,16 +46,16 @@ def test_an_appeal_against_screening(council: Council) -> None:
     assert "召集议事会决定申诉" not in visits.sees("moderator", "/desk")
     council.clock.move_to(until - timedelta(seconds=1))
     council.tick()
-    assert late(proposal) == []
+    assert overdue_messages(proposal) == []
     story.pass_days(25)
-    [message] = late(proposal)
+    [message] = overdue_messages(proposal)
     assert f"应在{last_minute(until)}前由街道" in message
     assert "街道逾期没有决定" in visits.sees("", page)
     assert "请尽快召集会议" not in visits.sees("moderator", "/letters")
 
 
 @pytest.mark.parametrize(("grant", "state"), [(True, "reconsidering"), (False, "refused_finally")])
-def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
+def test_refusal_stays_reviewable_when_subdistrict_misses_deadline(
     council: Council, grant: bool, state: str
 ) -> None:
     story = Story(council.app, council.clock, council.founded).begin()
@@ -65,12 +65,12 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
         decision_actions.decide(
             story.as_("officer"), proposal, replace(no, ground="safety", reason="不合消防标准。"), now
         )
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     council.close()
     until = last_minute(council.motion().due_at)
     story.pass_days(45)
     assert proposal.state == "refused"
-    [message] = late(proposal)
+    [message] = overdue_messages(proposal)
     assert f"是否提请区里复议，应在{until}前由街道" in message
     assert "前由街道代为决定" in Objecting(story).sees("", f"/proposals/{proposal.code}")
     with begin_write() as now:
@@ -81,15 +81,15 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
     assert proposal.state == state
 
 
-def test_the_end_of_a_project(council: Council) -> None:
+def test_referred_termination_delay_is_attributed_to_subdistrict(council: Council) -> None:
     works = Works(council.app, council.clock, council.founded)
     works.begin()
     works.oversee()
     works.born().put_to_terminate()
-    assert too_few(council) == "to_office"
+    assert call_vote_with_four_eligible(council) == "to_office"
     council.close()
     until = council.motion().due_at
     works.pass_days(45)
-    [message] = [text for text in late(works.project) if "表决终止" in text]
+    [message] = [text for text in overdue_messages(works.project) if "表决终止" in text]
     assert f"由街道专员办理，期限是{last_minute(until)}" in message
     assert "由居民议事会办理" not in ProjectPages(works).read("")

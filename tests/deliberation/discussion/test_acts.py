@@ -12,7 +12,7 @@ import sqlalchemy as sa
 from makers import conditions
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.discussion import actions, notifications, queries, rules
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
@@ -25,7 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 
 pytestmark = pytest.mark.founded
 JOINT = replace(TEXT, title="座椅和软垫一起做", kind="works", estimate=Money.yuan(50_000))
@@ -42,7 +42,7 @@ def codes(kind: str) -> list[str | None]:
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
 
-def two(story: Story) -> tuple[Proposal, Proposal]:
+def two_deliberating_proposals(story: Story) -> tuple[Proposal, Proposal]:
     first = story.screened()
     second = story.screened(words=OTHER, who="resident02")
     story.pass_until(first, "deliberating")
@@ -52,7 +52,7 @@ def two(story: Story) -> tuple[Proposal, Proposal]:
 # -- rules ---------------------------------------------------------------------------------------------
 
 
-def test_what_keeps_a_proposal_off_the_agenda() -> None:
+def test_missing_opinion_high_price_or_pending_rerun_blocks_agenda() -> None:
     cap = Money.yuan(200_000)
     assert rules.blocked(1, None, cap, owed=False) == "no_opinion"
     assert rules.blocked(2, Assessed(1, cap), cap, owed=False) == "no_opinion"
@@ -62,7 +62,7 @@ def test_what_keeps_a_proposal_off_the_agenda() -> None:
     assert rules.blocked(1, Assessed(1, None), cap, owed=False) is None  # infeasible: the council weighs that
 
 
-def test_a_merge_needs_everybody() -> None:
+def test_merge_requires_all_authors() -> None:
     assert rules.agreed({1: True, 2: True}) is True
     assert rules.agreed({1: True, 2: None}) is None
     assert rules.agreed({1: False, 2: None}) is False
@@ -71,7 +71,7 @@ def test_a_merge_needs_everybody() -> None:
 # -- the committee -------------------------------------------------------------------------------------
 
 
-def test_the_committee_speaks_in_time_or_its_silence_is_noted(story: Story) -> None:
+def test_only_committee_gives_agenda_opinion_once_and_not_early(story: Story) -> None:
     refused(
         "agenda_early", lambda now: actions.opine_on_agenda(story.as_("committee"), story.cycle, "好", now)
     )
@@ -88,7 +88,7 @@ def test_the_committee_speaks_in_time_or_its_silence_is_noted(story: Story) -> N
     assert proposals.by_id(proposal.id).state == "deliberating"
 
 
-def test_silence_changes_nothing(story: Story) -> None:
+def test_missing_committee_opinion_is_disclosed_and_blocks_nothing(story: Story) -> None:
     proposal = story.deliberating()
     story.pass_days(14)
     given = queries.agenda_opinion(story.cycle_id)
@@ -101,11 +101,11 @@ def test_silence_changes_nothing(story: Story) -> None:
 # -- amending, merging ---------------------------------------------------------------------------------
 
 
-def test_amending_keeps_the_old_and_asks_for_a_new_opinion(story: Story) -> None:
+def test_amendment_keeps_old_version_and_requires_new_opinion(story: Story) -> None:
     proposal = story.deliberating()
     author = story.as_("resident01")
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(17_000), now)
     refused("nothing_changed", lambda now: text_actions.amend(author, proposal, TEXT, now))
     refused("fields_missing", lambda now: text_actions.amend(author, proposal, replace(TEXT, wish=""), now))
     dear = replace(TEXT, estimate=Money(200_000_01))
@@ -116,17 +116,17 @@ def test_amending_keeps_the_old_and_asks_for_a_new_opinion(story: Story) -> None
     assert proposals.version(proposal.id, 1).title == TEXT.title
     assert opinion_queries.blocked(proposal) == "no_opinion"
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(17_000), now)
     story.advance(proposal)
     refused("not_deliberating", lambda now: text_actions.amend(author, proposal, TEXT, now))
     refused(
         "not_deliberating",
-        lambda now: conditions.opine(story.as_("officer"), proposal, Money.yuan(1), now),
+        lambda now: conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(1), now),
     )
 
 
-def test_a_merge_by_agreement_of_all(story: Story) -> None:
-    first, second = two(story)
+def test_proposals_merge_when_all_authors_agree(story: Story) -> None:
+    first, second = two_deliberating_proposals(story)
     author, other = story.as_("resident01"), story.as_("resident02")
     refused("merge_needs_others", lambda now: text_actions.offer_merge(author, first, [], JOINT, now))
     refused("merge_needs_others", lambda now: text_actions.offer_merge(author, first, [first], JOINT, now))
@@ -135,7 +135,7 @@ def test_a_merge_by_agreement_of_all(story: Story) -> None:
     refused("public_contact", lambda now: text_actions.offer_merge(author, first, [second], numbered, now))
     with begin_write() as now:
         offer = text_actions.offer_merge(author, first, [second], JOINT, now)
-    assert [task["deadline"] for task in desk_lines(other, story.now, "是否同意合并")] == [offer.due_at]
+    assert [task["deadline"] for task in find_task_lines(other, story.now, "是否同意合并")] == [offer.due_at]
     refused("merge_open", lambda now: text_actions.offer_merge(other, second, [first], JOINT, now))
     assert first.version == 1
     refused("merge_closed", lambda now: text_actions.answer_merge(author, offer, first, True, now))
@@ -154,12 +154,14 @@ def test_an_author_is_not_asked_to_agree_to_their_own_offer(story: Story) -> Non
     story.pass_until(own, "deliberating")
     with begin_write() as now:
         text_actions.offer_merge(story.as_("resident01"), own, [second, other], JOINT, now)
-    asked = db.session.scalars(sa.select(Letter.person_id).where(Letter.msgid == notifications.MERGE_OFFERED))
+    asked = db.session.scalars(
+        sa.select(Notification.person_id).where(Notification.msgid == notifications.MERGE_OFFERED)
+    )
     assert list(asked) == [other.author_id]
 
 
 def test_one_refusal_ends_a_merge(story: Story) -> None:
-    first, second = two(story)
+    first, second = two_deliberating_proposals(story)
     with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
     with begin_write() as now:
@@ -169,7 +171,7 @@ def test_one_refusal_ends_a_merge(story: Story) -> None:
 
 
 def test_a_merge_of_changed_texts_is_stale(story: Story) -> None:
-    first, second = two(story)
+    first, second = two_deliberating_proposals(story)
     with begin_write() as now:
         offer = text_actions.offer_merge(story.as_("resident01"), first, [second], JOINT, now)
     with begin_write() as now:
@@ -186,7 +188,7 @@ def test_a_merge_of_changed_texts_is_stale(story: Story) -> None:
 @pytest.mark.parametrize(
     ("choice", "state"), [("lose", "not_advanced"), ("defer", "deferred"), ("refer", "referred")]
 )
-def test_what_the_council_may_do(story: Story, choice: str, state: str) -> None:
+def test_council_decision_sets_proposal_state(story: Story, choice: str, state: str) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
@@ -195,11 +197,11 @@ def test_what_the_council_may_do(story: Story, choice: str, state: str) -> None:
     assert proposal.state == state
 
 
-def test_deferred_again_and_then_advanced(story: Story) -> None:
+def test_twice_deferred_proposal_can_still_advance(story: Story) -> None:
     proposal = story.deliberating()
     moderator = story.as_("moderator")
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_000), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(17_000), now)
     for _ in range(2):
         with begin_write() as now:
             cycle_hooks.apply_motion_decision("proposal.advance", proposal.id, "defer", moderator, now)

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -32,7 +32,7 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def said(
+def post_comment(
     story: Story, proposal: Proposal, text: str = "好", stance: str = "for", who: str = "resident05"
 ) -> Comment:
     with begin_write() as now:
@@ -50,7 +50,7 @@ def token_of(comment: Comment) -> str:
     return next(shown_comment.token for shown_comment in every if shown_comment.comment.id == comment.id)
 
 
-def test_who_may_speak_and_when(story: Story) -> None:
+def test_comment_needs_resident_deliberating_proposal_and_valid_input(story: Story) -> None:
     early = story.screened()
     draft = story.draft(who="resident02")
     refused("not_deliberating", lambda now: actions.comment(story.as_("resident05"), draft, "for", "好", now))
@@ -62,14 +62,14 @@ def test_who_may_speak_and_when(story: Story) -> None:
     refused("unknown_choice", lambda now: actions.comment(resident, proposal, "maybe", "好", now))
     refused("empty_text", lambda now: actions.comment(resident, proposal, "for", " \n ", now))
     refused("text_too_long", lambda now: actions.comment(resident, proposal, "for", "好" * 1001, now))
-    assert said(story, proposal, stance="question").version == proposal.version
+    assert post_comment(story, proposal, stance="question").version == proposal.version
 
 
 def test_replies_are_of_one_level_and_of_the_same_proposal(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()
     other = proposals.by_id(other.id)
-    first = said(story, proposal)
+    first = post_comment(story, proposal)
     resident = story.as_("resident06")
     with begin_write() as now:
         below = actions.reply(resident, proposal, first, "同意", now)
@@ -81,9 +81,9 @@ def test_replies_are_of_one_level_and_of_the_same_proposal(story: Story) -> None
     assert queries.arguments([proposal.id])[proposal.id] == {"for": 1, "replies": 1}
 
 
-def test_own_words_are_edited_for_ten_minutes_then_corrected(story: Story) -> None:
+def test_comment_can_be_edited_for_ten_minutes_and_then_only_corrected(story: Story) -> None:
     proposal = story.deliberating()
-    comment = said(story, proposal, "要装四张座椅。")
+    comment = post_comment(story, proposal, "要装四张座椅。")
     author = story.as_("resident05")
 
     def revise(text: str, correcting: bool = False) -> Callable[[datetime], object]:
@@ -102,17 +102,17 @@ def test_own_words_are_edited_for_ten_minutes_then_corrected(story: Story) -> No
     row = queries.threads(proposal.id, 0, 10, None)[0]
     assert row.edited is not None
     assert [(old.text, new.text) for old, new in row.corrections] == [("要装五张座椅。", "要装六张座椅。")]
-    assert queries.said([comment.id])[comment.id].edition == 3
-    assert queries.shown([proposal.id], 20)[proposal.id] == [("for", "要装六张座椅。")]
+    assert queries.get_contribution_texts([comment.id])[comment.id].edition == 3
+    assert queries.list_latest_visible([proposal.id], 20)[proposal.id] == [("for", "要装六张座椅。")]
     for n in range(rules.MOST_EDITIONS - 3):
         with begin_write() as now:
             actions.revise(author, proposal, comment, f"第{n}次", now, correcting=True)
     refused("enough_editions", revise("还要改", correcting=True))
 
 
-def test_nobody_changes_what_another_said(story: Story) -> None:
+def test_only_author_can_edit_comment(story: Story) -> None:
     proposal = story.deliberating()
-    comment = said(story, proposal)
+    comment = post_comment(story, proposal)
     for who in ("resident06", "resident01"):
         by = story.as_(who)
         refused(
@@ -129,10 +129,10 @@ def test_nobody_changes_what_another_said(story: Story) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_guards_words(story: Story) -> None:
+def test_database_enforces_comment_rules(story: Story) -> None:
     other = story.screened(words=OTHER, who="resident02")
     proposal = story.deliberating()
-    comment = said(story, proposal)
+    comment = post_comment(story, proposal)
     with begin_write() as now:
         below = actions.reply(story.as_("resident06"), proposal, comment, "同意", now)
     stranger, late = story.as_("resident07").id, comment.at + timedelta(minutes=11)
@@ -162,7 +162,7 @@ def test_the_database_itself_guards_words(story: Story) -> None:
     db.session.execute(sa.text(f"{new_text}({comment.id}, 2, {comment.author_id}, '好', TRUE, {at})"))
 
 
-def test_odd_input_stays_text(story: Story, client: Client) -> None:
+def test_html_in_comment_is_escaped(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     odd = "<script>alert(1)</script> {{ 7*7 }} %(code)s \u202e反 'or 1=1-- 🙂"
     sign_in(client, "resident05")
@@ -176,7 +176,7 @@ def test_odd_input_stays_text(story: Story, client: Client) -> None:
     assert client.get(f"{here}/discussion/{token}").status_code == 200
 
 
-def test_talking_over_http(story: Story, client: Client) -> None:
+def test_commenting_works_over_http(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}"
     sign_in(client, "resident05")
@@ -210,7 +210,7 @@ def test_talking_over_http(story: Story, client: Client) -> None:
     assert client.get(f"{here}/discussion/nothing").status_code == 404
 
 
-def test_a_worker_enters_for_a_resident_whose_hour_it_counts_in(story: Story, client: Client) -> None:
+def test_assisted_comment_counts_toward_residents_rate_limit(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     entry = proposals.entry_of(story.as_("resident05").id, proposal.place_id)
     assert entry is not None
@@ -227,16 +227,16 @@ def test_a_worker_enters_for_a_resident_whose_hour_it_counts_in(story: Story, cl
     assert again.status_code == 429
     assert "我写好的话" in again.text
     assert "10:00" in again.text  # an hour after the oldest of them
-    said(story, proposal, who="resident06")  # others are not kept
+    post_comment(story, proposal, who="resident06")  # others are not kept
     story.clock.forward(timedelta(hours=1))
-    said(story, proposal)
+    post_comment(story, proposal)
 
 
-def test_a_page_asks_the_same_however_much_was_said(story: Story, client: Client) -> None:
+def test_comment_page_query_count_is_constant(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}/discussion"
     client.get(here)
-    with counted() as none_asked:
+    with record_statements() as none_asked:
         assert client.get(here).status_code == 200
     author, started = story.as_("resident05"), story.now
     with begin_write() as now:
@@ -252,11 +252,11 @@ def test_a_page_asks_the_same_however_much_was_said(story: Story, client: Client
             )
             db.session.add(row)
             db.session.flush()
-            actions._write(row, 1, f"第{n}条", False, now)
+            actions._store_text_edition(row, 1, f"第{n}条", False, now)
             actions.conduct_actions.register_contribution(
                 "comment", row.id, author.id, proposal.place_id, now
             )
-    with counted() as asked:
+    with record_statements() as asked:
         page = client.get(here).text
     assert len(asked) == len(none_asked) <= 8
     assert "第299条" in page
@@ -271,18 +271,18 @@ def _id_of(text: str) -> int:
     return db.session.scalars(sa.select(CommentText.comment_id).where(CommentText.text == text)).one()
 
 
-def test_what_is_hidden_is_counted_in_the_notice_and_not_shown(story: Story) -> None:
+def test_notice_counts_hidden_comments_without_showing_them(story: Story) -> None:
     proposal = story.deliberating()
-    gone = said(story, proposal, "他家电话82000000", "against")
-    said(story, proposal, "我赞成", "for", "resident06")
-    contribution = reviews.words(token_of(gone))[0]
+    gone = post_comment(story, proposal, "他家电话82000000", "against")
+    post_comment(story, proposal, "我赞成", "for", "resident06")
+    contribution = reviews.get_contribution(token_of(gone))[0]
     with begin_write() as now:
         report = review_actions.report(story.as_("resident08"), contribution, "personal", "有电话号码", now)
     with begin_write() as now:
         review = reviews.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
     assert queries.arguments([proposal.id])[proposal.id] == {"for": 1, "hidden": 1}
-    assert queries.shown([proposal.id], 20)[proposal.id] == [("for", "我赞成")]
+    assert queries.list_latest_visible([proposal.id], 20)[proposal.id] == [("for", "我赞成")]
     author = story.as_("resident05")
     refused(
         "comment_hidden",

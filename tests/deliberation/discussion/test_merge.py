@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.proposals import OTHER, TEXT, Story
 from micro_projects.deliberation.discussion import queries, rules
 from micro_projects.deliberation.discussion.models import Merge
@@ -51,7 +51,7 @@ def refusal(story: Story, offer: Merge, proposal: Proposal, agreed: bool, **more
     return caught.value.refusal.code
 
 
-def test_each_author_reads_word_by_word_what_became_of_the_own_text(story: Story, client: Client) -> None:
+def test_each_author_sees_diff_against_own_text(story: Story, client: Client) -> None:
     _first, second, offer = offered(story)
     address = f"/merges/{offer.token}"
     client.post("/sign-in", data={"login": "resident02", "password": PASSWORD, "next": ""})
@@ -76,7 +76,7 @@ def test_each_author_reads_word_by_word_what_became_of_the_own_text(story: Story
     assert "不同意：软垫更急" in client.get(address).text
 
 
-def test_who_seconded_either_seconds_the_joint_one_once(story: Story) -> None:
+def test_supporters_carry_over_to_merged_proposal_once(story: Story) -> None:
     first, second, offer = offered(story)
     place = first.place_id
     first_supporters, second_supporters = (
@@ -91,7 +91,7 @@ def test_who_seconded_either_seconds_the_joint_one_once(story: Story) -> None:
     assert list(checks.seconds()) == []
 
 
-def test_after_its_time_nobody_answers_and_the_clock_ends_it(story: Story) -> None:
+def test_merge_offer_expires_at_deadline(story: Story) -> None:
     _first, second, offer = offered(story)
     assert refusal(story, offer, second, False) == "reason_needed"
     assert offer.due_at - story.now > timedelta(days=rules.MERGE_DAYS - 1)
@@ -104,7 +104,7 @@ def test_after_its_time_nobody_answers_and_the_clock_ends_it(story: Story) -> No
     assert refusal(story, queries.merge_by_id(offer.id), second, True) == "merge_closed"
 
 
-def test_a_withdrawn_proposal_ends_the_offer_and_frees_the_other(story: Story) -> None:
+def test_withdrawing_proposal_ends_merge_offer(story: Story) -> None:
     first, second, offer = offered(story)
     tick(story.app)
     db.session.rollback()
@@ -118,7 +118,7 @@ def test_a_withdrawn_proposal_ends_the_offer_and_frees_the_other(story: Story) -
     assert queries.open_merges([first.id]) == []
 
 
-def test_an_amended_proposal_ends_the_offer(story: Story) -> None:
+def test_amending_proposal_ends_merge_offer(story: Story) -> None:
     first, _second, offer = offered(story)
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), first, replace(TEXT, title="改了"), now)
@@ -128,10 +128,10 @@ def test_an_amended_proposal_ends_the_offer(story: Story) -> None:
     assert queries.merge_by_id(offer.id).outcome == "stale"
 
 
-def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: Story) -> None:
+def test_held_proposal_cannot_merge_until_objection_ends(story: Story) -> None:
     _, second, offer = offered(story)
     visits = Objecting(story)
-    at = visits.letter(newest(second, "D1"), second.code)
+    at = visits.letter(latest_notice(second, "D1"), second.code)
     assert refusal(story, offer, second, True) == "held"
     visits.decides(visits.takes_up(at), "fact")
     assert refusal(story, offer, second, True) == "notice_running"
@@ -143,13 +143,13 @@ def test_what_an_objection_holds_is_merged_away_only_once_that_is_over(story: St
     assert second.state == "merged"
 
 
-def test_a_letter_found_after_the_merge_is_against_the_joint_proposal(story: Story) -> None:
+def test_paper_objection_entered_after_merge_applies_to_merged_proposal(story: Story) -> None:
     first, second, offer = offered(story)
     story.pass_days(1)
     with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
     visits = Objecting(story)
-    at = visits.letter(newest(second, "D1"), second.code)
+    at = visits.letter(latest_notice(second, "D1"), second.code)
     assert JOINT.title in visits.sees("", at)
     visits.decides(visits.takes_up(at))
     assert proposals.rerun_pending(first.id)

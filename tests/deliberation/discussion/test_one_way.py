@@ -14,12 +14,12 @@ from makers.proposals import Story
 from micro_projects.community.files.models import File
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.terms import leaves, takes_office
+from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -34,7 +34,7 @@ def picture_on(page: str) -> str:
     return found[1] if found else ""
 
 
-def test_what_was_said_becomes_a_reason_with_one_press(story: Story, client: Client) -> None:
+def test_comment_converts_to_argument_in_one_click(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}"
     assert "赞成的理由" not in client.get(here).text  # nobody gave one yet
     sign_in(client, "resident05")
@@ -51,7 +51,7 @@ def test_what_was_said_becomes_a_reason_with_one_press(story: Story, client: Cli
     assert "列为赞成的理由" not in client.get(f"{here}/discussion").text
 
 
-def test_a_question_is_asked_where_everything_is_said(story: Story, client: Client) -> None:
+def test_comment_form_also_accepts_questions(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}"
     sign_in(client, "resident05")
     nobody = client.post(f"{here}/comments", data={"stance": "ask-admin", "text": "谁管？"})
@@ -67,7 +67,7 @@ def test_a_question_is_asked_where_everything_is_said(story: Story, client: Clie
 
 
 @pytest.mark.parametrize("stance", ["improve", "ask-worker"])
-def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Client, stance: str) -> None:
+def test_photo_visibility_follows_comment(story: Story, client: Client, stance: str) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}"
     sign_in(client, "resident05")
@@ -78,11 +78,11 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     url = picture_on(page)
     assert 'alt="路牙子破在这里。"' in page
     assert client.get(url).mimetype == "image/jpeg"
-    contribution = conduct.contributed(url.split("/")[2])
+    contribution = conduct.find_contribution(url.split("/")[2])
     assert contribution
     with begin_write() as now:
         review_actions.report(story.as_("resident06"), contribution, "personal", "拍到了门牌。", now)
-    review = db.session.scalars(sa.select(WordsReview)).one()
+    review = db.session.scalars(sa.select(ModerationReview)).one()
     judged = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
     assert judged not in client.get(f"/words/reviews/{review.token}").text
     sign_in(client, "moderator")
@@ -100,7 +100,7 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
 
 
 @pytest.mark.each_database
-def test_the_photo_beside_ones_words_stays_ones_own_after_an_office(story: Story, client: Client) -> None:
+def test_author_keeps_comment_photo_access_after_term(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}"
     takes_office(story.founded, "resident05", "worker", "FT-LH")
     sign_in(client, "resident05")
@@ -108,7 +108,7 @@ def test_the_photo_beside_ones_words_stays_ones_own_after_an_office(story: Story
     assert client.post(f"{here}/comments", data=sent).status_code == 303
     address = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
     story.clock.forward(timedelta(days=1))
-    leaves(story.founded, "resident05", "worker")
+    end_staff_role(story.founded, "resident05", "worker")
     story.clock.forward(timedelta(days=1))
     for login, status in (("resident05", 200), ("resident06", 404)):
         sign_in(client, login)

@@ -23,7 +23,7 @@ from micro_projects.deliberation.discussion import desk_queries
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
-from micro_projects.deliberation.discussion.opinions.actions import Given
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.rules import Item
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.demo.pictures import picture
@@ -57,7 +57,7 @@ def codes(kind: str) -> list[str | None]:
     return list(db.session.scalars(query.order_by(LogEntry.index)))
 
 
-def test_a_price_is_what_its_items_come_to() -> None:
+def test_price_is_sum_of_items() -> None:
     typed = "不锈钢扶手，米，12.5，380\n安装\t项\t1\t1200.50\n\n垃圾清运, 车, 2, 99.99"
     items, wrong = deliberation.read_items(typed)
     assert wrong == []
@@ -86,7 +86,7 @@ def test_a_price_is_what_its_items_come_to() -> None:
         assert deliberation.read_items(f"对，项，1，1\n{line}")[1] == [2], line
 
 
-def test_what_the_opinions_come_to() -> None:
+def test_opinions_combine_into_overall_verdict() -> None:
     price, assess = Money(5), opinion_rules.assessed
     assert assess(1, None, None, quoted=False) is None
     assert assess(1, True, None, quoted=False) is None
@@ -97,35 +97,43 @@ def test_what_the_opinions_come_to() -> None:
     assert infeasible.price is None
 
 
-def test_each_kind_by_its_rules(story: Story) -> None:
+def test_each_opinion_kind_is_validated(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
     give = opinion_actions.give_opinion
     for who in ("worker1", "moderator", "district", "resident01"):
         by = story.as_(who)
-        refused("not_allowed", lambda now, by=by: give(by, proposal, Given("feasibility"), now))
-    refused("no_opinion_kind", lambda now: give(officer, proposal, Given("beauty"), now))
-    refused("items_needed", lambda now: give(officer, proposal, Given("price"), now))
-    refused("explanation_needed", lambda now: give(officer, proposal, Given("feasibility", False, " "), now))
-    refused("explanation_needed", lambda now: give(officer, proposal, Given("legality", False), now))
-    refused("name_needed", lambda now: give(officer, proposal, Given("legality", capacity="counsel"), now))
-    refused("unknown_choice", lambda now: give(officer, proposal, Given("legality", capacity="quoted"), now))
+        refused("not_allowed", lambda now, by=by: give(by, proposal, OpinionInput("feasibility"), now))
+    refused("no_opinion_kind", lambda now: give(officer, proposal, OpinionInput("beauty"), now))
+    refused("items_needed", lambda now: give(officer, proposal, OpinionInput("price"), now))
+    refused(
+        "explanation_needed",
+        lambda now: give(officer, proposal, OpinionInput("feasibility", False, " "), now),
+    )
+    refused("explanation_needed", lambda now: give(officer, proposal, OpinionInput("legality", False), now))
+    refused(
+        "name_needed", lambda now: give(officer, proposal, OpinionInput("legality", capacity="counsel"), now)
+    )
+    refused(
+        "unknown_choice",
+        lambda now: give(officer, proposal, OpinionInput("legality", capacity="quoted"), now),
+    )
     assert not deliberation.may_advance(proposal)
     with begin_write() as now:
-        give(officer, proposal, Given("feasibility", False, "地下有管线。"), now)
+        give(officer, proposal, OpinionInput("feasibility", False, "地下有管线。"), now)
     assert deliberation.may_advance(proposal)  # the council weighs that
     due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert "没有价格" in due[0].text.chinese()
     refused("not_feasible", lambda now: give(officer, proposal, conditions.priced(Money.yuan(1)), now))
     with begin_write() as now:
-        conditions.opine(officer, proposal, Money.yuan(17_000), now)
-        conditions.lawful(officer, proposal, now)
+        conditions.give_opinions(officer, proposal, Money.yuan(17_000), now)
+        conditions.give_legality_opinion(officer, proposal, now)
     assert proposal_hooks.get_estimated_price(proposal.id) == Money.yuan(17_000)
     assert proposal_hooks.get_legality_opinions([proposal.id])[proposal.id].who == "莲花社区法律顾问"
     assert codes("proposal.opinion") == [proposal.code] * 4
 
 
-def test_nobody_opines_on_what_is_theirs(story: Story) -> None:
+def test_author_and_their_household_cannot_give_opinion_on_proposal(story: Story) -> None:
     proposal = story.deliberating()
     author = story.as_("resident01")
     entry = db.session.scalars(sa.select(RollEntry).where(RollEntry.person_id == author.id)).one()
@@ -145,37 +153,37 @@ def test_nobody_opines_on_what_is_theirs(story: Story) -> None:
         )
     refused(
         "own_interest",
-        lambda now: opinion_actions.give_opinion(officer, proposal, Given("feasibility"), now),
+        lambda now: opinion_actions.give_opinion(officer, proposal, OpinionInput("feasibility"), now),
     )
     with pytest.raises(DatabaseError, match="opinion_not_own"):
         db.session.execute(_opinion(proposal.id, author.id))
     db.session.rollback()
-    assert (asked(story, "officer"), asked(story, "officer2")) == (False, True)
+    assert (has_opinion_task(story, "officer"), has_opinion_task(story, "officer2")) == (False, True)
     form = f"/proposals/{proposal.code}/opinion/price"
     assert "应当回避" in Visits(story.app, story.clock).sees("officer", form, 403)
 
 
-def asked(story: Story, who: str) -> bool:
-    return desk_queries.GIVE in [item.what for item in desk_queries.desk(story.as_(who), story.now)]
+def has_opinion_task(story: Story, who: str) -> bool:
+    return desk_queries.GIVE in [item.what for item in desk_queries.list_tasks(story.as_(who), story.now)]
 
 
 @pytest.mark.each_database
-def test_the_author_of_what_was_merged_into_it_is_not_asked_for_an_opinion(story: Story) -> None:
+def test_merged_proposals_author_is_not_asked_for_opinion(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
     survivor = story.deliberating()
     with begin_write() as now:
         part.merged_into_id = survivor.id
         transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=survivor.code)
         give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
-    assert (asked(story, "resident02"), asked(story, "officer")) == (False, True)
+    assert (has_opinion_task(story, "resident02"), has_opinion_task(story, "officer")) == (False, True)
 
 
-def test_a_new_text_needs_all_three_anew(story: Story) -> None:
+def test_new_version_needs_three_new_opinions(story: Story) -> None:
     proposal = story.deliberating()
     officer = story.as_("officer")
     with begin_write() as now:
-        conditions.opine(officer, proposal, Money.yuan(17_000), now)
-        conditions.lawful(officer, proposal, now)
+        conditions.give_opinions(officer, proposal, Money.yuan(17_000), now)
+        conditions.give_legality_opinion(officer, proposal, now)
     assert opinion_queries.awaited() == []
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
@@ -194,9 +202,9 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
     refused("opinion_not_due", quote)
     story.pass_days(18)
     proposal = proposals.by_id(proposal.id)
-    assert story.now >= opinion_queries.until(proposal)
+    assert story.now >= opinion_queries.get_deadline(proposal)
     assert codes("proposal.overdue") == [proposal.code] * 2  # feasibility and price; legality
-    assert desk_queries.QUOTE in [item.what for item in desk_queries.desk(moderator, story.now)]
+    assert desk_queries.QUOTE in [item.what for item in desk_queries.list_tasks(moderator, story.now)]
     refused(
         "not_allowed",
         lambda now: opinion_actions.commission_quotation(
@@ -219,7 +227,7 @@ def test_late_opinions_are_disclosed_and_a_quotation_takes_their_place(story: St
 def test_a_price_above_the_cap_may_not_advance(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money(200_000_01), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money(200_000_01), now)
     assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now) == []
     moderator = story.as_("moderator")
     refused(
@@ -258,18 +266,18 @@ def _opinion(proposal: int, by: int, **changes: str) -> sa.TextClause:
         ({"kind": "'taste'"}, "ck_opinion"),
     ],
 )
-def test_the_database_keeps_an_opinion_whole(story: Story, changes: dict[str, str], guard: str) -> None:
+def test_database_enforces_opinion_integrity(story: Story, changes: dict[str, str], guard: str) -> None:
     proposal = story.deliberating()
     with pytest.raises(DatabaseError, match=guard):
         db.session.execute(_opinion(proposal.id, story.as_("officer").id, **changes))
     db.session.rollback()
 
 
-def test_the_database_keeps_a_prices_items(story: Story) -> None:
+def test_database_protects_price_items(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(100), now)
-    priced = opinion_queries.of(proposal).of["price"].id
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(100), now)
+    priced = opinion_queries.get_current_opinions(proposal).of["price"].id
     more = "INSERT INTO opinion_item (opinion_id, number, item, unit, quantity, unit_price, amount) VALUES "
     for values, constraint in (
         (f"({priced}, 2, 'x', 'y', 1000, 1, 1)", "opinion_item_within"),
@@ -284,7 +292,7 @@ def test_the_database_keeps_a_prices_items(story: Story) -> None:
         db.session.rollback()
 
 
-def test_pages(story: Story, client: Client) -> None:
+def test_opinion_pages_work(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}/opinion"
     assert "还没有" in client.get(here).text
@@ -318,7 +326,7 @@ def test_pages(story: Story, client: Client) -> None:
     assert "/files/" in page
 
 
-def test_pages_say_what_is_overdue(story: Story, client: Client) -> None:
+def test_opinion_pages_show_overdue_status(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}/opinion"
     assert "已经逾期" not in client.get(here).text
     story.pass_days(18)

@@ -13,7 +13,7 @@ from micro_projects.deliberation.discussion.questions import queries as question
 from micro_projects.proposals.proposal import queries as proposals
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -24,12 +24,12 @@ def sign_in(client: Client, login: str) -> None:
     assert answer.status_code == 303
 
 
-def words(**more: str) -> dict[str, str]:
+def proposal_fields(**more: str) -> dict[str, str]:
     fields = ("title", "problem", "wish", "location", "beneficiaries", "kind")
     return {name: getattr(TEXT, name) for name in fields} | {"estimate": "18000"} | more
 
 
-def test_the_whole_talk(story: Story, client: Client) -> None:
+def test_discussion_flow_works_over_http(story: Story, client: Client) -> None:
     first = story.screened()
     second = story.screened(words=OTHER, who="resident02")
     story.pass_until(first, "deliberating")
@@ -62,13 +62,13 @@ def test_the_whole_talk(story: Story, client: Client) -> None:
     assert "¥17,500.00" in client.get(here).text
     sign_in(client, "resident01")
     assert client.get(f"{here}/amend").status_code == 200
-    assert client.post(f"{here}/amend", data=words()).status_code == 422
-    amended = client.post(f"{here}/amend", data=words(title="两张座椅"))
+    assert client.post(f"{here}/amend", data=proposal_fields()).status_code == 422
+    amended = client.post(f"{here}/amend", data=proposal_fields(title="两张座椅"))
     assert amended.status_code == 303
     assert "<ins>" in client.get(amended.location).text
     assert "新文本还没有" in client.get(here).text
     assert client.get(f"{here}/merge").status_code == 200
-    offered = client.post(f"{here}/merge", data=words(title="合在一起", others=second.code))
+    offered = client.post(f"{here}/merge", data=proposal_fields(title="合在一起", others=second.code))
     assert offered.status_code == 303
     sign_in(client, "resident02")
     assert "同意合并" in client.get(offered.location).text
@@ -81,7 +81,7 @@ def test_the_whole_talk(story: Story, client: Client) -> None:
     assert proposals.by_id(second.id).state == "merged"
 
 
-def test_offices(story: Story, client: Client) -> None:
+def test_staff_discussion_pages_work(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     story.pass_days(18)
     here = f"/proposals/{proposal.code}"
@@ -102,7 +102,7 @@ def test_offices(story: Story, client: Client) -> None:
     assert client.get(f"{here}/amend").status_code == 403
 
 
-def test_the_decision_page(story: Story, client: Client) -> None:
+def test_decision_form_validates_date_and_ground_and_publishes_reason(story: Story, client: Client) -> None:
     proposal = story.selected()
     here = f"/proposals/{proposal.code}"
     assert client.get(f"{here}/decision").status_code == 302
@@ -125,7 +125,7 @@ def test_the_decision_page(story: Story, client: Client) -> None:
     assert "写下的理由" in client.get(here).text
 
 
-def test_a_pages_statements_in_its_fullest_state(story: Story, client: Client) -> None:
+def test_fullest_page_stays_within_query_budget(story: Story, client: Client) -> None:
     proposal = story.advanced()
     assert _statements(client, f"/proposals/{proposal.code}") <= 8
     assert _statements(client, f"/proposals/{proposal.code}/discussion") <= 8
@@ -134,12 +134,12 @@ def test_a_pages_statements_in_its_fullest_state(story: Story, client: Client) -
 
 
 def _statements(client: Client, address: str) -> int:
-    with counted() as asked:
+    with record_statements() as asked:
         assert client.get(address).status_code == 200
     return len(asked)
 
 
-def test_english(story: Story, client: Client) -> None:
+def test_pages_render_in_english(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     client.set_cookie("lang", "en", domain="127.0.0.1")
     for address in ("", "/discussion", "/versions/1"):
@@ -147,7 +147,7 @@ def test_english(story: Story, client: Client) -> None:
     assert replace(TEXT).title in client.get(f"/proposals/{proposal.code}").text
 
 
-def test_the_committee_is_led_to_its_opinion_on_the_agenda(story: Story) -> None:
+def test_committee_submits_agenda_opinion_from_task_list(story: Story) -> None:
     story.pass_until(story.screened(), "deliberating")
     committee = Person(story.app, "committee")
     here = committee.open("/desk").link("/c/FT-LH/2026/agenda-opinion")

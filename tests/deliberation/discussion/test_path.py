@@ -7,7 +7,7 @@ import pytest
 from makers import conditions
 from makers.proposals import Story
 from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.proposal import queries as proposals
@@ -19,20 +19,20 @@ pytestmark = pytest.mark.founded
 @pytest.mark.parametrize(
     ("resolve_by", "ending"), [("residents", "交付居民表决。"), ("council", "交付议事会逐项表决。")]
 )
-def test_the_motion_to_advance_names_who_resolves(inside, clock, founded, resolve_by, ending) -> None:
-    story = Story(inside, clock, founded).begin(Pack(resolve_by=resolve_by))
+def test_motion_to_advance_names_deciding_body(inside, clock, founded, resolve_by, ending) -> None:
+    story = Story(inside, clock, founded).begin(Ruleset(resolve_by=resolve_by))
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(17_500), now)
     (due,) = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert due.text.chinese().endswith(f"价格¥17,500.00）{ending}")
 
 
-def test_from_opinion_to_notice(story: Story) -> None:
+def test_proposal_advances_from_opinion_to_deliberation_notice(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now) == []
-        conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
+        conditions.give_opinions(story.as_("officer"), proposal, Money.yuan(17_500), now)
     due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
     assert [due_motion.subject for due_motion in due] == [proposal.ref]
     with begin_write() as now:

@@ -31,7 +31,7 @@ from support.founded import PASSWORD
         ("不锈钢扶手\t米\t12\t380\t4560", 4_560),
     ],
 )
-def test_what_the_rows_come_to(typed: str, yuan: int) -> None:
+def test_price_rows_sum_to_expected_total(typed: str, yuan: int) -> None:
     found = read_prices(pasted(typed))
     assert not found.faults
     assert Money.sum(row.cells["row"].amount for row in found.rows) == Money.yuan(yuan)
@@ -47,13 +47,13 @@ def test_what_the_rows_come_to(typed: str, yuan: int) -> None:
         ("不锈钢扶手\t米\t12\t三百八", price_rows.NOT_PRICE),
     ],
 )
-def test_what_is_asked_about(typed: str, why: str) -> None:
+def test_ambiguous_price_rows_prompt_for_clarification(typed: str, why: str) -> None:
     found = read_prices(pasted(f"安装，项，1，200\n{typed}"))
     assert [(fault.line, fault.why) for fault in found.faults] == [(2, why)]
 
 
 @pytest.mark.founded
-def test_a_page_asks_what_a_column_is_and_takes_the_answer(story: Story, client: Client) -> None:
+def test_price_form_asks_for_and_applies_column_mapping(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}"
     client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
     typed = {"items": "名称\t单位\t数量\t每个多少钱\n长 椅\t张\t4\t4375", "capacity": "officer"}

@@ -11,7 +11,7 @@ import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
 from makers.proposals import Story
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import review_actions, review_queries
 from micro_projects.deliberation.conduct.models import Contribution
@@ -43,8 +43,8 @@ def asked(story: Story, proposal: Proposal, to: str = "officer", who: str = "res
         return actions.ask(story.as_(who), proposal, to, "谁来管？", now)
 
 
-def told(person: int, msgid: str) -> int:
-    query = sa.select(sa.func.count()).where(Letter.person_id == person, Letter.msgid == msgid)
+def count_notifications(person: int, msgid: str) -> int:
+    query = sa.select(sa.func.count()).where(Notification.person_id == person, Notification.msgid == msgid)
     return db.session.scalar(query) or 0
 
 
@@ -52,13 +52,13 @@ def overdue() -> list[LogEntry]:
     return list(db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "question.overdue")))
 
 
-def until(story: Story, at: datetime) -> None:
+def tick_at(story: Story, at: datetime) -> None:
     story.clock.forward(at - story.now)
     tick(story.app)
     db.session.rollback()
 
 
-def test_lateness_is_counted_in_days_begun() -> None:
+def test_days_late_are_rounded_up() -> None:
     due = datetime.fromisoformat("2026-03-10T00:00+08:00")
     assert rules.days_late(due, due - timedelta(seconds=1)) == 0
     assert rules.days_late(due, due) == 1
@@ -67,12 +67,12 @@ def test_lateness_is_counted_in_days_begun() -> None:
     assert rules.days_since(due, due - timedelta(days=1)) == 0
 
 
-def test_a_question_is_answered_once_by_whom_it_was_put_to(story: Story) -> None:
+def test_only_addressee_answers_question_and_only_once(story: Story) -> None:
     proposal = story.deliberating()
     refused("unknown_choice", lambda now: actions.ask(story.as_("resident05"), proposal, "admin", "?", now))
     refused("not_on_roll", lambda now: actions.ask(story.as_("neighbour01"), proposal, "worker", "?", now))
     question = asked(story, proposal)
-    assert [item.what for item in desk_queries.desk(story.as_("officer"), story.now)].count(
+    assert [item.what for item in desk_queries.list_tasks(story.as_("officer"), story.now)].count(
         desk_queries.ANSWER
     ) == 1
     refused("not_asked", lambda now: actions.answer(story.as_("worker1"), question, proposal, "物业", now))
@@ -87,17 +87,17 @@ def test_a_question_is_answered_once_by_whom_it_was_put_to(story: Story) -> None
     assert row.answer is not None
     assert row.answer.text == "物业"
     assert row.late(story.now) == 0
-    assert told(story.as_("resident05").id, notifications.ANSWERED) == 1
+    assert count_notifications(story.as_("resident05").id, notifications.ANSWERED) == 1
 
 
-def test_the_author_may_be_asked_and_answers(story: Story) -> None:
+def test_question_to_author_can_be_answered_on_their_behalf(story: Story) -> None:
     proposal = story.deliberating()
     refused("own_proposal", lambda now: actions.ask(story.as_("resident01"), proposal, "author", "?", now))
     question = asked(story, proposal, "author")
     author = story.as_("resident01")
-    assert told(author.id, notifications.ASKED) == 1
-    assert desk_queries.ANSWER in [item.what for item in desk_queries.desk(author, story.now)]
-    assert desk_queries.desk(story.as_("resident06"), story.now) == []
+    assert count_notifications(author.id, notifications.ASKED) == 1
+    assert desk_queries.ANSWER in [item.what for item in desk_queries.list_tasks(author, story.now)]
+    assert desk_queries.list_tasks(story.as_("resident06"), story.now) == []
     refused("not_asked", lambda now: actions.answer(story.as_("officer"), question, proposal, "我", now))
     with begin_write() as now:  # a worker enters the author's answer at the counter
         actions.answer(story.as_("worker1"), question, proposal, "四张够坐。", now)
@@ -106,28 +106,30 @@ def test_the_author_may_be_asked_and_answers(story: Story) -> None:
     assert answered.answer.by_id == proposal.author_id
 
 
-def test_a_deadline_is_reminded_of_then_disclosed_once_and_a_late_answer_says_so(story: Story) -> None:
+def test_unanswered_question_gets_reminder_then_one_overdue_disclosure(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)
     officer = story.as_("officer").id
     assert question.due_at == places.due_after(question.at, story.cycle.pack.answer_days)
-    until(story, question.due_at - timedelta(days=1, seconds=1))
-    assert told(officer, notifications.ANSWER_SOON) == 0
-    until(story, question.due_at - timedelta(hours=23))
-    until(story, question.due_at - timedelta(hours=22))
-    assert told(officer, notifications.ANSWER_SOON) == 1
-    until(story, question.due_at - timedelta(seconds=1))
+    tick_at(story, question.due_at - timedelta(days=1, seconds=1))
+    assert count_notifications(officer, notifications.ANSWER_SOON) == 0
+    tick_at(story, question.due_at - timedelta(hours=23))
+    tick_at(story, question.due_at - timedelta(hours=22))
+    assert count_notifications(officer, notifications.ANSWER_SOON) == 1
+    tick_at(story, question.due_at - timedelta(seconds=1))
     assert overdue() == []
-    until(story, question.due_at)
-    until(story, question.due_at + timedelta(days=2))
+    tick_at(story, question.due_at)
+    tick_at(story, question.due_at + timedelta(days=2))
     [entry] = overdue()
     part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))
     facts = json.loads(part.body or b"")
     assert facts["held_by"] == "officer"
     assert facts["proposal"] == proposal.code
     assert "谁来管" not in (part.body or b"").decode()
-    assert told(officer, notifications.ANSWER_LATE) == 1
-    assert desk_queries.ANSWER_LATE in [i.what for i in desk_queries.desk(story.as_("officer"), story.now)]
+    assert count_notifications(officer, notifications.ANSWER_LATE) == 1
+    assert desk_queries.ANSWER_LATE in [
+        i.what for i in desk_queries.list_tasks(story.as_("officer"), story.now)
+    ]
     with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
     assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2
@@ -138,12 +140,12 @@ def test_an_answered_question_is_never_called_late(story: Story) -> None:
     question = asked(story, proposal)
     with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
-    until(story, question.due_at + timedelta(days=1))
+    tick_at(story, question.due_at + timedelta(days=1))
     assert overdue() == []
-    assert told(story.as_("officer").id, notifications.ANSWER_SOON) == 0
+    assert count_notifications(story.as_("officer").id, notifications.ANSWER_SOON) == 0
 
 
-def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> None:
+def test_assisted_question_is_exempt_from_rate_limit(story: Story) -> None:
     proposal = story.deliberating()
     entry = proposals.entry_of(story.as_("resident05").id, proposal.place_id)
     for _ in range(story.cycle.pack.said_per_hour):
@@ -156,7 +158,7 @@ def test_the_counter_takes_questions_whatever_was_said_before(story: Story) -> N
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_guards_questions(story: Story) -> None:
+def test_database_enforces_question_rules(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)
     with begin_write() as now:
@@ -172,7 +174,7 @@ def test_the_database_itself_guards_questions(story: Story) -> None:
         db.session.rollback()
 
 
-def test_the_list_of_what_is_not_answered(story: Story, client: Client) -> None:
+def test_unanswered_questions_are_listed(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = "/c/FT-LH/2026/questions"
     assert "没有待答复的提问" in client.get(here).text
@@ -200,26 +202,26 @@ def hidden_and_shown_again(story: Story, question: Question) -> None:
         review = review_queries.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "insult", "骂人。", now)
         review_actions.appeal(story.as_("resident05"), review, "没有骂人。", now)
-    until(story, max(question.due_at, story.now) + timedelta(days=1))
+    tick_at(story, max(question.due_at, story.now) + timedelta(days=1))
     with begin_write() as now:
         review_actions.decide_appeal(story.as_(review.office), review, True, "没有骂人。", now)
-    until(story, story.now)
+    tick_at(story, story.now)
 
 
 @pytest.mark.each_database
-def test_a_question_that_was_hidden_has_its_days_anew(story: Story, client: Client) -> None:
+def test_restored_question_gets_new_deadline(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     hidden_and_shown_again(story, asked(story, proposal))
     due, officer = places.due_after(story.now, story.cycle.pack.answer_days), story.as_("officer")
     assert overdue() == []
-    assert page_queries.glance(proposal, story.now).said.answer_due == due
-    lines = desk_queries.desk(officer, story.now)
+    assert page_queries.load_overview(proposal, story.now).said.answer_due == due
+    lines = desk_queries.list_tasks(officer, story.now)
     assert [task.deadline for task in lines if task.what == desk_queries.ANSWER] == [due]
     page = client.get("/c/FT-LH/2026/questions").text
     assert (last_minute(due) in page, "天没有答复" in page) == (True, False)
-    until(story, due - timedelta(hours=1))
-    assert (overdue(), told(officer.id, notifications.ANSWER_SOON)) == ([], 1)
-    until(story, due)
+    tick_at(story, due - timedelta(hours=1))
+    assert (overdue(), count_notifications(officer.id, notifications.ANSWER_SOON)) == ([], 1)
+    tick_at(story, due)
     [entry] = overdue()
     part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))
     assert datetime.fromisoformat(json.loads(part.body or b"")["until"]) == due
@@ -228,12 +230,12 @@ def test_a_question_that_was_hidden_has_its_days_anew(story: Story, client: Clie
 def test_a_question_that_was_late_before_it_was_hidden_stays_late(story: Story) -> None:
     proposal = story.deliberating()
     question = asked(story, proposal)
-    until(story, question.due_at + timedelta(hours=1))
+    tick_at(story, question.due_at + timedelta(hours=1))
     hidden_and_shown_again(story, question)
     assert queries.of_proposal(proposal.id, None)[0].late(story.now) == 2
 
 
-def test_a_proposal_with_more_questions_than_its_page_lists_leads_to_all(
+def test_truncated_question_list_links_to_all_questions(
     story: Story, client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     proposal = story.deliberating()

@@ -14,13 +14,13 @@ from sqlalchemy.exc import DatabaseError
 from makers.pictures import picture
 from makers.proposals import Story
 from micro_projects.community.files.models import File
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people.actions import end_role
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.deliberation.discussion import desk_queries, notifications
 from micro_projects.deliberation.discussion.visits import actions, queries, rules
-from micro_projects.deliberation.discussion.visits.actions import Found, Plan
+from micro_projects.deliberation.discussion.visits.actions import Plan, VisitFindings
 from micro_projects.deliberation.discussion.visits.models import SiteVisit
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
@@ -30,7 +30,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 SOON = timedelta(days=2)
@@ -47,12 +47,12 @@ def planned(story: Story, proposal: Proposal, who: str = "worker1") -> SiteVisit
         return actions.plan(story.as_(who), proposal, Plan(now + SOON, "三号楼门口", "社区工作者小李"), now)
 
 
-def told(person: int, msgid: str) -> int:
-    query = sa.select(sa.func.count()).where(Letter.person_id == person, Letter.msgid == msgid)
+def count_notifications(person: int, msgid: str) -> int:
+    query = sa.select(sa.func.count()).where(Notification.person_id == person, Notification.msgid == msgid)
     return db.session.scalar(query) or 0
 
 
-def test_where_a_visit_stands() -> None:
+def test_site_visit_status_follows_dates_report_and_cancellation() -> None:
     at = datetime.fromisoformat("2026-03-10T09:00+08:00")
     due, instant = at + timedelta(days=5), timedelta(seconds=1)
     assert rules.state_of(at, due, False, False, at - instant) == rules.COMING
@@ -63,7 +63,7 @@ def test_where_a_visit_stands() -> None:
     assert rules.days_over(due, due + instant) == 1
 
 
-def test_who_plans_and_who_comes(story: Story) -> None:
+def test_planning_joining_and_cancelling_site_visit_check_permissions(story: Story) -> None:
     proposal = story.deliberating()
     for who in ("resident05", "district"):
         code = "not_visit_planner" if who == "resident05" else "not_on_roll"
@@ -77,7 +77,7 @@ def test_who_plans_and_who_comes(story: Story) -> None:
     for who in ("worker1", "officer", "moderator", "resident01"):
         visit = planned(story, proposal, who)
     author, guest = story.as_("resident01"), story.as_("resident05")
-    assert told(author.id, notifications.VISIT_PLANNED) == 3
+    assert count_notifications(author.id, notifications.VISIT_PLANNED) == 3
     refused("not_on_roll", lambda now: actions.join(story.as_("neighbour01"), visit, proposal, now))
     refused("visit_not_joined", lambda now: actions.leave(guest, visit, proposal, now))
     with begin_write() as now:
@@ -95,17 +95,17 @@ def test_who_plans_and_who_comes(story: Story) -> None:
     refused("empty_text", lambda now: actions.cancel(author, visit, proposal, " ", now))
     with begin_write() as now:
         actions.cancel(author, visit, proposal, "暴雨", now)
-    assert told(guest.id, notifications.VISIT_CANCELLED) == 1
+    assert count_notifications(guest.id, notifications.VISIT_CANCELLED) == 1
     refused("visit_cancelled", lambda now: actions.join(story.as_("resident07"), visit, proposal, now))
     refused("visit_cancelled", lambda now: actions.cancel(author, visit, proposal, "暴雨", now))
 
 
-def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> None:
+def test_visit_report_is_due_until_disclosed_once(story: Story) -> None:
     proposal = story.deliberating()
     visit, worker = planned(story, proposal), story.as_("worker1")
     with begin_write() as now:
         actions.join(story.as_("resident05"), visit, proposal, now)
-    found = Found("路灯有三盏不亮。", [story.as_("resident05").id], ["街道市政科工作人员", " "])
+    found = VisitFindings("路灯有三盏不亮。", [story.as_("resident05").id], ["街道市政科工作人员", " "])
     refused("visit_not_yet", lambda now: actions.report(worker, visit, proposal, found, now))
     assert queries.owed_by(worker, story.now, 9) == []
     story.clock.forward(SOON)
@@ -114,14 +114,14 @@ def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> N
     refused(
         "not_visit_planner", lambda now: actions.report(story.as_("resident05"), visit, proposal, found, now)
     )
-    refused("visit_nobody", lambda now: actions.report(worker, visit, proposal, Found("好", []), now))
-    many = Found("好", [], ["某人"] * (rules.MOST_NAMED + 1))
+    refused("visit_nobody", lambda now: actions.report(worker, visit, proposal, VisitFindings("好", []), now))
+    many = VisitFindings("好", [], ["某人"] * (rules.MOST_NAMED + 1))
     refused("visit_too_many", lambda now: actions.report(worker, visit, proposal, many, now))
-    assert desk_queries.REPORT in [item.what for item in desk_queries.desk(worker, story.now)]
+    assert desk_queries.REPORT in [item.what for item in desk_queries.list_tasks(worker, story.now)]
     story.clock.forward(visit.report_due_at - story.now)
     worker = story.as_("worker1")
-    assert desk_queries.REPORT_LATE in [item.what for item in desk_queries.desk(worker, story.now)]
-    assert desk_queries.desk(story.as_("resident05"), story.now) == []
+    assert desk_queries.REPORT_LATE in [item.what for item in desk_queries.list_tasks(worker, story.now)]
+    assert desk_queries.list_tasks(story.as_("resident05"), story.now) == []
     with begin_write() as now:
         actions.report(worker, visit, proposal, found, now)
     assert queries.owed_by(worker, story.now, 9) == []
@@ -130,14 +130,14 @@ def test_what_was_found_is_disclosed_once_and_owed_until_then(story: Story) -> N
     facts = json.loads(part.body or b"")
     assert facts["took_part"] == [{"part": "person-2"}, {"part": "person-3"}]
     assert "路灯" not in (part.body or b"").decode()
-    assert told(story.as_("resident05").id, notifications.VISIT_REPORTED) == 1
+    assert count_notifications(story.as_("resident05").id, notifications.VISIT_REPORTED) == 1
     refused("visit_reported", lambda now: actions.report(worker, visit, proposal, found, now))
     refused("visit_reported", lambda now: actions.cancel(worker, visit, proposal, "雨", now))
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_guards_visits(story: Story) -> None:
+def test_database_enforces_site_visit_rules(story: Story) -> None:
     proposal = story.deliberating()
     visit, off = planned(story, proposal), planned(story, proposal)
     guest = story.as_("resident05").id
@@ -148,7 +148,7 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
     report = "INSERT INTO site_visit_report (visit_id, by_id, at, found, count) VALUES "
     join = "INSERT INTO site_visit_join (visit_id, person_id, at) VALUES "
     here = visit.id
-    _kept_out(
+    _assert_rejected(
         {
             f"{report}({here}, {guest}, '{before}', 'x', 1)": "site_visit_report_after",
             f"{report}({off.id}, {guest}, '{after}', 'x', 1)": "site_visit_report_after",
@@ -167,10 +167,10 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
     )
     story.clock.forward(SOON)
     with begin_write() as now:
-        found = Found("好", [story.as_("resident05").id], ["某人"])
+        found = VisitFindings("好", [story.as_("resident05").id], ["某人"])
         actions.report(story.as_("worker1"), visit, proposal, found, now)
     present = "INSERT INTO site_visit_present (visit_id, number, person_id, name) VALUES "
-    _kept_out(
+    _assert_rejected(
         {
             f"{present}({here}, 9, {story.as_('resident06').id}, '')": "site_visit_present_joined",
             f"{present}({here}, 9, NULL, '')": "ck_site_visit_present_who",
@@ -186,14 +186,14 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
     )
 
 
-def _kept_out(tried: dict[str, str]) -> None:
+def _assert_rejected(tried: dict[str, str]) -> None:
     for statement, constraint in tried.items():
         with pytest.raises(DatabaseError, match=constraint):
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
 
-def test_pages(story: Story, client: Client) -> None:
+def test_site_visit_pages_work(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     here = f"/proposals/{proposal.code}"
     assert "现场踏勘" not in client.get(here).text
@@ -231,7 +231,7 @@ def test_pages(story: Story, client: Client) -> None:
     db.session.rollback()
     client.post("/sign-out")
     assert "去现场看过 1 次" in client.get(here).text
-    with counted() as asked:
+    with record_statements() as asked:
         page = client.get(f"{here}/visits").text
     assert len(asked) <= 8
     assert "路灯有三盏不亮。" in page
@@ -283,11 +283,13 @@ def test_the_author_hears_at_once_that_a_visit_is_called_off(story: Story) -> No
     visit = planned(story, proposal)
     with begin_write() as now:
         actions.cancel(story.as_("worker1"), visit, proposal, "暴雨", now)
-    query = sa.select(Letter.person_id, Letter.weight).where(Letter.msgid == notifications.VISIT_CANCELLED)
+    query = sa.select(Notification.person_id, Notification.weight).where(
+        Notification.msgid == notifications.VISIT_CANCELLED
+    )
     assert db.session.execute(query).all() == [(proposal.author_id, DEADLINE)]
 
 
-def test_nobody_s_number_becomes_public_by_a_visit(story: Story) -> None:
+def test_site_visit_plan_and_report_refuse_phone_numbers(story: Story) -> None:
     proposal, worker, number = story.deliberating(), story.as_("worker1"), "王师傅 13800138000"
     refused(
         "public_contact",
@@ -295,11 +297,11 @@ def test_nobody_s_number_becomes_public_by_a_visit(story: Story) -> None:
     )
     visit = planned(story, proposal, "worker1")
     story.clock.forward(SOON)
-    found = actions.Found("看过了。", (), [number])
+    found = actions.VisitFindings("看过了。", (), [number])
     refused("public_contact", lambda now: actions.report(worker, visit, proposal, found, now))
 
 
-def test_the_report_is_asked_only_of_who_may_still_write_it(story: Story) -> None:
+def test_visit_report_task_ends_with_planners_role(story: Story) -> None:
     proposal = story.deliberating()
     for who in ("moderator", "resident01"):
         planned(story, proposal, who)

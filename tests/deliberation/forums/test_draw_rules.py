@@ -20,10 +20,10 @@ def populations(draw: st.DrawFn) -> tuple[list[str], dict[str, Cell], int]:
     cells = draw(st.lists(CELLS, min_size=6, max_size=60))
     order = draw(st.permutations([f"c{n:02d}" for n in range(len(cells))]))
     named = dict(zip(sorted(order), cells, strict=True))
-    return list(order), draw_rules.merged(named), draw(st.integers(1, min(12, len(cells))))
+    return list(order), draw_rules.merge_small_strata(named), draw(st.integers(1, min(12, len(cells))))
 
 
-def again(  # noqa: C901 - one picture of the whole rule
+def reference_draw(  # noqa: C901 - one picture of the whole rule
     order: list[str], cells: dict[str, Cell], limits: tuple[Quota, ...], seats: int
 ) -> set[str]:
     """The same rule as the procedure says it, written with sets of tallies instead of walks over lists."""
@@ -67,7 +67,9 @@ def again(  # noqa: C901 - one picture of the whole rule
 
 @given(populations())
 @settings(max_examples=80)
-def test_never_above_a_quota_and_equal_to_a_redraw(made: tuple[list[str], dict[str, Cell], int]) -> None:
+def test_draw_respects_quotas_and_matches_reference_implementation(
+    made: tuple[list[str], dict[str, Cell], int],
+) -> None:
     order, cells, seats = made
     limits = draw_rules.quotas(cells, DIMENSIONS, seats)
     picked = draw_rules.pick(order, cells, DIMENSIONS, limits, seats)
@@ -78,7 +80,7 @@ def test_never_above_a_quota_and_equal_to_a_redraw(made: tuple[list[str], dict[s
         got = sum(cells[c][DIMENSIONS.index(quota.by)] == quota.category for c in picked.chosen)
         assert got <= quota.most
         assert (got < quota.least) == (quota in picked.unmet)
-    assert set(picked.chosen) == again(order, cells, limits, seats)
+    assert set(picked.chosen) == reference_draw(order, cells, limits, seats)
     kept = list(picked.chosen[1:])
     next_one = draw_rules.replacement(order, cells, DIMENSIONS, limits, kept, picked.chosen)
     if next_one is not None:
@@ -90,8 +92,8 @@ def test_never_above_a_quota_and_equal_to_a_redraw(made: tuple[list[str], dict[s
 
 @given(st.lists(CELLS, min_size=1, max_size=60))
 @settings(max_examples=80)
-def test_no_cell_is_small_enough_to_point_at_somebody(cells: list[Cell]) -> None:
-    merged = draw_rules.merged({f"c{n}": cell for n, cell in enumerate(cells)})
+def test_quota_cells_are_too_large_to_identify_anyone(cells: list[Cell]) -> None:
+    merged = draw_rules.merge_small_strata({f"c{n}": cell for n, cell in enumerate(cells)})
     sizes = Counter(merged.values())
     assert len(merged) == len(cells)
     assert min(sizes.values()) >= min(SMALLEST_CELL, len(cells))
@@ -99,7 +101,7 @@ def test_no_cell_is_small_enough_to_point_at_somebody(cells: list[Cell]) -> None
         assert all(now in (was, OTHER) for was, now in zip(cell, merged[f"c{n}"], strict=True))
 
 
-def test_without_dimensions_the_order_decides() -> None:
+def test_draw_without_quotas_follows_drawn_order() -> None:
     order = ["c", "a", "b"]
     cells: dict[str, Cell] = dict.fromkeys(order, ())
     assert draw_rules.quotas(cells, (), 2) == ()
@@ -107,7 +109,7 @@ def test_without_dimensions_the_order_decides() -> None:
     assert draw_rules.replacement(order, cells, (), (), ["a"], ["c", "a"]) == "b"
 
 
-def test_a_seat_is_given_up_for_who_is_missing() -> None:
+def test_seat_is_reassigned_to_unrepresented_group() -> None:
     cells: dict[str, Cell] = {f"f{n}": ("f",) for n in range(5)} | {f"m{n}": ("m",) for n in range(5)}
     order = [f"f{n}" for n in range(5)] + [f"m{n}" for n in range(5)]
     limits = (Quota("sex", "f", 1, 4), Quota("sex", "m", 2, 4))

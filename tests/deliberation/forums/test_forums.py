@@ -20,16 +20,16 @@ from micro_projects.deliberation.forums import (
     part_actions,
     queries,
 )
-from micro_projects.deliberation.forums.desk import desk
+from micro_projects.deliberation.forums.desk import list_tasks
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -51,13 +51,13 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(action: Any, *args: Any, **more: Any) -> Any:
+def run_action(action: Any, *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
         return action(*args, now, **more)
 
 
-class Hall:
+class ForumScenario:
     """The demo community and the forum it talks at."""
 
     def __init__(self, app: Flask, clock: ManualClock, founded: Founded) -> None:
@@ -92,14 +92,14 @@ class Hall:
 
     def call(self, by: str = "worker1", **more: Any) -> Forum:
         """Called."""
-        forum: Forum = done(actions.call, self.as_(by), self.founded.place(), self.plan(**more))
+        forum: Forum = run_action(actions.call, self.as_(by), self.founded.place(), self.plan(**more))
         self.code = forum.code
         return forum
 
     def begin(self) -> None:
         """It is time."""
         self.clock.move_to(self.forum.starts_at)
-        done(actions.open_forum, self.as_("worker1"), self.forum)
+        run_action(actions.open_forum, self.as_("worker1"), self.forum)
 
     def kinds(self) -> list[str]:
         """What is in the log about it."""
@@ -107,12 +107,12 @@ class Hall:
 
 
 @pytest.fixture
-def hall(inside: Flask, clock: ManualClock, founded: Founded) -> Hall:
+def hall(inside: Flask, clock: ManualClock, founded: Founded) -> ForumScenario:
     """The community's hall."""
-    return Hall(inside, clock, founded)
+    return ForumScenario(inside, clock, founded)
 
 
-def test_what_a_call_must_say(hall: Hall) -> None:
+def test_forum_call_validates_required_fields(hall: ForumScenario) -> None:
     for login in ("resident01", "council01", "worker9", "admin"):
         with refused("not_allowed"):
             hall.call(login)
@@ -134,49 +134,53 @@ def test_what_a_call_must_say(hall: Hall) -> None:
     assert [p.shown for p in queries.participants(hall.forum.id)] == ["物业公司"]
 
 
-def test_from_sign_up_to_feedback(hall: Hall) -> None:
+def test_forum_runs_from_sign_up_to_feedback(hall: ForumScenario) -> None:
     hall.call()
     for login in ("resident01", "resident02"):
-        done(part_actions.sign_up, hall.as_(login), hall.forum, "")
+        run_action(part_actions.sign_up, hall.as_(login), hall.forum, "")
     with refused("forum_already"):
-        done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+        run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     with refused("forum_full"):
-        done(part_actions.sign_up, hall.as_("resident03"), hall.forum, "")
+        run_action(part_actions.sign_up, hall.as_("resident03"), hall.forum, "")
     with refused("not_on_roll"):
-        done(part_actions.sign_up, hall.as_("neighbour01"), hall.forum, "")
-    done(part_actions.reply, hall.as_("resident02"), hall.forum, "decline")
+        run_action(part_actions.sign_up, hall.as_("neighbour01"), hall.forum, "")
+    run_action(part_actions.reply, hall.as_("resident02"), hall.forum, "decline")
     entry = db.session.query(RollEntry).filter_by(person_id=hall.as_("resident03").id).one().code
     with refused("forum_not_mine"):
-        done(part_actions.sign_up, hall.as_("resident04"), hall.forum, "", entry_code=entry)
-    done(part_actions.sign_up, hall.as_("worker1"), hall.forum, "", entry_code=entry)
+        run_action(part_actions.sign_up, hall.as_("resident04"), hall.forum, "", entry_code=entry)
+    run_action(part_actions.sign_up, hall.as_("worker1"), hall.forum, "", entry_code=entry)
     with refused("forum_too_early"):
-        done(actions.open_forum, hall.as_("worker1"), hall.forum)
+        run_action(actions.open_forum, hall.as_("worker1"), hall.forum)
     with refused("forum_not_open"):
-        done(feedback_actions.note, hall.as_("worker1"), hall.forum, "太挤", "resident", "")
+        run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "太挤", "resident", "")
     hall.begin()
     with refused("forum_started"):
-        done(actions.cancel, hall.as_("worker1"), hall.forum, "停电")
+        run_action(actions.cancel, hall.as_("worker1"), hall.forum, "停电")
     row = queries.participants(hall.forum.id)[0].row
-    done(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
+    run_action(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
     with refused("forum_came_already"):
-        done(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
+        run_action(part_actions.check_in, hall.as_("worker1"), hall.forum, row)
     with refused("forum_no_text"):
-        done(feedback_actions.note, hall.as_("worker1"), hall.forum, "", "resident", "")
-    done(feedback_actions.note, hall.as_("worker1"), hall.forum, "先清三号楼。", "resident", "")
-    done(feedback_actions.note, hall.as_("worker1"), hall.forum, "装摄像头。", "merchant", "陈店主")
-    done(actions.hold, hall.as_("worker1"), hall.forum)
-    assert any(i.endpoint == "forums.feedback" for i in desk(hall.as_("committee"), hall.clock.now()))
-    assert not any(i.endpoint == "forums.feedback" for i in desk(hall.as_("worker1"), hall.clock.now()))
+        run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "", "resident", "")
+    run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "先清三号楼。", "resident", "")
+    run_action(
+        feedback_actions.record_point, hall.as_("worker1"), hall.forum, "装摄像头。", "merchant", "陈店主"
+    )
+    run_action(actions.hold, hall.as_("worker1"), hall.forum)
+    assert any(i.endpoint == "forums.feedback" for i in list_tasks(hall.as_("committee"), hall.clock.now()))
+    assert not any(i.endpoint == "forums.feedback" for i in list_tasks(hall.as_("worker1"), hall.clock.now()))
     answers = {1: ("taken_up", "本月清完。"), 2: ("not", "涉及隐私，业主大会再议。")}
     with refused("forum_not_responsible"):
-        done(feedback_actions.feedback, hall.as_("worker1"), hall.forum, answers)
+        run_action(feedback_actions.feedback, hall.as_("worker1"), hall.forum, answers)
     with refused("forum_unanswered"):
-        done(feedback_actions.feedback, hall.as_("committee"), hall.forum, {1: answers[1], 2: ("not", " ")})
+        run_action(
+            feedback_actions.feedback, hall.as_("committee"), hall.forum, {1: answers[1], 2: ("not", " ")}
+        )
     with refused("why_too_long"):
-        done(
+        run_action(
             feedback_actions.feedback, hall.as_("committee"), hall.forum, {**answers, 2: ("not", "长" * 401)}
         )
-    done(feedback_actions.feedback, hall.as_("committee"), hall.forum, answers)
+    run_action(feedback_actions.feedback, hall.as_("committee"), hall.forum, answers)
     assert hall.forum.state == "answered"
     assert hall.kinds() == ["forum.called", "forum.held", "forum.feedback"]
     with pytest.raises(Exception, match="forum_point_fixed"), begin_write():
@@ -186,9 +190,9 @@ def test_from_sign_up_to_feedback(hall: Hall) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_points_and_places(hall: Hall) -> None:
+def test_database_protects_forum_points_and_seats(hall: ForumScenario) -> None:
     hall.call(places=1)
-    done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     forum = hall.forum
     for statement, match in (
         ("UPDATE forum SET topic = 'x'", "forum_fixed"),
@@ -203,8 +207,8 @@ def test_the_database_keeps_points_and_places(hall: Hall) -> None:
     with pytest.raises(Exception, match="forum_places"), begin_write():
         db.session.execute(text("UPDATE forum_participant SET state = 'taking_part' WHERE state = 'asked'"))
     hall.begin()
-    done(feedback_actions.note, hall.as_("worker1"), hall.forum, "太挤", "resident", "")
-    done(actions.hold, hall.as_("worker1"), hall.forum)
+    run_action(feedback_actions.record_point, hall.as_("worker1"), hall.forum, "太挤", "resident", "")
+    run_action(actions.hold, hall.as_("worker1"), hall.forum)
     with pytest.raises(Exception, match="forum_answered"), begin_write():
         db.session.execute(text("UPDATE forum SET state = 'answered'"))
     with pytest.raises(Exception, match="forum_point_open"), begin_write():
@@ -216,22 +220,22 @@ def test_the_database_keeps_points_and_places(hall: Hall) -> None:
         )
 
 
-def test_those_affected_are_confirmed(hall: Hall) -> None:
+def test_worker_confirms_affected_residents_up_to_capacity(hall: ForumScenario) -> None:
     hall.call(chosen="affected", form="hearing", places=1)
     with refused("forum_empty_why"):
-        done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
-    first = done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
-    second = done(part_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
+        run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    first = run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
+    second = run_action(part_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
     with refused("not_allowed"):
-        done(part_actions.confirm, hall.as_("resident03"), hall.forum, first, "take")
-    done(part_actions.confirm, hall.as_("worker1"), hall.forum, first, "take")
+        run_action(part_actions.confirm, hall.as_("resident03"), hall.forum, first, "take")
+    run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, first, "take")
     with refused("forum_full"):
-        done(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "take")
-    done(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "decline")
+        run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "take")
+    run_action(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "decline")
     assert second.state == "out"
 
 
-def test_late_feedback_is_disclosed_with_who_owes_it(hall: Hall) -> None:
+def test_late_feedback_is_disclosed_with_who_owes_it(hall: ForumScenario) -> None:
     hall.call()
     hall.begin()
     hall.clock.forward(timedelta(hours=25))
@@ -247,35 +251,35 @@ def test_late_feedback_is_disclosed_with_who_owes_it(hall: Hall) -> None:
     tick(hall.app)
     tick(hall.app)
     assert hall.kinds() == ["forum.called", "forum.held", "forum.overdue"]
-    done(feedback_actions.feedback, hall.as_("committee"), hall.forum, {})
+    run_action(feedback_actions.feedback, hall.as_("committee"), hall.forum, {})
     assert hall.forum.state == "answered"
 
 
-def test_what_nobody_opens_is_over(hall: Hall) -> None:
+def test_unopened_forum_expires(hall: ForumScenario) -> None:
     hall.call()
-    done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
+    run_action(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
     hall.clock.forward(timedelta(days=7))
     tick(hall.app)
     assert hall.forum.state == "cancelled"
     other = hall.call()
     with refused("forum_empty_why"):
-        done(actions.cancel, hall.as_("worker1"), other, "")
-    done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
+        run_action(actions.cancel, hall.as_("worker1"), other, "")
+    run_action(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
     assert hall.kinds() == ["forum.called", "forum.cancelled"]
 
 
-def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> None:
+def test_calendar_feed_marks_forum_confirmed_then_cancelled(hall: ForumScenario, client) -> None:
     hall.call()
     addresses = (f"/forums/{hall.code}.ics", "/c/FT-LH/sessions.ics")
     assert addresses[0] in client.get(f"/forums/{hall.code}").text
     for address in addresses:
         assert f"/forums/{hall.code}\r\nSTATUS:CONFIRMED" in client.get(address).text
-    done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
+    run_action(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
     for address in addresses:
         assert "STATUS:CANCELLED" in client.get(address).text
 
 
-def test_its_page_promises_no_vote_of_the_residents(hall: Hall, client) -> None:
+def test_forum_page_promises_no_residents_vote(hall: ForumScenario, client) -> None:
     """The council may resolve the cycle."""
     hall.call()
     (sentence,) = (
@@ -284,33 +288,33 @@ def test_its_page_promises_no_vote_of_the_residents(hall: Hall, client) -> None:
     assert "居民投票" not in sentence
 
 
-def test_its_lot_leaves_the_desks_when_it_is_cancelled(hall: Hall) -> None:
+def test_cancelling_forum_removes_draw_task(hall: ForumScenario) -> None:
     hall.call(days=10, chosen="lot", places=6, dimensions=("age", "sex"))
     worker, soon = hall.as_("worker1"), hall.clock.now() + timedelta(hours=1)
-    done(draw_actions.prepare, worker, hall.forum, "体彩排列五第26001期", soon)
-    assert desk_lines(worker, soon, "公开抽签")
-    done(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
-    assert not desk_lines(worker, soon, "公开抽签")
+    run_action(draw_actions.prepare, worker, hall.forum, "体彩排列五第26001期", soon)
+    assert find_task_lines(worker, soon, "公开抽签")
+    run_action(actions.cancel, hall.as_("moderator"), hall.forum, "会议室停电")
+    assert not find_task_lines(worker, soon, "公开抽签")
 
 
-def test_it_is_not_overdue_when_it_begins(hall: Hall) -> None:
+def test_forum_is_not_overdue_at_start(hall: ForumScenario) -> None:
     hall.call()
-    (line,) = desk_lines(hall.as_("worker1"), hall.forum.starts_at, "签到、记录")
+    (line,) = find_task_lines(hall.as_("worker1"), hall.forum.starts_at, "签到、记录")
     assert (line["late"], line["today"]) == (False, True)
 
 
-def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
+def test_participants_are_drawn_invited_and_replaced(hall: ForumScenario) -> None:
     hall.call(days=10, chosen="lot", places=6, dimensions=("age", "sex"))
     source = "体彩排列五第26001期"
     with refused("forum_number_past"):
-        done(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, hall.clock.now())
+        run_action(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, hall.clock.now())
     soon = hall.clock.now() + timedelta(hours=1)
-    draw = done(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, soon)
+    draw = run_action(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, soon)
     cells = queries.cells(hall.forum.id)
     assert min(list(cells.values()).count(c) for c in cells.values()) >= 5
     hall.clock.move_to(soon)
     for login in ("worker1", "moderator"):
-        done(lots.enter_number, hall.as_(login), draw, "52017")
+        run_action(lots.enter_number, hall.as_(login), draw, "52017")
     tick(hall.app)
     rows = queries.participants(hall.forum.id)
     assert len(rows) == 6
@@ -319,9 +323,9 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     by_person = {p.row.person_id: p.row.code for p in rows}
     asked = next(iter(by_person))
     entry = db.session.query(RollEntry).filter_by(person_id=asked).one().code
-    done(part_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
-    order = [code for code, _ in queries.lot_order(draw.id)]
-    assert queries.lot_codes(draw.id) == order
+    run_action(part_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
+    order = [code for code, _ in queries.list_draw_order(draw.id)]
+    assert queries.list_drawn_codes(draw.id) == order
     limits = draw_rules.quotas(cells, ("age", "sex"), 6)
     kept = [c for c in by_person.values() if c != by_person[asked]]
     expected = draw_rules.replacement(order, cells, ("age", "sex"), limits, kept, by_person.values())
@@ -333,15 +337,15 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     assert hall.kinds().count("forum.replaced") == 7
     assert sum(p.row.state == "asked" for p in after) <= 6
     mine = next(p for p in after if p.row.state == "asked")
-    done(part_actions.reply, hall.as_("worker1"), hall.forum, "take", entry_code=mine.entry)
+    run_action(part_actions.reply, hall.as_("worker1"), hall.forum, "take", entry_code=mine.entry)
     assert queries.of_person(hall.forum.id, mine.row.person_id or 0).state == "taking_part"  # type: ignore[union-attr]
 
 
-def test_not_opened_before_it_is_drawn(hall: Hall) -> None:
+def test_forum_cannot_open_before_draw(hall: ForumScenario) -> None:
     hall.call(chosen="lot", places=6)
     hall.clock.move_to(hall.forum.starts_at)
     with refused("forum_not_drawn"):
-        done(actions.open_forum, hall.as_("worker1"), hall.forum)
+        run_action(actions.open_forum, hall.as_("worker1"), hall.forum)
 
 
 SIGNED_OUT, SIGNED_IN = 8, 12
@@ -359,7 +363,7 @@ ANNOUNCED = {
 }
 
 
-def test_the_pages(hall: Hall) -> None:
+def test_forum_pages_work(hall: ForumScenario) -> None:
     browsers: dict[str, Any] = {}
 
     def browser_for(login: str) -> Any:
@@ -370,7 +374,7 @@ def test_the_pages(hall: Hall) -> None:
         return browsers[login]
 
     def get(login: str, path: str, status: int = 200) -> str:
-        with counted() as seen:
+        with record_statements() as seen:
             answer = browser_for(login).get(path)
         assert answer.status_code == status, (path, answer.status_code)
         assert len(seen) <= (SIGNED_IN if login else SIGNED_OUT), (path, seen)

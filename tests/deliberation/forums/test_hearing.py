@@ -13,7 +13,7 @@ from makers import conditions
 from makers.pressing import Person
 from makers.proposals import TEXT, Story
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.deliberation.discussion.texts import actions as text_actions
 from micro_projects.deliberation.forums import actions, feedback_actions, part_actions, queries
@@ -40,18 +40,18 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def done(action: Any, *args: Any) -> Any:
+def run_action(action: Any, *args: Any) -> Any:
     with begin_write() as now:
         return action(*args, now)
 
 
 def refused(code: str, action: Any, *args: Any) -> None:
     with pytest.raises(Refused) as caught:
-        done(action, *args)
+        run_action(action, *args)
     assert caught.value.refusal.code == code
 
 
-def called(story: Story, proposal: Proposal, form: str) -> str:
+def call_forum(story: Story, proposal: Proposal, form: str) -> str:
     plan = actions.Plan(
         form=form,
         topic="夜间施工吵不吵",
@@ -64,30 +64,40 @@ def called(story: Story, proposal: Proposal, form: str) -> str:
         parts=(("moderator", "林主持"), ("notes", "周记录")),
         about=proposal.code,
     )
-    code: str = done(actions.call, story.as_("worker1"), story.founded.place(), plan).code
+    code: str = run_action(actions.call, story.as_("worker1"), story.founded.place(), plan).code
     return code
 
 
-def again(code: str) -> Forum:
+def reload_forum(code: str) -> Forum:
     db.session.rollback()
     return queries.forum(code)
 
 
 def held(story: Story, code: str) -> None:
     """From sign-up to the end of the talk."""
-    done(part_actions.sign_up, story.as_("resident05"), again(code), "")
-    story.clock.move_to(again(code).starts_at)
-    done(actions.open_forum, story.as_("worker1"), again(code))
-    done(
-        part_actions.check_in, story.as_("worker1"), again(code), queries.participants(again(code).id)[0].row
+    run_action(part_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
+    story.clock.move_to(reload_forum(code).starts_at)
+    run_action(actions.open_forum, story.as_("worker1"), reload_forum(code))
+    run_action(
+        part_actions.check_in,
+        story.as_("worker1"),
+        reload_forum(code),
+        queries.participants(reload_forum(code).id)[0].row,
     )
-    done(feedback_actions.note, story.as_("worker1"), again(code), "夜里不要施工。", "resident", "")
-    done(actions.hold, story.as_("worker1"), again(code))
+    run_action(
+        feedback_actions.record_point,
+        story.as_("worker1"),
+        reload_forum(code),
+        "夜里不要施工。",
+        "resident",
+        "",
+    )
+    run_action(actions.hold, story.as_("worker1"), reload_forum(code))
 
 
 def answered(story: Story, code: str) -> None:
     taken_up = {1: ("taken_up", "晚上八点以后停工，写进合同。")}
-    done(feedback_actions.feedback, story.as_("officer"), again(code), taken_up)
+    run_action(feedback_actions.feedback, story.as_("officer"), reload_forum(code), taken_up)
 
 
 @pytest.fixture
@@ -96,15 +106,15 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
+def test_high_risk_proposal_needs_answered_hearing_before_ballot(story: Story) -> None:
     proposal = story.advanced(days=20)
     officer = story.as_("officer")
-    done(conditions.meet, officer, proposal)
+    run_action(conditions.meet, officer, proposal)
     with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(3, 3), now)
     assert condition_queries.unmet(proposal) == ["risk"]
-    talk = called(story, proposal, "talk")  # only a hearing counts
-    hearing = called(story, proposal, "hearing")
+    talk = call_forum(story, proposal, "talk")  # only a hearing counts
+    hearing = call_forum(story, proposal, "hearing")
     held(story, talk)
     answered(story, talk)
     refused("hearing_needed", risk_actions.confirm_risk, officer, proposals.by_id(proposal.id))
@@ -115,7 +125,7 @@ def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
     answered(story, hearing)
     proposal = proposals.by_id(proposal.id)
     assert condition_queries.unmet(proposal) == ["risk"]  # heard, and now looked at once more
-    row = done(risk_actions.confirm_risk, officer, proposal)
+    row = run_action(risk_actions.confirm_risk, officer, proposal)
     assert row.hearing == hearing
     assert condition_queries.unmet(proposal) == []
     with begin_write() as now:
@@ -124,85 +134,89 @@ def test_a_high_risk_is_heard_before_the_ballot(story: Story) -> None:
 
 
 @pytest.mark.parametrize("who", ["nobody", "a resident who says nothing", "an expert who is on no list"])
-def test_a_hearing_at_which_nobody_was_heard_lifts_no_high_risk(story: Story, who: str) -> None:
+def test_hearing_without_speakers_does_not_clear_high_risk(story: Story, who: str) -> None:
     proposal, officer, worker = story.deliberating(), story.as_("officer"), story.as_("worker1")
-    done(risk_actions.assess_risk, officer, proposal, "街道平安办", conditions.risky(3, 3))
-    code = called(story, proposal, "hearing")
-    done(part_actions.sign_up, story.as_("resident05"), again(code), "")
-    story.clock.move_to(again(code).starts_at)
-    done(actions.open_forum, worker, again(code))
+    run_action(risk_actions.assess_risk, officer, proposal, "街道平安办", conditions.risky(3, 3))
+    code = call_forum(story, proposal, "hearing")
+    run_action(part_actions.sign_up, story.as_("resident05"), reload_forum(code), "")
+    story.clock.move_to(reload_forum(code).starts_at)
+    run_action(actions.open_forum, worker, reload_forum(code))
     if "resident" in who:
-        done(part_actions.check_in, worker, again(code), queries.participants(again(code).id)[0].row)
+        run_action(
+            part_actions.check_in,
+            worker,
+            reload_forum(code),
+            queries.participants(reload_forum(code).id)[0].row,
+        )
     if "expert" in who:
-        done(feedback_actions.note, worker, again(code), "夜里不要施工。", "expert", "")
-    done(actions.hold, worker, again(code))
+        run_action(feedback_actions.record_point, worker, reload_forum(code), "夜里不要施工。", "expert", "")
+    run_action(actions.hold, worker, reload_forum(code))
     answered(story, code)
     if who == "nobody":
         refused("hearing_needed", risk_actions.confirm_risk, officer, proposal)
     else:
-        assert done(risk_actions.confirm_risk, officer, proposal).hearing == code
+        assert run_action(risk_actions.confirm_risk, officer, proposal).hearing == code
 
 
-def test_an_author_who_was_asked_to_come_hears_that_it_is_called_off(story: Story) -> None:
-    code = called(story, story.deliberating(), "talk")
-    done(actions.cancel, story.as_("worker1"), again(code), "台风")
+def test_author_is_notified_when_forum_on_proposal_is_cancelled(story: Story) -> None:
+    code = call_forum(story, story.deliberating(), "talk")
+    run_action(actions.cancel, story.as_("worker1"), reload_forum(code), "台风")
     assert "谈您的提案的协商会取消：台风" in Person(story.app, "resident01").open("/letters").text
     assert [
-        notification.weight for notification in db.session.query(Letter).filter_by(url=f"/forums/{code}")
+        notification.weight
+        for notification in db.session.query(Notification).filter_by(url=f"/forums/{code}")
     ] == [DEADLINE] * 2
 
 
 @pytest.mark.parametrize("confirmed", [True, False])
-def test_a_hearing_serves_a_later_text_only_where_its_risks_are_the_same(
-    story: Story, confirmed: bool
-) -> None:
+def test_hearing_covers_amended_text_only_if_risks_are_unchanged(story: Story, confirmed: bool) -> None:
     proposal = story.deliberating()
 
     def assess(aspect: str) -> str:
         risks = conditions.risky(3, 3, aspect)
-        return done(risk_actions.assess_risk, story.as_("officer"), proposal, "街道平安办", risks).hearing
+        return run_action(
+            risk_actions.assess_risk, story.as_("officer"), proposal, "街道平安办", risks
+        ).hearing
 
     def heard() -> str:
-        held(story, code := called(story, proposal, "hearing"))
+        held(story, code := call_forum(story, proposal, "hearing"))
         answered(story, code)
         return code
 
     assess("noise")
     hearing = heard()
-    done(text_actions.amend, story.as_("resident01"), proposal, replace(TEXT, wish="改在屋顶上装。"))
+    run_action(text_actions.amend, story.as_("resident01"), proposal, replace(TEXT, wish="改在屋顶上装。"))
     if not confirmed:
         assert assess("safety") == ""
         refused("hearing_needed", risk_actions.confirm_risk, story.as_("officer"), proposal)
         hearing = heard()
-    assert done(risk_actions.confirm_risk, story.as_("officer"), proposal).hearing == hearing
+    assert run_action(risk_actions.confirm_risk, story.as_("officer"), proposal).hearing == hearing
     assert assess("noise") == hearing
     assert "risk" not in condition_queries.unmet(proposal)
 
 
-def test_nothing_is_called_about_a_withdrawn_proposal(
+def test_forum_or_survey_on_withdrawn_proposal_is_refused(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     story = Story(inside, clock, founded).begin()
     proposal = story.submitted()
-    done(proposal_actions.withdraw, story.as_("resident01"), proposal)
+    run_action(proposal_actions.withdraw, story.as_("resident01"), proposal)
     with pytest.raises(Refused) as caught:
-        called(story, proposal, "talk")
+        call_forum(story, proposal, "talk")
     assert caught.value.refusal.code == "proposal_gone"
     asked = ("问？", "", (story.now, story.now + timedelta(days=5)), ["一", "二", "三"])
     begin = partial(viewpoint_actions.open_conversation, proposal=proposal)
     refused("proposal_gone", begin, story.as_("worker1"), founded.place(), *asked)
 
 
-def test_a_point_sent_again_after_going_back_is_noted_once(
-    inside: Flask, clock: ManualClock, founded: Founded
-) -> None:
+def test_resubmitted_point_is_recorded_once(inside: Flask, clock: ManualClock, founded: Founded) -> None:
     story = Story(inside, clock, founded).begin()
-    code = called(story, story.submitted(), "talk")
-    clock.move_to(again(code).starts_at)
-    done(actions.open_forum, story.as_("worker1"), again(code))
+    code = call_forum(story, story.submitted(), "talk")
+    clock.move_to(reload_forum(code).starts_at)
+    run_action(actions.open_forum, story.as_("worker1"), reload_forum(code))
     visits = Visits(inside, clock)
     for page in "ab":
         visits.sends(
             "worker1", f"/forums/{code}/points", once=page, text="夜里太吵", voice=next(iter(VOICES))
         )
-    assert len(queries.points(again(code).id)) == 1
+    assert len(queries.points(reload_forum(code).id)) == 1

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.pressing import Person, published, unfolded
+from makers.pressing import Person, is_expanded, published_facts
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -21,7 +21,7 @@ from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -62,7 +62,7 @@ def kinds() -> list[str]:
     return [e.kind for e in notices.entries_of(queries.forum(CODE).ref)]
 
 
-def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+def test_drawn_participant_responds_at_counter(inside: Flask, clock: ManualClock, founded: Founded) -> None:
     call(founded, "lot")
     worker, chair = Person(inside, "worker1"), Person(inside, "moderator")
     late = worker.press(RUN, "公开签号，约定号码", 422, source="当众掷骰子", due_at="2026-04-01T09:00")
@@ -81,7 +81,7 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     worker.press(RUN, "本人答复不参加")  # who had said yes cannot come after all
     assert states() == ["out", "out", *["asked"] * 6]
     clock.forward(timedelta(days=3))
-    with counted() as asked:
+    with record_statements() as asked:
         tick(inside)
     assert not any("row_number() OVER (ORDER BY forum_participant" in statement for statement in asked), (
         "the page's list"
@@ -92,7 +92,7 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
 
 
 @pytest.mark.each_database
-def test_the_whole_lot_is_read_before_the_act_that_replaces(
+def test_draw_is_loaded_before_replacement_transaction(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "lot")
@@ -102,12 +102,12 @@ def test_the_whole_lot_is_read_before_the_act_that_replaces(
     for login in ("worker1", "moderator"):
         with begin_write() as now:
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
-    with counted() as asked:
+    with record_statements() as asked:
         Visits(inside, clock).sends("contractor1", f"{HERE}/reply", 404, choice="decline")
     assert not any("FROM forum_cell" in statement for statement in asked), (
         "not for whoever has no place to give up"
     )
-    with counted() as asked:
+    with record_statements() as asked:
         worker.press(RUN, "本人答复不参加")
         clock.forward(timedelta(days=3))
         tick(inside)
@@ -115,7 +115,7 @@ def test_the_whole_lot_is_read_before_the_act_that_replaces(
     assert [step for statement in asked for step in steps if step in statement] == steps * 7
 
 
-def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> None:
+def test_pages_confirm_and_withdraw_participants_and_cancel_forum(inside: Flask, founded: Founded) -> None:
     call(founded, "affected")
     chair = Person(inside, "moderator")
     stays, leaves, passer_by = residents = [Person(inside, f"resident0{n}") for n in (1, 2, 3)]
@@ -131,17 +131,17 @@ def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> No
     assert "已确定1人" in leaves.press(HERE, "我不参加").text
     assert states() == ["taking_part", "out", "out"]
     empty = chair.press(RUN, "取消，并通知参加的人", 422)
-    assert unfolded(empty, "取消协商会")
+    assert is_expanded(empty, "取消协商会")
     assert "取消了。原因：台风" in chair.press(empty, "取消，并通知参加的人", reason="台风").text
     assert ["台风" in person.open("/letters").text for person in (stays, leaves)] == [True, False]
     assert kinds()[-1] == "forum.cancelled"
-    assert {notification.weight for notification in db.session.query(Letter).filter_by(url=HERE)} == {
+    assert {notification.weight for notification in db.session.query(Notification).filter_by(url=HERE)} == {
         DEADLINE
     }
     assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
 
 
-def test_participants_are_told_apart_by_a_number_that_stays(
+def test_participant_number_is_stable_and_only_worker_sees_household(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "open")
@@ -158,14 +158,14 @@ def test_participants_are_told_apart_by_a_number_that_stays(
     assert (f"2. {who.name}" in chair, entry.household in chair) == (True, False)
 
 
-def test_programs_unpack_a_participant_as_they_always_did(inside: Flask, founded: Founded) -> None:
+def test_participant_tuple_unpacking_is_backward_compatible(inside: Flask, founded: Founded) -> None:
     call(founded, "open")
     Person(inside, "resident01").press(HERE, "报名")
     ((row, _public, _entry),) = queries.participants(queries.forum(CODE).id)
     assert row.state == "taking_part"
 
 
-def test_nobody_is_offered_a_place_that_is_not_there(
+def test_full_forum_offers_no_confirmation_until_seat_is_freed(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "affected")
@@ -183,13 +183,15 @@ def test_nobody_is_offered_a_place_that_is_not_there(
     assert "还空1个" in visits.sees("worker1", HERE)
 
 
-def test_feedback_that_comes_second_is_told_so(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+def test_second_feedback_submission_is_told_it_is_duplicate(
+    inside: Flask, clock: ManualClock, founded: Founded
+) -> None:
     call(founded, "open")
     clock.forward(timedelta(days=10))
     with begin_write() as now:
         forum, worker = queries.forum(CODE), founded.actor("worker1", now)
         actions.open_forum(worker, forum, now)
-        feedback_actions.note(worker, forum, "先清三号楼。", "resident", "", now)
+        feedback_actions.record_point(worker, forum, "先清三号楼。", "resident", "", now)
         actions.hold(worker, forum, now)
         feedback_actions.feedback(founded.actor("committee", now), forum, {1: ("not", "没有人手。")}, now)
     typed = {"outcome-1": "taken_up", "why-1": "本月清完。"}
@@ -197,7 +199,7 @@ def test_feedback_that_comes_second_is_told_so(inside: Flask, clock: ManualClock
     assert kinds().count("forum.feedback") == 1
 
 
-def test_who_has_left_the_roll_gives_up_their_place(inside: Flask, founded: Founded) -> None:
+def test_resident_removed_from_roll_can_still_give_up_forum_seat(inside: Flask, founded: Founded) -> None:
     call(founded, "open")
     logins = ("resident01", "resident02", "resident03")
     first, _, _ = residents = [Person(inside, login) for login in logins]
@@ -212,7 +214,7 @@ def test_who_has_left_the_roll_gives_up_their_place(inside: Flask, founded: Foun
     assert (listed.path, states()) == (RUN, ["out", "out", "taking_part"])
 
 
-def test_only_a_worker_gives_up_the_place_of_another(
+def test_only_worker_can_decline_on_behalf_of_participant(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "open")
@@ -224,7 +226,7 @@ def test_only_a_worker_gives_up_the_place_of_another(
     assert states() == ["taking_part"]
 
 
-def test_who_is_drawn_after_the_hour_is_asked_to_come_and_not_to_answer(
+def test_participant_drawn_after_start_is_invited_without_rsvp(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "lot")
@@ -247,7 +249,7 @@ def test_who_is_drawn_after_the_hour_is_asked_to_come_and_not_to_answer(
     assert "请答复参加不参加" not in who.open("/desk").text
 
 
-def test_who_goes_and_comes_again_has_come_once(inside: Flask, clock: ManualClock, founded: Founded) -> None:
+def test_returning_participant_is_counted_once(inside: Flask, clock: ManualClock, founded: Founded) -> None:
     call(founded, "open")
     clock.forward(timedelta(days=10))
     chair, resident = Person(inside, "moderator"), Person(inside, "resident01")
@@ -259,10 +261,10 @@ def test_who_goes_and_comes_again_has_come_once(inside: Flask, clock: ManualCloc
     assert "已到场1人" in resident.open(HERE).text
     with begin_write() as now:
         actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
-    assert '"came":1' in published("forum.held")[0]
+    assert '"came":1' in published_facts("forum.held")[0]
 
 
-def test_nobody_is_asked_to_name_a_number_after_the_hour(
+def test_draw_seed_is_not_requested_after_forum_starts(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "lot")
@@ -273,7 +275,7 @@ def test_nobody_is_asked_to_name_a_number_after_the_hour(
     assert "不能再抽签" in worker.open(RUN).text
 
 
-def test_nobody_waits_to_be_confirmed_once_it_is_over(
+def test_finished_forum_has_no_pending_confirmations(
     inside: Flask, clock: ManualClock, founded: Founded
 ) -> None:
     call(founded, "lot")

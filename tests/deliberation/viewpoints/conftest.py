@@ -46,7 +46,7 @@ CAMPS = {
 
 
 @dataclass
-class Talk:
+class SurveyScenario:
     """One conversation of the demo's community."""
 
     app: Flask
@@ -68,7 +68,7 @@ class Talk:
         """Somebody, with the roles of now."""
         return self.founded.actor(login, self.now)
 
-    def open(self, days: int = 10) -> Talk:
+    def open(self, days: int = 10) -> SurveyScenario:
         """The convener puts the question."""
         with begin_write() as now:
             period = (now, now + timedelta(days=days))
@@ -102,9 +102,9 @@ class Talk:
 
 
 @pytest.fixture
-def talk(inside: Flask, clock: ManualClock, founded: Founded) -> Talk:
+def talk(inside: Flask, clock: ManualClock, founded: Founded) -> SurveyScenario:
     """A question put just now."""
-    return Talk(inside, clock, founded).open()
+    return SurveyScenario(inside, clock, founded).open()
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from sqlalchemy.exc import DatabaseError
 from makers import conditions
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
 from micro_projects.deliberation.discussion.comments import actions as comment_actions
 from micro_projects.deliberation.viewpoints import checks, rules
@@ -25,7 +25,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals import hookspecs as proposal_hooks
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
-from support.leafing import leafed
+from support.leafing import read_all_pages
 
 pytestmark = pytest.mark.founded
 
@@ -36,7 +36,7 @@ def refused(code: str, action: Callable[[datetime], object]) -> None:
     assert caught.value.refusal.code == code
 
 
-def test_who_writes_what_and_when(story: Story) -> None:
+def test_writing_argument_checks_phase_eligibility_text_and_quota(story: Story) -> None:
     early = story.screened()
     me = story.as_("resident05")
     refused("not_deliberating", lambda now: argument_actions.write(me, early, "for", "好", now))
@@ -70,18 +70,18 @@ def test_who_writes_what_and_when(story: Story) -> None:
         ("太贵了。楼道也窄。", "太贵了", True),
     ],
 )
-def test_a_pause_ends_no_sentence_and_a_question_stays_one(said: str, passage: str, whole: bool) -> None:
+def test_quoted_passage_must_consist_of_complete_sentences(said: str, passage: str, whole: bool) -> None:
     assert rules.whole_sentences(said, passage) is whole
 
 
-def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
+def test_argument_picked_from_comment_must_quote_it_verbatim(story: Story) -> None:
     proposal = story.deliberating()
     author, other = story.as_("resident05"), story.as_("resident06")
     with begin_write() as now:
         comment = comment_actions.comment(
             author, proposal, "against", "太贵了。而且楼道窄，搬东西更难。", now
         )
-    pick = argument_actions.pick
+    pick = argument_actions.quote_comment
     refused("not_yours", lambda now: pick(other, proposal, comment, "against", "太贵了。", now))
     refused("not_in_comment", lambda now: pick(author, proposal, comment, "against", "太贵。", now))
     for side, passage in (
@@ -102,19 +102,19 @@ def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
 
 
 @pytest.mark.each_database
-def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None:
+def test_moderator_can_page_through_all_pickable_comments(story: Story) -> None:
     proposal, browser = story.deliberating(), Visits(story.app, story.clock).browser("moderator")
     for n in range(31):
         with begin_write() as now:
             comment_actions.comment(story.as_(f"resident{10 + n % 8}"), proposal, "for", f"第{n}条评论", now)
     at, row = f"/proposals/{proposal.code}/arguments", r"<li><p>第(\d+)条评论"
-    assert [int(n) for page in leafed(browser, at, row) for n in page] == list(range(31))[::-1]
+    assert [int(n) for page in read_all_pages(browser, at, row) for n in page] == list(range(31))[::-1]
     assert browser.get(f"{at}?after=%00").status_code < 500
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_marks_and_the_order_they_make(story: Story) -> None:
+def test_argument_endorsed_by_both_sides_ranks_first(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
     proposal = story.deliberating()
     for n, stance in ((10, "for"), (11, "for"), (12, "for"), (13, "for"), (20, "against"), (21, "against")):
@@ -123,7 +123,7 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
     for who, text in (("resident05", "一方爱听"), ("resident06", "两方都认")):
         with begin_write() as now:
             argument_actions.write(story.as_(who), proposal, "for", text, now)
-    marking = argument_actions.mark
+    marking = argument_actions.rate_argument
     refused("own_argument", lambda now: marking(story.as_("resident05"), proposal, 1, True, now))
     refused("no_argument", lambda now: marking(story.as_("resident10"), proposal, 9, True, now))
     refused("not_on_roll", lambda now: marking(story.as_("neighbour01"), proposal, 1, True, now))
@@ -145,9 +145,7 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
     with begin_write() as now:
         marking(story.as_("resident10"), proposal, 2, False, now)  # changed, not added
     assert argument_queries.ranked([proposal.id])[0].rank.agree == 2
-    audit_entries = db.session.scalars(
-        sa.select(JournalEntry).where(JournalEntry.act == "argument.mark")
-    ).all()
+    audit_entries = db.session.scalars(sa.select(AuditEntry).where(AuditEntry.act == "argument.mark")).all()
     assert len(audit_entries) == 9
     assert {row.facts for row in audit_entries} == {"{}"}  # that somebody marked; not what
     assert not [found for check in checks.CHECKS for found in check()]
@@ -161,7 +159,7 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
     db.session.rollback()
 
 
-def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
+def test_argument_card_shows_equal_sides_and_counts_the_rest(story: Story) -> None:
     proposal = story.deliberating()
     for n in range(5):
         with begin_write() as now:
@@ -180,12 +178,12 @@ def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
     }
 
 
-def test_d2_holds_the_card(story: Story) -> None:
+def test_deliberation_notice_includes_argument_card(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         argument_actions.write(story.as_("resident10"), proposal, "for", "老人要坐。", now)
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     story.advance(proposal)
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "notice.D2")).one()
     query = sa.select(ContentPart.name, ContentPart.body).where(ContentPart.index == entry.index)
@@ -195,12 +193,14 @@ def test_d2_holds_the_card(story: Story) -> None:
     assert parts[text].decode() == "老人要坐。"
 
 
-def test_what_the_convener_takes_uses_up_nobodys_own_arguments(story: Story) -> None:
+def test_convener_picks_do_not_use_authors_argument_quota(story: Story) -> None:
     proposal, author = story.deliberating(), story.as_("resident05")
     with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):
             comment = comment_actions.comment(author, proposal, "against", f"评论{n}。", now)
-            argument_actions.pick(story.as_("moderator"), proposal, comment, "against", f"评论{n}。", now)
+            argument_actions.quote_comment(
+                story.as_("moderator"), proposal, comment, "against", f"评论{n}。", now
+            )
     story.pass_days(1)
     with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):

@@ -8,11 +8,11 @@ from datetime import datetime, timedelta
 
 import pytest
 import sqlalchemy as sa
-from deliberation.viewpoints.conftest import SEEDS, Talk
+from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 from sqlalchemy.exc import DatabaseError, IntegrityError
 
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people.models import RollEntry
 from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.conduct import hookspecs as conduct_hooks
@@ -27,10 +27,10 @@ from micro_projects.deliberation.viewpoints import (
 )
 from micro_projects.deliberation.viewpoints.groups import queries as group_queries
 from micro_projects.deliberation.viewpoints.models import (
+    AnonymisedStance,
     OpinionResult,
     Participant,
     Stance,
-    StanceKept,
     Statement,
 )
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -41,7 +41,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -59,7 +59,7 @@ def count(table: type) -> int:
 # -- opening -------------------------------------------------------------------------------------------
 
 
-def test_who_opens_one_and_how(talk: Talk) -> None:
+def test_opening_survey_checks_role_and_input(talk: SurveyScenario) -> None:
     place = talk.founded.place()
 
     def opened(by="worker1", question="问？", days=5.0, seeds=SEEDS, start=0.0):  # type: ignore[no-untyped-def]
@@ -92,7 +92,7 @@ def test_who_opens_one_and_how(talk: Talk) -> None:
 # -- answering -----------------------------------------------------------------------------------------
 
 
-def test_who_answers_and_what(talk: Talk) -> None:
+def test_answering_survey_checks_eligibility_and_input(talk: SurveyScenario) -> None:
     me = talk.as_("resident01")
     refused("not_on_roll", lambda now: actions.answer(talk.as_("neighbour01"), talk.row, 1, "agree", now))
     refused("not_listed", lambda now: actions.answer(talk.as_("worker1"), talk.row, 1, "agree", now))
@@ -105,7 +105,7 @@ def test_who_answers_and_what(talk: Talk) -> None:
     assert (first.agree, first.disagree, first.passed) == (0, 1, 0)
     assert (talk.row.participants, talk.row.answers, count(Stance)) == (1, 3, 2)
     audit_entries = db.session.scalars(
-        sa.select(JournalEntry).where(JournalEntry.act == "conversation.answer")
+        sa.select(AuditEntry).where(AuditEntry.act == "conversation.answer")
     ).all()
     assert len(audit_entries) == 1  # that one takes part; not what, nor how often
     assert audit_entries[0].facts == "{}"
@@ -113,7 +113,7 @@ def test_who_answers_and_what(talk: Talk) -> None:
     refused("conversation_not_open", lambda now: actions.answer(me, talk.row, 1, "agree", now))
 
 
-def test_at_the_counter(talk: Talk) -> None:
+def test_worker_enters_answers_for_resident(talk: SurveyScenario) -> None:
     entry = proposals.entry_typed("DEMO00000004", talk.founded.place().id)
     worker = talk.as_("worker1")
     refused("no_answers", lambda now: actions.answer_for(worker, talk.row, entry, {}, now))
@@ -125,24 +125,27 @@ def test_at_the_counter(talk: Talk) -> None:
         sa.select(RollEntry).where(RollEntry.place_id != talk.founded.place().id).limit(1)
     ).one()
     refused("not_listed", lambda now: actions.answer_for(worker, talk.row, neighbour, {1: "agree"}, now))
-    refused("not_listed", lambda now: actions.say(worker, talk.row, "我说", now, entry=neighbour))
-    refused("not_listed", lambda now: actions.say(worker, talk.row, "我说", now))
-    refused("not_listed", lambda now: actions.say(talk.as_("resident02"), talk.row, "我", now, entry=entry))
+    refused("not_listed", lambda now: actions.add_statement(worker, talk.row, "我说", now, entry=neighbour))
+    refused("not_listed", lambda now: actions.add_statement(worker, talk.row, "我说", now))
+    refused(
+        "not_listed",
+        lambda now: actions.add_statement(talk.as_("resident02"), talk.row, "我", now, entry=entry),
+    )
     with begin_write() as now:
         actions.answer_for(worker, talk.row, entry, {1: "agree", 3: "pass"}, now)
-        statement = actions.say(worker, talk.row, "先把坏了的灯修好。", now, entry=entry)
+        statement = actions.add_statement(worker, talk.row, "先把坏了的灯修好。", now, entry=entry)
     audit_entries = db.session.scalars(
-        sa.select(JournalEntry).where(JournalEntry.act.in_(("conversation.answer", "conversation.say")))
+        sa.select(AuditEntry).where(AuditEntry.act.in_(("conversation.answer", "conversation.say")))
     ).all()
     assert {row.on_behalf_of for row in audit_entries} == {entry.person_id}
     assert statement.author_id == entry.person_id
-    assert queries.mine(talk.row.id, entry.id).answered == {
+    assert queries.load_participant_progress(talk.row.id, entry.id).answered == {
         deliberation.statement(talk.row.id, n).id for n in (1, 3)
     }
 
 
 @pytest.mark.each_database
-def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> None:
+def test_bulk_answers_use_few_queries(talk: SurveyScenario) -> None:
     entry = proposals.entry_typed("DEMO00000004", talk.founded.place().id)
     worker, asked = talk.as_("worker1"), []
     refused(
@@ -154,7 +157,7 @@ def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> Non
         {1: "pass", 2: "agree"},
         {1: "agree", 2: "agree", 3: "pass", 4: "pass", 5: "pass", 6: "pass"},
     ):
-        with begin_write() as now, counted() as statements:
+        with begin_write() as now, record_statements() as statements:
             actions.answer_for(worker, talk.row, entry, answers, now)
         asked.append(len(statements))
     counts = [
@@ -167,16 +170,16 @@ def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> Non
     assert list(checks.counters()) == []
 
 
-def test_one_s_own_statements(talk: Talk) -> None:
+def test_resident_statements_are_validated_and_limited(talk: SurveyScenario) -> None:
     me = talk.as_("resident01")
-    refused("not_on_roll", lambda now: actions.say(talk.as_("neighbour01"), talk.row, "好", now))
-    refused("empty_text", lambda now: actions.say(me, talk.row, " \n", now))
-    refused("text_too_long", lambda now: actions.say(me, talk.row, "好" * 141, now))
-    refused("said_already", lambda now: actions.say(me, talk.row, SEEDS[0], now))
+    refused("not_on_roll", lambda now: actions.add_statement(talk.as_("neighbour01"), talk.row, "好", now))
+    refused("empty_text", lambda now: actions.add_statement(me, talk.row, " \n", now))
+    refused("text_too_long", lambda now: actions.add_statement(me, talk.row, "好" * 141, now))
+    refused("said_already", lambda now: actions.add_statement(me, talk.row, SEEDS[0], now))
     for n in range(rules.OWN_STATEMENTS):
         with begin_write() as now:
-            actions.say(me, talk.row, f"第{n}句", now)
-    refused("enough_said", lambda now: actions.say(me, talk.row, "第四句", now))
+            actions.add_statement(me, talk.row, f"第{n}句", now)
+    refused("enough_said", lambda now: actions.add_statement(me, talk.row, "第四句", now))
     assert (
         conduct_hooks.get_contributions("statement", [deliberation.statement(talk.row.id, 9).id])
         .popitem()[1]
@@ -184,23 +187,26 @@ def test_one_s_own_statements(talk: Talk) -> None:
         == me.id
     )
     talk.pass_time(days=11)
-    refused("conversation_not_open", lambda now: actions.say(talk.as_("resident02"), talk.row, "晚了", now))
+    refused(
+        "conversation_not_open",
+        lambda now: actions.add_statement(talk.as_("resident02"), talk.row, "晚了", now),
+    )
 
 
-def test_a_hidden_statement_is_asked_of_nobody(talk: Talk) -> None:
+def test_hidden_statement_is_not_listed_and_cannot_be_answered(talk: SurveyScenario) -> None:
     hidden = deliberation.statement(talk.row.id, 2)
     _hide(hidden.id, talk)
     assert 2 not in [s.number for s in queries.statements(talk.row.id)]
     refused("hidden", lambda now: actions.answer(talk.as_("resident01"), talk.row, 2, "agree", now))
 
 
-def _hide(statement_id: int, talk: Talk) -> None:
+def _hide(statement_id: int, talk: SurveyScenario) -> None:
     """As conduct leaves it; how that comes about is that package's story."""
-    from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
+    from micro_projects.deliberation.conduct.models import ModerationDecision, ModerationReview
 
     author = db.session.get_one(Statement, statement_id).author_id
     with begin_write() as now:
-        review = WordsReview(
+        review = ModerationReview(
             token="t", kind="statement", said_id=statement_id, edition=1, author_id=author,
             place_id=talk.founded.place().id, path=talk.founded.place().path, opened_at=now,
             office="affairs", due_at=now, state="open", state_since=now,
@@ -209,7 +215,7 @@ def _hide(statement_id: int, talk: Talk) -> None:
         db.session.flush()
         by = talk.as_("affairs").id
         db.session.add(
-            WordsDecision(
+            ModerationDecision(
                 review_id=review.id,
                 on_appeal=False,
                 office="affairs",
@@ -221,56 +227,56 @@ def _hide(statement_id: int, talk: Talk) -> None:
             )
         )
         db.session.flush()
-        db.session.execute(sa.update(WordsReview).values(state="hidden"))
+        db.session.execute(sa.update(ModerationReview).values(state="hidden"))
 
 
 # -- groups --------------------------------------------------------------------------------------------
 
 
 @pytest.mark.each_database
-def test_the_last_result_has_five_people_more_than_any_before_it(talk: Talk) -> None:
+def test_final_result_has_at_least_five_more_participants_than_interim(talk: SurveyScenario) -> None:
     talk.two_camps(25)
     talk.pass_time(minutes=1)
-    before = queries.sheet(talk.code).read
+    before = queries.load_survey_page(talk.code).read
     talk.answer("resident26", s1="agree")
     talk.pass_time(days=11)
-    last = queries.sheet(talk.code).read
+    last = queries.load_survey_page(talk.code).read
     assert [result.participants for result in (before, last) if result] == [20, 26]
     assert not [found for check in checks.CHECKS for found in check()]
 
 
-def test_the_clock_finds_groups_when_enough_take_part_and_answers_changed(talk: Talk) -> None:
+def test_scheduler_regroups_only_with_enough_new_participants(talk: SurveyScenario) -> None:
     talk.two_camps(24)
     tick(talk.app)
     assert count(OpinionResult) == 0
     talk.two_camps(31)
     tick(talk.app)
-    found = queries.sheet(talk.code).read
+    found = queries.load_survey_page(talk.code).read
     assert found is not None
     assert found.sizes == (14, 12)
-    mine = queries.mine(talk.row.id, talk.as_("resident20").rolls[0].entry_id)
+    mine = queries.load_participant_progress(talk.row.id, talk.as_("resident20").rolls[0].entry_id)
     assert mine.cluster == 0
     ids = [talk.as_(f"resident{n:02d}").id for n in (1, 2, 20)]
     groups = group_queries.people_in(talk.founded.place().id, ids)
     assert [groups[person_id] for person_id in ids] == [1, 1, 0]
-    version = queries.sheet(talk.code).result.version  # type: ignore[union-attr]
+    version = queries.load_survey_page(talk.code).result.version  # type: ignore[union-attr]
     assert version == talk.row.answers
     talk.answer("resident01", s1="pass")
     talk.pass_time(minutes=9)
-    assert queries.sheet(talk.code).result.version == version  # type: ignore[union-attr]
+    assert queries.load_survey_page(talk.code).result.version == version  # type: ignore[union-attr]
     talk.pass_time(minutes=2)
     # two results never differ by what one person answered: they are public, and can be compared
-    assert queries.sheet(talk.code).result.version == version  # type: ignore[union-attr]
+    assert queries.load_survey_page(talk.code).result.version == version  # type: ignore[union-attr]
     for n in range(32, 37):
         talk.answer(f"resident{n:02d}", s1="agree", s2="disagree")
     talk.pass_time(minutes=11)
-    assert queries.sheet(talk.code).result.version == talk.row.answers  # type: ignore[union-attr]
+    assert queries.load_survey_page(talk.code).result.version == talk.row.answers  # type: ignore[union-attr]
     assert not [found for check in checks.CHECKS for found in check()]
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("days", "state"), [(0, "open"), (11, "closed")])
-def test_doctor_finds_a_counter_that_is_not_the_answers(talk: Talk, days: int, state: str) -> None:
+def test_doctor_detects_answer_count_mismatch(talk: SurveyScenario, days: int, state: str) -> None:
     talk.answer("resident01", s1="agree", s2="disagree")
     talk.answer("resident02", s1="agree", s2="pass")
     talk.pass_time(days=days)
@@ -283,31 +289,34 @@ def test_doctor_finds_a_counter_that_is_not_the_answers(talk: Talk, days: int, s
     ]
 
 
-def test_the_desk_asks_who_has_not_taken_part(talk: Talk) -> None:
+def test_survey_task_is_shown_to_nonparticipants(talk: SurveyScenario) -> None:
     me = talk.as_("resident01")
-    assert [item.what for item in desk_queries.desk(me, talk.now)] == [desk_queries.ANSWER]
+    assert [item.what for item in desk_queries.list_tasks(me, talk.now)] == [desk_queries.ANSWER]
     talk.answer("resident01", s1="agree")
-    assert desk_queries.desk(me, talk.now) == []
-    assert desk_queries.desk(talk.as_("neighbour01"), talk.now) == []
-    assert desk_queries.desk(talk.as_("officer"), talk.now) == []
+    assert desk_queries.list_tasks(me, talk.now) == []
+    assert desk_queries.list_tasks(talk.as_("neighbour01"), talk.now) == []
+    assert desk_queries.list_tasks(talk.as_("officer"), talk.now) == []
 
 
 # -- closing -------------------------------------------------------------------------------------------
 
 
 @pytest.mark.each_database
-def test_at_closing_the_link_is_cut_and_the_counts_are_disclosed(talk: Talk) -> None:
+def test_closing_anonymizes_answers_and_discloses_counts(talk: SurveyScenario) -> None:
     talk.two_camps(26)
     before = sorted(db.session.execute(sa.select(Stance.statement_id, Stance.value)).all())
     talk.pass_time(days=11)
     assert talk.row.state == "closed"
     assert (count(Stance), count(Participant)) == (0, 0)
-    kept = db.session.execute(sa.select(StanceKept.statement_id, StanceKept.value)).all()
+    kept = db.session.execute(sa.select(AnonymisedStance.statement_id, AnonymisedStance.value)).all()
     assert sorted(kept) == before
-    assert db.session.scalar(sa.select(sa.func.count(sa.distinct(StanceKept.key)))) == 26
-    columns = {column.name for column in StanceKept.__table__.columns}
+    assert db.session.scalar(sa.select(sa.func.count(sa.distinct(AnonymisedStance.key)))) == 26
+    columns = {column.name for column in AnonymisedStance.__table__.columns}
     assert columns == {"key", "statement_id", "conversation_id", "value"}
-    assert queries.mine(talk.row.id, talk.as_("resident01").rolls[0].entry_id).answered == frozenset()
+    assert (
+        queries.load_participant_progress(talk.row.id, talk.as_("resident01").rolls[0].entry_id).answered
+        == frozenset()
+    )
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")).one()
     facts = json.loads(
         db.session.scalars(
@@ -325,30 +334,38 @@ def test_at_closing_the_link_is_cut_and_the_counts_are_disclosed(talk: Talk) -> 
 
 
 @pytest.mark.each_database
-def test_many_answers_are_cut_by_many_acts_and_disclosed_after_the_last(talk: Talk, monkeypatch) -> None:
+def test_large_survey_is_anonymized_in_batches_before_disclosure(talk: SurveyScenario, monkeypatch) -> None:
     monkeypatch.setattr(closing_actions, "AT_ONCE", 40)
     talk.two_camps(26)
     before = sorted(db.session.execute(sa.select(Stance.statement_id, Stance.value)).all())
     closed = sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")
     talk.clock.forward(timedelta(days=11))
-    found = jobs.find_last(Due(str(talk.row.id), talk.now))
+    found = jobs.compute_final_groups(Due(str(talk.row.id), talk.now))
     with begin_write() as now:
         closing_actions.close(CLOCK_ACTOR, talk.row, found, now)
     with begin_write():
-        assert closing_actions.cut_some(talk.row.id)
+        assert closing_actions.anonymise_batch(talk.row.id)
     # here the clock's process is lost
-    assert (talk.row.state, count(StanceKept), count(Stance), count(Participant)) == ("closed", 40, 168, 21)
+    assert (talk.row.state, count(AnonymisedStance), count(Stance), count(Participant)) == (
+        "closed",
+        40,
+        168,
+        21,
+    )
     assert db.session.scalar(closed) is None
     assert not [found for check in checks.CHECKS for found in check()]
     talk.pass_time(seconds=5)
     assert (count(Stance), count(Participant)) == (0, 0)
-    assert sorted(db.session.execute(sa.select(StanceKept.statement_id, StanceKept.value)).all()) == before
+    assert (
+        sorted(db.session.execute(sa.select(AnonymisedStance.statement_id, AnonymisedStance.value)).all())
+        == before
+    )
     facts = json.loads(_part(db.session.scalars(closed).one(), "facts"))
     assert (facts["sizes"], facts["answers_hash"]) == ([14, 12], closing_actions.commitment(talk.row.id))
     assert not [found for check in checks.CHECKS for found in check()]
 
 
-def test_one_that_nobody_answered_closes_too(talk: Talk, client) -> None:
+def test_unanswered_survey_closes(talk: SurveyScenario, client) -> None:
     talk.clock.forward(timedelta(days=60))
     tick(talk.app)
     db.session.rollback()
@@ -357,7 +374,7 @@ def test_one_that_nobody_answered_closes_too(talk: Talk, client) -> None:
     assert db.session.scalar(sa.select(sa.func.count()).where(LogEntry.kind == "conversation.closed")) == 1
 
 
-def test_too_few_publish_no_counts(talk: Talk) -> None:
+def test_counts_are_withheld_with_too_few_participants(talk: SurveyScenario) -> None:
     talk.two_camps(4)
     talk.pass_time(days=11)
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "conversation.closed")).one()
@@ -371,7 +388,7 @@ def _part(entry: LogEntry, name: str) -> str:
     return (db.session.scalars(query).one() or b"").decode()
 
 
-def test_only_the_clock_closes_and_only_then(talk: Talk) -> None:
+def test_only_scheduler_closes_survey_and_only_when_due(talk: SurveyScenario) -> None:
     refused("not_allowed", lambda now: closing_actions.close(talk.as_("admin"), talk.row, None, now))  # type: ignore[arg-type]
     talk.pass_time(days=9)
     assert talk.row.state == "open"
@@ -387,7 +404,7 @@ ELSEWHERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'neighbo
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_refuses_in_plain_sql(talk: Talk) -> None:
+def test_database_enforces_survey_rules(talk: SurveyScenario) -> None:
     talk.answer("resident01", s1="agree")
 
     def assert_rejected(match: str, statement: str) -> None:
@@ -417,7 +434,7 @@ def test_the_database_refuses_in_plain_sql(talk: Talk) -> None:
     assert_rejected("opinion_result_closed", "UPDATE opinion_result SET version = 9")
 
 
-def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
+def test_concurrent_duplicate_answer_is_stored_once(talk: SurveyScenario) -> None:
     """The second writer waits for the first and finds its row; without that the key would refuse it."""
     from threading import Thread
 

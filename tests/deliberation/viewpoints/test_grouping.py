@@ -63,7 +63,7 @@ def reference(matrix: Matrix) -> tuple[np.ndarray, np.ndarray, dict[int, float]]
 
 
 @pytest.mark.parametrize(("n", "statements", "camps", "density"), SHAPES)
-def test_equal_to_the_reference(n: int, statements: int, camps: int, density: float) -> None:
+def test_grouping_matches_scikit_learn(n: int, statements: int, camps: int, density: float) -> None:
     matrix = people(n, statements, camps, density)
     enough, labels, scores = reference(matrix)
     found = grouping.find(matrix, smallest=1)
@@ -83,7 +83,7 @@ def test_equal_to_the_reference(n: int, statements: int, camps: int, density: fl
     ),
 )
 @settings(max_examples=60)
-def test_the_order_people_come_in_changes_nothing(seed: int, matrix: Matrix) -> None:
+def test_grouping_ignores_participant_order(seed: int, matrix: Matrix) -> None:
     order = np.random.default_rng(seed).permutation(len(matrix))
     original, shuffled = grouping.find(matrix), grouping.find(matrix[order])
     assert (original.of[order] == shuffled.of).all()
@@ -96,7 +96,7 @@ def test_the_order_people_come_in_changes_nothing(seed: int, matrix: Matrix) -> 
     )
 )
 @settings(max_examples=60)
-def test_groups_are_whole(matrix: Matrix) -> None:
+def test_group_sizes_are_consistent_and_identical_answers_share_a_group(matrix: Matrix) -> None:
     found = grouping.find(matrix)
     grouped = found.of[found.of >= 0]
     assert sum(found.sizes) == len(grouped)
@@ -107,20 +107,20 @@ def test_groups_are_whole(matrix: Matrix) -> None:
         assert set(found.of[(matrix == row).all(axis=1)]) == {group}
 
 
-def test_the_order_of_statements_names_other_columns_only() -> None:
+def test_statement_order_only_permutes_columns() -> None:
     matrix = people(120, 30, 3, 0.6)
     order = np.random.default_rng(1).permutation(30)
     assert same_groups(grouping.find(matrix).of, grouping.find(matrix[:, order]).of)
 
 
-def test_nothing_to_tell_apart_is_one_group() -> None:
+def test_identical_answers_form_one_group() -> None:
     alike = np.full((30, 8), AGREE, dtype=np.int8)
     assert grouping.find(alike).sizes == (30,)
     assert grouping.find(np.zeros((0, 4), dtype=np.int8)).sizes == ()
     assert grouping.find(np.full((9, 4), MISSING, dtype=np.int8)).sizes == ()
 
 
-def test_who_answered_too_little_is_in_no_group() -> None:
+def test_participant_with_too_few_answers_is_ungrouped() -> None:
     matrix = people(60, 20, 2, 0.9)
     matrix[0, 6:] = MISSING
     matrix[0, :6] = AGREE
@@ -131,7 +131,7 @@ def test_who_answered_too_little_is_in_no_group() -> None:
     assert (grouping.find(few).of >= 0).sum() == (few != MISSING).all(axis=1).sum()  # all four, of four
 
 
-def test_a_small_group_is_counted_with_its_nearest() -> None:
+def test_small_group_is_merged_into_nearest_group() -> None:
     matrix = np.array([[1] * 8] * 20 + [[-1] * 8] * 3 + [[1] * 4 + [-1] * 4] * 9, dtype=np.int8)
     assert grouping.find(matrix, smallest=1).sizes == (20, 9, 3)
     found = grouping.find(matrix)
@@ -139,8 +139,8 @@ def test_a_small_group_is_counted_with_its_nearest() -> None:
     assert found.of[20] == found.of[23]
 
 
-def test_a_result_is_kept_and_read_again() -> None:
-    found, _ = results.figure(people(60, 9, 2, 0.9), list(range(1, 10)))
-    again = results.read(results.kept(found))
-    assert results.kept(again) == results.kept(found)
+def test_grouping_result_round_trips() -> None:
+    found, _ = results.compute_result(people(60, 9, 2, 0.9), list(range(1, 10)))
+    again = results.read(results.serialise(found))
+    assert results.serialise(again) == results.serialise(found)
     assert again.participants == 60

@@ -7,21 +7,21 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-from deliberation.viewpoints.conftest import Talk
+from deliberation.viewpoints.conftest import SurveyScenario
 
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.conduct.models import Contribution, ModerationReview
 from micro_projects.deliberation.viewpoints import actions, checks, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.deliberation.viewpoints.models import OpinionResult
 from micro_projects.extensions import db
 from micro_projects.web.transactions import begin_write
-from support.overtaken import carry_out, job_of
+from support.overtaken import job_of, run_job_items
 
 pytestmark = pytest.mark.founded
 
 
-def closed_around(talk: Talk, other: Callable[[], object]) -> results.Result:
+def closed_around(talk: SurveyScenario, other: Callable[[], object]) -> results.Result:
     """`other` comes between the figuring and the act; the result that is kept in the end."""
     job = job_of("conversation.close")
 
@@ -32,14 +32,14 @@ def closed_around(talk: Talk, other: Callable[[], object]) -> results.Result:
         return found
 
     talk.clock.move_to(talk.row.closes_at)
-    carry_out(talk.app, replace(job, ahead=ahead), list(job.due(talk.now)))
+    run_job_items(talk.app, replace(job, ahead=ahead), list(job.due(talk.now)))
     talk.pass_time(seconds=5)
     assert talk.row.state == "closed"
     assert not [found for check in checks.CHECKS for found in check()]
     return results.read(db.session.get_one(OpinionResult, talk.row.id).content)
 
 
-def test_an_answer_of_the_last_second_is_counted(talk: Talk) -> None:
+def test_answer_given_during_closing_is_counted(talk: SurveyScenario) -> None:
     talk.two_camps(6)
 
     def answers() -> None:
@@ -49,7 +49,7 @@ def test_an_answer_of_the_last_second_is_counted(talk: Talk) -> None:
     assert closed_around(talk, answers).participants == 7
 
 
-def test_a_statement_hidden_meanwhile_is_not(talk: Talk) -> None:
+def test_statement_hidden_during_closing_is_excluded(talk: SurveyScenario) -> None:
     talk.two_camps(6)
 
     def hides() -> None:
@@ -60,7 +60,7 @@ def test_a_statement_hidden_meanwhile_is_not(talk: Talk) -> None:
             report = review_actions.report(
                 talk.as_("resident07"), contribution, "personal", "写了别人的事", now
             )
-            review = db.session.get_one(WordsReview, report.review_id)
+            review = db.session.get_one(ModerationReview, report.review_id)
             review_actions.decide(talk.as_("affairs"), review, True, "personal", "涉及个人信息", now)
 
     assert 1 not in closed_around(talk, hides).numbers

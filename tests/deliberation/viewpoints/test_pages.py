@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from deliberation.viewpoints.conftest import SEEDS, Talk
+from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
 from makers.pressing import Person
 from makers.proposals import Story
@@ -18,7 +18,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -30,12 +30,12 @@ def sign_in(client: Client, login: str) -> None:
 
 def statements(client: Client, address: str) -> int:
     client.get(address)
-    with counted() as asked:
+    with record_statements() as asked:
         assert client.get(address).status_code == 200
     return len(asked)
 
 
-def test_opened_answered_added_to(talk: Talk, client: Client) -> None:
+def test_survey_is_opened_answered_and_extended_over_http(talk: SurveyScenario, client: Client) -> None:
     sign_in(client, "resident01")
     assert client.get("/c/FT-LH/conversations/new").status_code == 403
     sign_in(client, "moderator")
@@ -78,7 +78,7 @@ def test_opened_answered_added_to(talk: Talk, client: Client) -> None:
     assert client.post(f"{here}/answer", data={"statement": "1", "answer": "agree"}).status_code == 403
 
 
-def test_at_the_counter(talk: Talk, client: Client) -> None:
+def test_assisted_survey_answers_work_over_http(talk: SurveyScenario, client: Client) -> None:
     here = f"/conversations/{talk.code}"
     sign_in(client, "resident02")
     assert client.get(f"{here}/counter").status_code == 403
@@ -99,7 +99,7 @@ def test_at_the_counter(talk: Talk, client: Client) -> None:
     assert talk.row.answers == 2
 
 
-def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Talk, client: Client) -> None:
+def test_results_appear_anonymously_after_twenty_participants(talk: SurveyScenario, client: Client) -> None:
     here = f"/conversations/{talk.code}"
     talk.two_camps(24)
     talk.pass_time(minutes=1)
@@ -132,7 +132,7 @@ def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Tal
     assert client.get("/c/FT-LH/conversations").status_code == 200
 
 
-def test_two_houses_that_differ_only_in_who_said_what_show_the_same(talk: Talk, client: Client) -> None:
+def test_pages_do_not_reveal_individual_answers(talk: SurveyScenario, client: Client) -> None:
     """Two residents of one group change places: to all others every page stays as it is."""
     talk.two_camps(31)
     talk.pass_time(minutes=1)
@@ -157,7 +157,7 @@ def test_two_houses_that_differ_only_in_who_said_what_show_the_same(talk: Talk, 
     assert seen() == before
 
 
-def test_each_page_asks_a_few_questions(talk: Talk, client: Client) -> None:
+def test_pages_stay_within_query_budget(talk: SurveyScenario, client: Client) -> None:
     here = f"/conversations/{talk.code}"
     talk.two_camps(26)
     talk.pass_time(minutes=1)
@@ -168,7 +168,7 @@ def test_each_page_asks_a_few_questions(talk: Talk, client: Client) -> None:
         assert statements(client, address) <= 12
 
 
-def test_arguments(story: Story, client: Client) -> None:
+def test_argument_pages_work(story: Story, client: Client) -> None:
     p = story.deliberating()
     here = f"/proposals/{p.code}"
     assert "还没有人写" in client.get(f"{here}/arguments").text
@@ -209,7 +209,7 @@ def test_arguments(story: Story, client: Client) -> None:
     assert proposals.by_code(p.code).state == "deliberating"
 
 
-def test_english(talk: Talk, client: Client) -> None:
+def test_pages_render_in_english(talk: SurveyScenario, client: Client) -> None:
     talk.two_camps(26)
     talk.pass_time(minutes=1)
     sign_in(client, "resident01")
@@ -220,7 +220,7 @@ def test_english(talk: Talk, client: Client) -> None:
     assert client.get(f"/conversations/{talk.code}/answer?statement=1").status_code == 200
 
 
-def test_a_comment_comes_on_the_card_once(story: Story, client: Client) -> None:
+def test_comment_can_become_argument_only_once(story: Story, client: Client) -> None:
     here = f"/proposals/{story.deliberating().code}"
     sign_in(client, "resident05")
     client.post(f"{here}/comments", data={"stance": "against", "text": "太吵了。还挡路。"})
@@ -231,9 +231,7 @@ def test_a_comment_comes_on_the_card_once(story: Story, client: Client) -> None:
     assert (late.status_code, "这条评论已经列为理由" in late.text) == (409, True)
 
 
-def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
-    talk: Talk, client: Client
-) -> None:
+def test_answer_to_hidden_statement_is_excluded_from_progress(talk: SurveyScenario, client: Client) -> None:
     talk.answer("resident01", s1="agree", s2="agree")
     with begin_write() as now:
         contribution = db.session.get_one(
@@ -246,7 +244,7 @@ def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
     assert "已经答了 1 条，一共 7 条" in client.get(f"/conversations/{talk.code}").text
 
 
-def test_skipping_always_leads_to_another_statement(talk: Talk) -> None:
+def test_skipping_always_leads_to_another_statement(talk: SurveyScenario) -> None:
     talk.answer("resident01", **{f"s{n}": "agree" for n in range(1, 7)})
     resident, seen = Person(talk.app, "resident01"), []
     page = resident.open(f"/conversations/{talk.code}/answer")
@@ -256,7 +254,7 @@ def test_skipping_always_leads_to_another_statement(talk: Talk) -> None:
     assert seen == ["7", "8", "7", "8", "7"]
 
 
-def test_who_opened_it_is_promised_no_result_where_too_few_took_part(talk: Talk) -> None:
+def test_creator_is_promised_no_result_with_too_few_participants(talk: SurveyScenario) -> None:
     talk.answer("resident01", s1="agree")
     talk.pass_time(days=10)
     inbox = Person(talk.app, "moderator").open("/letters").text
@@ -264,7 +262,7 @@ def test_who_opened_it_is_promised_no_result_where_too_few_took_part(talk: Talk)
     assert "可以看结果了" not in inbox
 
 
-def test_the_list_names_the_same_last_day_after_the_end(talk: Talk, client: Client) -> None:
+def test_survey_list_shows_same_closing_date_after_closing(talk: SurveyScenario, client: Client) -> None:
     sign_in(client, "moderator")
     form = {"question": "楼顶要不要种菜？", "closes_on": "2026-03-20", "seeds": "种\n不种\n先试试"}
     client.post("/c/FT-LH/conversations/new", data=form)
@@ -272,7 +270,7 @@ def test_the_list_names_the_same_last_day_after_the_end(talk: Talk, client: Clie
     assert "3月20日 周五 24:00" in client.get("/c/FT-LH/conversations").text
 
 
-def test_in_english_one_agrees_or_disagrees(talk: Talk, client: Client) -> None:
+def test_answer_buttons_are_translated_to_english(talk: SurveyScenario, client: Client) -> None:
     sign_in(client, "resident01")
     client.post("/preferences", data={"lang": "en"})
     page = client.get("/conversations/FT-LH-V1/answer").text

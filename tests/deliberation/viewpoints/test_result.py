@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 
 import pytest
-from deliberation.viewpoints.conftest import SEEDS, Talk
+from deliberation.viewpoints.conftest import SEEDS, SurveyScenario
 
 from makers.objecting import Objecting
 from makers.pressing import Person
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.deliberation.viewpoints import actions, queries
 from micro_projects.deliberation.viewpoints.groups import results
 from micro_projects.extensions import db
@@ -19,7 +19,9 @@ from support.client import Client
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) -> None:
+def test_single_complete_respondent_produces_no_groups_or_consensus(
+    talk: SurveyScenario, client: Client
+) -> None:
     for n in range(1, 21):
         talk.answer(f"resident{n:02d}", s1="disagree")
     talk.answer("resident21", **{f"s{n}": "agree" for n in range(1, 9)})
@@ -27,16 +29,18 @@ def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) 
     page = client.get(f"/conversations/{talk.code}").text
     assert "答得够多的人不到 5 位" in page
     assert not [text for text in ("多数都同意", "正在统计") if text in page]
-    found = queries.sheet(talk.code).read
+    found = queries.load_survey_page(talk.code).read
     assert found is not None
     assert results.published(found)["sizes"] == []
 
 
-def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, client: Client) -> None:
+def test_rarely_answered_statement_is_neither_consensus_nor_divisive(
+    talk: SurveyScenario, client: Client
+) -> None:
     talk.two_camps(31)
     with begin_write() as now:
         for text in ("楼道要装摄像头。", "楼道要装喷淋。"):
-            actions.say(talk.as_("resident02"), talk.row, text, now)
+            actions.add_statement(talk.as_("resident02"), talk.row, text, now)
     talk.answer("resident01", s9="agree", s10="agree")
     talk.answer("resident20", s9="agree", s10="disagree")
     talk.pass_time(minutes=1)
@@ -44,13 +48,13 @@ def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, c
     assert (SEEDS[1] in lines, "摄像头" in lines, "喷淋" in lines) == (True, False, False)
 
 
-def test_a_hidden_statement_leaves_no_verdict_behind(talk: Talk, client: Client) -> None:
+def test_hidden_statement_is_removed_from_results(talk: SurveyScenario, client: Client) -> None:
     talk.two_camps(31)
     talk.pass_time(minutes=1)
     here, visits = f"/conversations/{talk.code}", Objecting(talk)
     for report in re.findall(r"/words/[^/]+/report", Person(talk.app, "resident03").open(here).html)[:2]:
         visits.sends("resident03", report, ground="insult", text="这是骂人。")
-    for review in [f"/words/reviews/{row.token}" for row in db.session.query(WordsReview)]:
+    for review in [f"/words/reviews/{row.token}" for row in db.session.query(ModerationReview)]:
         visits.presses("affairs", review, "/decide", outcome="hide", ground="insult", reason="不合规定。")
     page = client.get(here).text
     assert (SEEDS[0] in page, SEEDS[1] in page, "<li><p></p>" in page) == (False, False, False)

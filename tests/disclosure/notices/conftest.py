@@ -13,22 +13,22 @@ from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.people.models import RoleHolding
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.notices import actions
 from micro_projects.extensions import db
-from micro_projects.kernel.subject import Described, Subject
+from micro_projects.kernel.subject import Subject, SubjectLink
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.register import beside
+from support.register import register_for_test
 
 KIND = "notice_test"
 """A kind of subject only these tests know: they hear what happens to it."""
 
 
-class Heard:
+class HookCalls:
     """What the notices package told about subjects of `KIND`."""
 
     def __init__(self) -> None:
@@ -39,17 +39,17 @@ class Heard:
 
 @pytest.fixture
 def heard(app, monkeypatch):
-    calls = Heard()
+    calls = HookCalls()
     bindings = [
         disclosure_hooks.apply_upheld_objection.bind(
             KIND, lambda i, n, outcome, by, now: calls.upheld.append((i, n.code, outcome))
         ),
         journal_hooks.find_interested_people.bind(KIND, lambda i: calls.interested.get(i, set())),
         letter_hooks.describe_subjects.bind(
-            KIND, lambda ids: {i: Described(f"事项{i}", f"/t/{i}") for i in ids}
+            KIND, lambda ids: {i: SubjectLink(f"事项{i}", f"/t/{i}") for i in ids}
         ),
     ]
-    beside(
+    register_for_test(
         monkeypatch,
         *bindings,
         disclosure_hooks.notice_released.bind(KIND, lambda i, kind, by, now: calls.opened.append((i, kind))),
@@ -81,9 +81,9 @@ class Story:
             "executing": (start + timedelta(days=80), None),
         }
         with begin_write() as now:
-            self.cycle = cycles.plan(self.actor("moderator"), place, 2026, Pack(), dates, now)
+            self.cycle = cycles.plan(self.actor("moderator"), place, 2026, Ruleset(), dates, now)
         with begin_write() as now:
-            cycles.decided(self.cycle.id, True, self.actor("moderator"), now)
+            cycles.apply_council_decision(self.cycle.id, True, self.actor("moderator"), now)
         with begin_write() as now:
             cycles.open_cycle(self.actor("officer"), self.cycle, now)
 

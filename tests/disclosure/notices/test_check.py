@@ -17,14 +17,14 @@ from support.code import ROOT
 KEY = bytes(range(32))
 
 
-def test_the_address_on_paper_is_as_documented() -> None:
+def test_printed_verification_url_has_documented_format() -> None:
     url = checking.address("https://example.cn/", "QH", 17, b"\x01" * 32, 40, b"\x02" * 32, KEY)
     digest = hashlib.sha256(KEY).hexdigest()
     assert url == f"https://example.cn/v/QH/17#h={'01' * 32}&s=40&r={'02' * 32}&k={digest[:32]}"
     assert checking.fingerprint(KEY) == note.fingerprint(KEY).replace(" ", "")
 
 
-def test_other_peoples_files_are_unchanged() -> None:
+def test_vendored_files_are_unchanged() -> None:
     rows = re.findall(
         r"^\| `([^`]+)` .*`([0-9a-f]{64})` \|$", (ROOT / "static/vendor/README.md").read_text(), re.M
     )
@@ -36,7 +36,7 @@ def test_other_peoples_files_are_unchanged() -> None:
     assert "MIT" in (ROOT / "static" / "vendor" / "noble-ed25519-LICENSE").read_text()
 
 
-def test_every_module_is_in_the_script_and_every_name_stands_once() -> None:
+def test_script_bundles_every_module_without_duplicate_names() -> None:
     modules = {path.stem for path in (ROOT / "static" / "js" / "checking").glob("*.js")}
     assert modules == set(checking.MODULES)
     script = checking.script()
@@ -52,7 +52,7 @@ def test_the_script_has_no_static_fields_which_ios_14_cannot_read() -> None:
     assert not re.search(r"^ +static \w+( =|;)", checking.script(), re.M)
 
 
-def test_every_word_the_script_says_is_there_and_every_word_is_said() -> None:
+def test_script_messages_match_catalogue() -> None:
     script = checking.script().split("// ---- bytes ----")[1]
     outcomes = set(re.findall(r'(?:good|bad|open)\("(\w+)"', script))
     outcomes |= set(re.findall(r'Fault\("\w+", "(\w+)"', script))
@@ -70,13 +70,15 @@ def test_every_word_the_script_says_is_there_and_every_word_is_said() -> None:
     used_keys |= {f"office_{name}" for name in ("officer", "district")}
     used_keys |= set(re.findall(r'say\("(\w+)"', script))
     assert used_keys == set(FOR_THE_SCRIPT)
-    assert checking.words("en").keys() == checking.words("zh").keys()
+    assert checking.get_messages("en").keys() == checking.get_messages("zh").keys()
     assert not [
-        word for word in checking.words("en", script=False).values() if re.search("[\u3400-\u9fff]", word)
+        word
+        for word in checking.get_messages("en", script=False).values()
+        if re.search("[\u3400-\u9fff]", word)
     ]
 
 
-def test_the_one_file_is_whole_and_the_same_whoever_asks(client) -> None:
+def test_standalone_page_is_complete_and_same_for_all_users(client) -> None:
     client.inspect = False
     answer = client.get("/check.html")
     client.set_cookie("lang", "en")
@@ -99,7 +101,7 @@ def test_the_one_file_is_whole_and_the_same_whoever_asks(client) -> None:
         assert hashlib.sha256(inside[1].encode()).digest() == b64decode(named[1])
 
 
-def test_the_script_is_served_once_and_for_ever(client) -> None:
+def test_script_is_served_with_permanent_caching(client) -> None:
     answer = client.get(f"/check.js?v={checking.script_hash()}")
     assert answer.get_data(as_text=True) == checking.script()
     assert "immutable" in answer.headers["Cache-Control"]
@@ -108,7 +110,7 @@ def test_the_script_is_served_once_and_for_ever(client) -> None:
 
 
 @pytest.mark.founded
-def test_the_page_answers_for_an_entry_that_is_not_there_but_not_for_a_log(client, founded) -> None:
+def test_verifier_page_opens_for_unknown_entry_but_not_unknown_log(client, founded) -> None:
     assert client.get("/v/QH/99999").status_code == 200
     assert client.get("/v/XX/0").status_code == 404
     page = client.get("/v/QH/0").get_data(as_text=True)

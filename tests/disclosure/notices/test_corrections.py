@@ -32,7 +32,7 @@ def said(inside, founded):
     return disclose
 
 
-def test_the_chain_is_whole_from_wherever_it_is_asked(said):
+def test_correction_chain_is_complete_from_any_entry(said):
     first = said("年度结束，剩余一万元。", 2025)
     other = said("另一件事。", 2026)
     second = said("年度结束，剩余两万元。", 2026, first)
@@ -44,7 +44,7 @@ def test_the_chain_is_whole_from_wherever_it_is_asked(said):
     assert [entry.index for entry in correcting.chain(queries.entry("QH", other))] == [other]
 
 
-def test_what_differs(said):
+def test_correction_diff_lists_changes(said):
     first = said("年度结束，剩余一万元。", 2025)
     second = said("年度结束，剩余两万元。", 2026, first)
     old, new = (page_queries.parts(queries.entry("QH", index)) for index in (first, second))
@@ -59,7 +59,7 @@ def test_what_differs(said):
     assert correcting.changes(old, old) == []
 
 
-def test_the_page_leads_to_the_newest_and_shows_what_changed(said, client):
+def test_corrected_entry_links_to_newest_version_with_diff(said, client):
     first = said("年度结束，剩余一万元。", 2025)
     second = said("年度结束，剩余两万元。", 2026, first)
     page = client.get(f"/disclosures/QH/{first}").text
@@ -71,7 +71,7 @@ def test_the_page_leads_to_the_newest_and_shows_what_changed(said, client):
     assert f"/disclosures/QH/{first}" in page
 
 
-def test_in_a_log_that_goes_on_from_another_nothing_points_at_a_wrong_entry(story):
+def test_correction_does_not_reference_entry_index_in_previous_log(story):
     subjects = story.subjects(1)
     first = story.notice(story.post("D1", subjects))
     with begin_write() as now:

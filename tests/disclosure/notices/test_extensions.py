@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers import outages
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log import queries
@@ -19,7 +19,7 @@ from micro_projects.disclosure.log.models import LogEntry, Notice, PostingReport
 from micro_projects.disclosure.log.notifications import EXTENDED
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.periods import actions as extension_actions
 from micro_projects.disclosure.periods import rules as extension_rules
 from micro_projects.disclosure.periods import uptime_actions
@@ -54,12 +54,12 @@ def d1(story):
     return story
 
 
-def again(story) -> Notice:
+def reload_notice(story) -> Notice:
     db.session.rollback()
     return story.notice(story.code)
 
 
-def down(story, since: str, until: str, *, all_of_it: bool = True) -> None:
+def simulate_outage(story, since: str, until: str, *, all_of_it: bool = True) -> None:
     """Pages were last served at `since`, and next at `until`."""
     story.at(since)
     with begin_write() as now:
@@ -99,17 +99,19 @@ def extended() -> list[dict]:
         ("2026-03-10T01:00+08:00", "2026-03-10T09:00+08:00", "03-10 00:00"),  # after it was over
     ],
 )
-def test_what_an_outage_adds(d1, since, until, ends):
-    down(d1, since, until)
+def test_extension_length_follows_outage(d1, since, until, ends):
+    simulate_outage(d1, since, until)
     d1.tick()
-    assert local(again(d1).ends_at) == ends
+    assert local(reload_notice(d1).ends_at) == ends
 
 
 @pytest.mark.each_database
-def test_an_extension_is_disclosed_told_and_made_once(d1, heard):
+def test_extension_is_applied_disclosed_and_notified_once(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor("resident05").id}
-    objection = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
-    down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
+    objection = d1.do(
+        objections.file_objection, "resident01", d1.notice(d1.code), ObjectionInput(d1.things[1], "错")
+    )
+    simulate_outage(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     d1.tick()
     of_d1 = [e for e in extended() if e["notice"] == d1.code]
@@ -117,42 +119,44 @@ def test_an_extension_is_disclosed_told_and_made_once(d1, heard):
     assert of_d1[0]["extended_for"] == "outage"
     assert when(of_d1[0]["ends_at"]) == when("2026-03-11T00:00+08:00")
     assert when(of_d1[0]["outage"]["starts_at"]) == when("2026-03-04T09:00+08:00")
-    notified = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == EXTENDED["outage"])))
+    notified = set(
+        db.session.scalars(select(Notification.person_id).where(Notification.msgid == EXTENDED["outage"]))
+    )
     assert {d1.actor("resident05").id, objection.person_id} <= notified
-    reloaded = again(d1)
+    reloaded = reload_notice(d1)
     assert local(reloaded.gate_confirmed_at) == "03-11 12:00"
     assert local(reloaded.gate_unconfirmed_at) == "03-13 12:00"
 
 
-def test_nobody_is_told_that_a_period_is_over_which_an_outage_is_about_to_lengthen(d1, heard):
+def test_period_end_is_not_announced_while_outage_extension_is_pending(d1, heard):
     def answers(*, box_on: str = "2026-03-10") -> list[str]:
-        details, day, codes = Said(d1.things[0], "错", affected="住在旁边"), when(box_on).date(), []
+        details, day, codes = ObjectionInput(d1.things[0], "错", affected="住在旁边"), when(box_on).date(), []
         for function, who, *more in (
             (objections.file_objection, "resident01", details),
             (objections.enter_objection, "worker1", details, "赵六", "", day),
             (actions.confirm_letter_box, "worker1"),
         ):
             try:
-                d1.do(function, who, again(d1), *more)
+                d1.do(function, who, reload_notice(d1), *more)
                 codes.append("done")
             except Refused as refused:
                 codes.append(refused.refusal.code)
         return codes
 
     d1.at("2026-03-09T21:00+08:00")
-    outages.down(d1.clock, when("2026-03-10T09:00+08:00"), served=False)
+    outages.simulate_outage(d1.clock, when("2026-03-10T09:00+08:00"), served=False)
     assert answers() == ["days_owed"] * 3
     page = Visits(d1.app, d1.clock).sees("resident01", f"/notices/{d1.code}/object")
     assert ("不在公示期内" in page, "还要顺延" in page) == (False, True)
     page = Visits(d1.app, d1.clock).sees("worker1", f"/notices/{d1.code}")
     assert ("公示期已满" in page, "请打开意见箱" in page, "公示期还要顺延" in page) == (False, False, True)
     assert answers(box_on="2026-03-01")[1] == "box_date"
-    outages.look(served=True)
+    outages.record_heartbeat(served=True)
     d1.tick()
     assert answers() == ["done", "done", "not_over_yet"]
 
 
-def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
+def test_notice_takes_no_effect_until_outage_is_accounted_for(d1, heard):
     """Down from the last evening until after the gate's time: found late, the gate waits all the same."""
     d1.at(ENDS)
     d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
@@ -164,7 +168,7 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
     d1.at("2026-03-10T12:00+08:00")
     d1.tick()
     assert heard.opened == []  # it lasts
-    notice = again(d1)
+    notice = reload_notice(d1)
     with pytest.raises(Refused) as caught, begin_write() as now:
         actions.release(CLOCK_ACTOR, notice, d1.things[0], now)
     assert caught.value.refusal.code == "outage_open"
@@ -172,7 +176,7 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
         uptime_actions.beat(CLOCK_ACTOR, True, now)
     d1.tick()
     assert heard.opened == []
-    reloaded = again(d1)
+    reloaded = reload_notice(d1)
     assert local(reloaded.ends_at) == "03-11 00:00"
     assert reloaded.letter_box_at is None  # it is looked into after the new last day
     d1.clock.forward(timedelta(days=10))
@@ -181,14 +185,16 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
 
 
 def test_objections_are_taken_until_the_new_end(d1):
-    down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
+    simulate_outage(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     d1.at("2026-03-10T23:59:59+08:00")
-    objection = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    objection = d1.do(
+        objections.file_objection, "resident01", d1.notice(d1.code), ObjectionInput(None, "还来得及")
+    )
     assert objection.state == "received"
 
 
-def test_a_later_notice_and_one_let_go_are_not_touched(d1, heard):
+def test_outage_does_not_extend_later_or_released_notices(d1, heard):
     d1.at(ENDS)
     d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
     d1.at("2026-03-10T12:00+08:00")
@@ -206,7 +212,7 @@ def test_a_later_notice_and_one_let_go_are_not_touched(d1, heard):
     later = d1.post("E6", d1.subjects(1, first=50))
     before = d1.notice(later).ends_at
     d1.tick()
-    assert local(again(d1).ends_at) == "03-10 00:00"
+    assert local(reload_notice(d1).ends_at) == "03-10 00:00"
     assert d1.notice(later).ends_at == before
 
 
@@ -234,10 +240,10 @@ def report(story, login="worker1"):
 
 
 @pytest.mark.unhung
-def test_hung_on_the_first_working_day_changes_nothing(unhung):
+def test_posting_on_first_working_day_adds_no_extension(unhung):
     unhung.at("2026-03-03T23:59+08:00")
     report(unhung)
-    assert local(again(unhung).ends_at) == "03-10 00:00"
+    assert local(reload_notice(unhung).ends_at) == "03-10 00:00"
 
 
 @pytest.mark.unhung
@@ -264,19 +270,19 @@ def test_the_indicator_counts_a_notice_once_it_is_posted_or_late(unhung, at, pos
 
 
 @pytest.mark.unhung
-def test_hung_late_the_period_runs_in_full_from_that_day(unhung):
+def test_late_posting_restarts_notice_period(unhung):
     unhung.at("2026-03-05T10:00+08:00")
     report(unhung)
-    assert local(again(unhung).ends_at) == "03-13 00:00"  # Friday to Thursday
+    assert local(reload_notice(unhung).ends_at) == "03-13 00:00"  # Friday to Thursday
     assert [e["extended_for"] for e in extended()] == ["posted_late"]
 
 
 @pytest.mark.unhung
 @pytest.mark.each_database
-def test_never_hung_it_runs_once_more_and_then_the_wait_ends(unhung, heard):
+def test_unposted_notice_period_repeats_only_once(unhung, heard):
     unhung.at(ENDS)
     unhung.tick()
-    assert local(again(unhung).ends_at) == "03-17 00:00"
+    assert local(reload_notice(unhung).ends_at) == "03-17 00:00"
     of_d1 = [e for e in extended() if e["notice"] == unhung.code]
     assert [e["extended_for"] for e in of_d1] == ["unposted"]
     unhung.clock.forward(timedelta(days=20))
@@ -287,39 +293,39 @@ def test_never_hung_it_runs_once_more_and_then_the_wait_ends(unhung, heard):
 
 @pytest.mark.unhung
 @pytest.mark.each_database
-def test_no_gate_opens_before_a_notice_that_never_hung_has_run_again(unhung):
+def test_unposted_notice_takes_no_effect_before_repeat_period(unhung):
     unhung.at(ENDS)
     unhung.clock.forward(timedelta(days=20))
-    notice = again(unhung)
+    notice = reload_notice(unhung)
     with pytest.raises(Refused) as caught, begin_write() as now:
         actions.release(CLOCK_ACTOR, notice, unhung.things[0], now)
     assert caught.value.refusal.code == "not_hung"
 
 
 @pytest.mark.unhung
-def test_hung_in_the_second_run_it_is_still_whole(unhung):
+def test_posting_during_repeat_period_still_gives_full_period(unhung):
     unhung.at(ENDS)
     unhung.tick()
     unhung.at("2026-03-13T10:00+08:00")
     report(unhung)
-    assert local(again(unhung).ends_at) == "03-21 00:00"
+    assert local(reload_notice(unhung).ends_at) == "03-21 00:00"
 
 
 @pytest.mark.unhung
 @pytest.mark.each_database
-def test_what_was_let_go_before_the_period_grew_for_the_rest_went_in_time(d1, heard):
-    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
+def test_release_before_later_extension_is_not_considered_early(d1, heard):
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), ObjectionInput(d1.things[1], "错"))
     d1.clock.forward(timedelta(days=40))
     d1.tick()
     assert [s for s, _ in heard.opened] == [d1.things[0].id]
     d1.clock.forward(timedelta(hours=1))
     report(d1)
     assert [e["extended_for"] for e in extended() if e["notice"] == d1.code] == ["unposted", "posted_late"]
-    assert list(checks.gates()) == []
+    assert list(checks.check_notice_holds()) == []
 
 
 @pytest.mark.unhung
-def test_down_for_forty_days_it_is_extended_before_any_gate(unhung, heard):
+def test_unposted_notice_is_extended_before_release_after_forty_idle_days(unhung, heard):
     unhung.clock.forward(timedelta(days=40))
     unhung.tick()
     assert [e["extended_for"] for e in extended() if e["notice"] == unhung.code] == ["unposted"]
@@ -331,7 +337,7 @@ def test_down_for_forty_days_it_is_extended_before_any_gate(unhung, heard):
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_lets_a_period_only_grow_and_only_with_its_reason(d1):
+def test_database_allows_only_recorded_extensions_of_notice_period(d1):
     for change in (
         "ends_at = '2026-03-05 16:00:00'",
         "ends_at = '2026-03-20 16:00:00'",  # longer, but no row says why
@@ -341,21 +347,21 @@ def test_the_database_lets_a_period_only_grow_and_only_with_its_reason(d1):
     ):
         with pytest.raises(DBAPIError, match="notice_"), begin_write():
             db.session.execute(text(f"UPDATE notice SET {change} WHERE code = '{d1.code}'"))
-    down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
+    simulate_outage(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     for statement in ("UPDATE notice_extension SET reason = 'unposted'", "DELETE FROM notice_extension"):
         with pytest.raises(DBAPIError), begin_write():
             db.session.execute(text(statement))
 
 
-def test_only_the_clock_extends(d1):
+def test_only_scheduler_extends_periods(d1):
     notice = d1.notice(d1.code)
     with pytest.raises(Refused) as caught:
         d1.do(extension_actions.never_posted, "admin", notice)
     assert caught.value.refusal.code == "not_allowed"
 
 
-def test_the_rules_count_by_the_calendar_given(d1):
+def test_extension_skips_calendar_holidays(d1):
     calendar = places.calendar()
     # over the National Day holiday of 2026 the next working day is far
     longer = extension_rules.by_days(when("2026-10-01T00:00+08:00"), 1, calendar)
@@ -363,9 +369,9 @@ def test_the_rules_count_by_the_calendar_given(d1):
     assert longer.gate_confirmed > longer.ends
 
 
-def test_the_verifier_follows_an_outage_that_outlasts_the_period(d1, tmp_path):
-    down(d1, "2026-03-06T20:00+08:00", "2026-03-18T09:00+08:00")
+def test_verifier_accepts_extension_for_outage_outlasting_period(d1, tmp_path):
+    simulate_outage(d1, "2026-03-06T20:00+08:00", "2026-03-18T09:00+08:00")
     d1.tick()
-    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), ObjectionInput(None, "还来得及"))
     (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert asked(tmp_path / "year.zip")[1]["findings"] == []
+    assert run_verifier(tmp_path / "year.zip")[1]["findings"] == []

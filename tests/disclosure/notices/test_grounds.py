@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from micro_projects.cycles import pack_table
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.facts import view as facts_view
 
 
-def test_the_ground_is_the_line_of_the_pack_and_names_no_law_that_is_not_there(app):
-    ruleset = Pack()
+def test_legal_basis_cites_ruleset_and_no_nonexistent_law(app):
+    ruleset = Ruleset()
     with app.test_request_context():
         assert pack_table.notice_ground(ruleset, "D3") == (
             "本年度实施细则“公示工作日”：决议 5 个工作日（系统默认；深圳市2015—2016年的公开指引没有规定这个期限）"
@@ -20,13 +20,13 @@ def test_the_ground_is_the_line_of_the_pack_and_names_no_law_that_is_not_there(a
         assert "没有给这一类规定公示期" in pack_table.notice_ground(ruleset, "E2")
 
 
-def test_guidance_is_named_where_a_rule_rests_on_it(app, monkeypatch):
+def test_legal_basis_cites_official_guidance_where_applicable(app, monkeypatch):
     monkeypatch.setattr(pack_table, "SOURCE", frozenset({"notice_days"}))
     with app.test_request_context():
-        assert pack_table.notice_ground(Pack(), "D1").endswith("（深圳市2015—2016年的公开指引）")
+        assert pack_table.notice_ground(Ruleset(), "D1").endswith("（深圳市2015—2016年的公开指引）")
 
 
-def test_turnout_in_words_and_titles_first(app):
+def test_result_facts_show_channel_labels_and_title_column_first(app):
     facts = {
         "turnout": {"web": 40, "paper": 12, "booth": 3, "letter_code": 1},
         "projects": [
@@ -42,7 +42,7 @@ def test_turnout_in_words_and_titles_first(app):
     assert table.rows[0][0].text == "加装扶手"
 
 
-def test_a_text_put_to_the_vote_leads_to_its_versions(app):
+def test_proposal_text_in_notice_links_to_its_versions(app):
     text = {"title": "加装扶手", "problem": "雨天打滑"}
     card = {"proposal": "FT-LH-2026-001", "version": 2, "text": text}
     with app.test_request_context():

@@ -45,13 +45,13 @@ def test_every_disclosure_of_a_year_keeps_to_its_schema(inside: Flask) -> None:
     wrong += [fault for entry, _ in rows for fault in faults("manifest", json.loads(entry.manifest))]
     code = db.session.scalars(select(Log.code)).one()
     for entry, parts in machine_form.read(rows[0][0].log_id, LogEntry.index >= 0):
-        wrong += faults("machine-form", json.loads(machine_form.form(code, entry, parts)))
+        wrong += faults("machine-form", json.loads(machine_form.serialise_entry(code, entry, parts)))
     assert not wrong
     assert [entry.index for entry, _ in rows] == list(range(len(rows)))
 
 
 @pytest.mark.played
-def test_what_the_procedure_promises_is_there(inside: Flask) -> None:
+def test_year_contains_all_required_disclosures(inside: Flask) -> None:
     rows = disclosed()
     kinds = Counter(entry.kind for entry, _ in rows)
     once = "calendar.version notice.C1 notice.D1 notice.D2 notice.D3 people.holders roll.size round.frozen round.closed"
@@ -72,7 +72,7 @@ def test_what_the_procedure_promises_is_there(inside: Flask) -> None:
 
 
 @pytest.mark.played
-def test_every_posting_is_told_when_made_once_more_in_its_month_and_at_settlement(inside: Flask) -> None:
+def test_ledger_entry_is_disclosed_once_when_made_and_at_most_once_monthly(inside: Flask) -> None:
     written = {
         (row[1], row[0].number): row[0].amount.fen
         for row in db.session.execute(
@@ -101,7 +101,7 @@ CODES = re.compile(
 
 
 @pytest.mark.played
-def test_no_page_of_a_year_shows_a_key_or_code_of_a_machine(client: Client, inside: Flask) -> None:
+def test_disclosure_pages_show_no_internal_identifiers(client: Client, inside: Flask) -> None:
     raw: dict[str, set[str]] = {}
     for entry, _facts in disclosed():
         answer = client.get(f"/disclosures/QH/{entry.index}")
@@ -116,7 +116,7 @@ def test_no_page_of_a_year_shows_a_key_or_code_of_a_machine(client: Client, insi
 
 
 @pytest.mark.founded
-def test_a_kind_that_no_room_lists_is_never_written(inside: Flask) -> None:
+def test_unregistered_disclosure_kind_is_rejected(inside: Flask) -> None:
     top = places.place("QH")
     with pytest.raises(LookupError), begin_write() as now:
         disclose("project.secret", Sentence("x"), place_id=top.id, path=top.path, at=now)
@@ -124,7 +124,7 @@ def test_a_kind_that_no_room_lists_is_never_written(inside: Flask) -> None:
 
 
 @pytest.mark.founded
-def test_a_log_begins_by_saying_how_things_stand(inside: Flask) -> None:
+def test_new_log_discloses_initial_state(inside: Flask) -> None:
     rows = disclosed()
     kinds = [entry.kind for entry, _ in rows]
     assert "calendar.version" in kinds
@@ -136,7 +136,7 @@ def test_a_log_begins_by_saying_how_things_stand(inside: Flask) -> None:
 
 
 @pytest.mark.played
-def test_a_logs_entries_are_seen_by_kind_and_by_community(client: Client, inside: Flask) -> None:
+def test_log_entries_can_be_filtered_by_kind_and_community(client: Client, inside: Flask) -> None:
     kinds = Counter(entry.kind for entry, _ in disclosed())
     paid = client.get("/log/QH/entries?kind=money.pay").get_data(as_text=True)
     assert paid.count('<tr role="row">') - 1 == kinds["money.pay"]

@@ -5,20 +5,20 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers import holidays
 from makers.visits import Visits
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.periods import queries
 from micro_projects.extensions import db
 from micro_projects.ops import migrations
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.formatting import ZONE
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -44,11 +44,11 @@ def times(story) -> list[str]:
 
 def findings(tmp_path) -> list:
     (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    return [*asked(tmp_path / "year.zip")[1]["findings"], *checks.gates()]
+    return [*run_verifier(tmp_path / "year.zip")[1]["findings"], *checks.check_notice_holds()]
 
 
 @pytest.mark.each_database
-def test_each_day_that_becomes_a_holiday_is_given_back(d1, heard, tmp_path):
+def test_each_added_holiday_extends_period(d1, heard, tmp_path):
     assert times(d1)[0] == "02-11 00"
     holidays.enter(FESTIVAL)
     assert times(d1) == ["02-19 00", "02-19 12", "02-23 12"]
@@ -59,12 +59,12 @@ def test_each_day_that_becomes_a_holiday_is_given_back(d1, heard, tmp_path):
     assert visits.sees("", f"/notices/{d1.code}").count("公示期里有工作日改为放假") == 2
     d1.at("2027-02-19T23:00+08:00")
     d1.tick()
-    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    d1.do(objections.file_objection, "resident01", d1.notice(d1.code), ObjectionInput(None, "还来得及"))
     assert heard.opened == []
     assert findings(tmp_path) == []
 
 
-def test_a_weekend_that_is_worked_brings_nothing_forward(d1, tmp_path):
+def test_added_working_weekend_does_not_shorten_period(d1, tmp_path):
     before = times(d1)
     holidays.enter({date(2027, 2, day): True for day in (7, 13, 14)})
     assert times(d1) == before
@@ -73,7 +73,7 @@ def test_a_weekend_that_is_worked_brings_nothing_forward(d1, tmp_path):
     assert findings(tmp_path) == []
 
 
-def test_entered_after_the_end_the_days_are_given_from_then_and_no_gate_opens_first(d1, heard, tmp_path):
+def test_holiday_entered_after_period_end_extends_it_before_release(d1, heard, tmp_path):
     d1.at("2027-02-11T09:00+08:00")
     d1.do(actions.confirm_letter_box, "worker1", d1.notice(d1.code))
     d1.at("2027-02-15T11:00+08:00")
@@ -83,14 +83,14 @@ def test_entered_after_the_end_the_days_are_given_from_then_and_no_gate_opens_fi
     assert findings(tmp_path) == []
 
 
-def test_the_first_second_of_noon_is_counted_as_verify_counts_it(d1, tmp_path):
+def test_holiday_entered_just_after_noon_gives_extension_verifier_accepts(d1, tmp_path):
     d1.at("2027-02-12T12:00:00.500000+08:00")
     holidays.enter({date(2027, 2, 5): False})
     assert times(d1)[0] == "02-13 00"
     assert findings(tmp_path) == []
 
 
-def test_what_was_let_go_stays_so(d1, heard):
+def test_added_holiday_does_not_affect_released_subjects(d1, heard):
     d1.at("2027-02-16T09:00+08:00")
     before = times(d1)
     holidays.enter(FESTIVAL)
@@ -98,7 +98,7 @@ def test_what_was_let_go_stays_so(d1, heard):
 
 
 @pytest.mark.unhung
-def test_a_period_that_runs_once_more_does_not_run_through_them(story, tmp_path):
+def test_repeat_period_skips_added_holidays(story, tmp_path):
     story.at("2027-01-27T09:00+08:00")
     story.code = story.post("D1", story.subjects(1))
     holidays.enter(FESTIVAL)
@@ -108,11 +108,11 @@ def test_a_period_that_runs_once_more_does_not_run_through_them(story, tmp_path)
 
 
 @pytest.mark.each_database
-def test_the_schema_does_not_go_back_once_a_notice_gained_days(d1, database_url):
+def test_downgrade_is_refused_after_holiday_extension(d1, database_url):
     holidays.enter(FESTIVAL)
     before = times(d1)
     db.session.close()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="longer for holidays"):
         migrations.downgrade(db.engine, "0046")
     migrations.upgrade(db.engine)  # the steps before the refused one were taken

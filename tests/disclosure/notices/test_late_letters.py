@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from makers import counter
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.project_pages import ProjectPages
 from makers.projects import Works
-from makers.warranty import firm, under_mending
+from makers.warranty import get_contractor, start_third_party_repair
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.own_data.rules import KEPT
 from micro_projects.disclosure.log import queries as notices
@@ -39,13 +39,13 @@ def varied(works: Works) -> None:
 
 def awarded(works: Works) -> None:
     works.born().registered().procuring().quoted()
-    ProjectPages(works).press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
+    ProjectPages(works).press("officer", "/award", contractor=get_contractor(works, 1).id, reason="最低")
 
 
 @pytest.mark.parametrize(("kind", "corrected"), [("E6", False), ("E6", True), ("E7", False)])
-def test_none_against_what_took_effect_when_its_gate_opened(works: Works, kind: str, corrected: bool) -> None:
-    varied(works) if kind == "E6" else under_mending(ProjectPages(works))
-    visits, first = Objecting(works), newest(works.project, kind)
+def test_late_letter_is_refused_once_subject_took_effect(works: Works, kind: str, corrected: bool) -> None:
+    varied(works) if kind == "E6" else start_third_party_repair(ProjectPages(works))
+    visits, first = Objecting(works), latest_notice(works.project, kind)
     if corrected:
         visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
     works.pass_days(20)
@@ -57,9 +57,9 @@ def test_none_against_what_took_effect_when_its_gate_opened(works: Works, kind: 
 
 
 @pytest.mark.each_database
-def test_a_corrected_notice_has_gone_on_when_its_correction_has(works: Works) -> None:
+def test_late_letter_on_corrected_notice_is_refused_once_contract_is_signed(works: Works) -> None:
     awarded(works)
-    visits, first = Objecting(works), newest(works.project, "E1")
+    visits, first = Objecting(works), latest_notice(works.project, "E1")
     visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
     works.pass_days(14)
     assert not queries.moved_on(first.id, None)
@@ -69,9 +69,9 @@ def test_a_corrected_notice_has_gone_on_when_its_correction_has(works: Works) ->
 
 
 @pytest.mark.each_database
-def test_an_objector_known_by_nothing_else_is_forgotten_three_years_after_the_end(works: Works) -> None:
+def test_outside_objector_is_anonymized_three_years_after_objection_ends(works: Works) -> None:
     awarded(works)
-    visits, notice = Objecting(works), newest(works.project, "E1")
+    visits, notice = Objecting(works), latest_notice(works.project, "E1")
     works.pass_days(1)
     ended, still_open = (visits.letter(notice, "procedure") for _ in range(2))
     visits.sends("worker2", f"{ended}/withdraw")
@@ -83,20 +83,20 @@ def test_an_objector_known_by_nothing_else_is_forgotten_three_years_after_the_en
     assert "撤回" in visits.sees("", ended)
 
 
-def test_a_resident_is_known_by_name_and_a_telephone_that_the_family_shares(works: Works) -> None:
+def test_objector_is_matched_to_roll_by_name_and_shared_phone(works: Works) -> None:
     awarded(works)
-    visits, notice = Objecting(works), newest(works.project, "E1")
-    counter.add(visits, national_id="E12345678", name="王建国")
-    resident = counter.add(visits)
+    visits, notice = Objecting(works), latest_notice(works.project, "E1")
+    counter.add_resident(visits, national_id="E12345678", name="王建国")
+    resident = counter.add_resident(visits)
     fields = {"about": "procedure", "text": "不同意。", "name": counter.NAME, "phone": counter.PHONE}
     at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", **fields)
     objection = queries.find(at.rpartition("/")[2]).objection
     assert (objection.person_id, objection.standing) == (resident, "roll")
 
 
-def test_an_objection_entered_again_after_going_back_is_there_once(works: Works) -> None:
+def test_resubmitted_objection_is_saved_once(works: Works) -> None:
     awarded(works)
-    visits, notice = Objecting(works), newest(works.project, "E1")
+    visits, notice = Objecting(works), latest_notice(works.project, "E1")
     fields = {"about": "procedure", "text": "不同意。", "name": "赵六", "affected": "住在隔壁"}
     for page in ("first", "drawn anew"):
         visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", once=page, **fields)

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.tlog import checkpoint, merkle, note, tiles
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -66,7 +66,7 @@ def fill(row: Log, size: int) -> None:
             db.session.add(LogNode(log_id=row.id, level=level, index=at, hash=digest))
 
 
-def test_a_reader_of_tiles_makes_the_signed_root_out_of_the_entries(log: Log, client: Any) -> None:
+def test_tiles_reproduce_signed_root(log: Log, client: Any) -> None:
     key = note.parse_key(client.get("/log/QH/key").get_data(as_text=True).strip())
     answer = client.get("/log/QH/checkpoint")
     assert answer.content_type == "text/plain; charset=utf-8"
@@ -90,7 +90,7 @@ def test_a_reader_of_tiles_makes_the_signed_root_out_of_the_entries(log: Log, cl
         assert response.headers["Access-Control-Allow-Origin"] == "*"
 
 
-def test_what_a_program_reads_is_not_sent_again_while_it_is_the_same(log: Log, client: Any) -> None:
+def test_unchanged_log_resources_are_not_resent(log: Log, client: Any) -> None:
     for address in ("/log", "/log/QH/witnesses", "/disclosures/QH/0/withheld.json"):
         again = client.get(address, headers={"If-None-Match": client.get(address).headers["ETag"]})
         assert (again.status_code, again.headers["Access-Control-Allow-Origin"]) == (304, "*")
@@ -115,7 +115,7 @@ ELSEWHERE = (
 )
 
 
-def test_nothing_beyond_the_signed_size_and_no_other_spelling(log: Log, client: Any) -> None:
+def test_unsigned_ranges_and_noncanonical_paths_are_not_served(log: Log, client: Any) -> None:
     for path in ELSEWHERE:
         assert client.get(f"/log/QH/{path}").status_code == 404, path
     proof = client.get(f"/log/QH/proof/inclusion?index={SIGNED - 1}").json
@@ -144,11 +144,9 @@ def test_an_entry_says_whether_it_is_signed(log: Log, client: Any, inside: Flask
     assert "还没有签名的内容" not in client.get("/log/QH").get_data(as_text=True)
 
 
-def test_what_did_not_change_is_not_sent_again_and_what_was_signed_stays(
-    log: Log, client: Any, inside: Flask
-) -> None:
+def test_log_endpoints_honour_etags_and_keep_old_checkpoints(log: Log, client: Any, inside: Flask) -> None:
     for path in ("checkpoint", "key", "tile/0/000", "tile/entries/000", "proof/inclusion?index=3"):
-        with counted() as asked:
+        with record_statements() as asked:
             first = client.get(f"/log/QH/{path}")
         assert first.status_code == 200
         assert len(asked) <= 3, (path, asked)

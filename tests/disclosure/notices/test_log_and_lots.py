@@ -25,9 +25,9 @@ from micro_projects.ops import migrations
 from micro_projects.server.scheduler import tick
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 from support.founded import PASSWORD
-from support.register import beside
+from support.register import register_for_test
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -35,7 +35,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 # -- RFC 6962 once more, straight from its text --------------------------------------------------------------
 
 
-def mth(entries):
+def merkle_tree_hash(entries):
     """RFC 6962 §2.1, recursively."""
     if not entries:
         return hashlib.sha256(b"").digest()
@@ -44,20 +44,20 @@ def mth(entries):
     k = 1
     while k * 2 < len(entries):
         k *= 2
-    return hashlib.sha256(b"\x01" + mth(entries[:k]) + mth(entries[k:])).digest()
+    return hashlib.sha256(b"\x01" + merkle_tree_hash(entries[:k]) + merkle_tree_hash(entries[k:])).digest()
 
 
 def proof(m, entries, complete_subtree=True):
     """RFC 6962 §2.1.2: SUBPROOF."""
     n = len(entries)
     if m == n:
-        return [] if complete_subtree else [mth(entries)]
+        return [] if complete_subtree else [merkle_tree_hash(entries)]
     k = 1
     while k * 2 < n:
         k *= 2
     if m <= k:
-        return [*proof(m, entries[:k], complete_subtree), mth(entries[k:])]
-    return [*proof(m - k, entries[k:], False), mth(entries[:k])]
+        return [*proof(m, entries[:k], complete_subtree), merkle_tree_hash(entries[k:])]
+    return [*proof(m - k, entries[k:], False), merkle_tree_hash(entries[:k])]
 
 
 def disclose(story, n):
@@ -79,20 +79,20 @@ def entries():
     return [bytes(e) for e in db.session.scalars(select(LogEntry.entry).order_by(LogEntry.index))]
 
 
-def test_root_and_consistency_equal_the_rfcs_across_growth(story, client):
+def test_root_and_consistency_proofs_match_rfc_6962_as_log_grows(story, client):
     for _ in range(12):
         disclose(story, 1)
         leaves = entries()
         log = db.session.scalars(select(Log)).one()
-        assert disclosing.root(log) == mth(leaves) == disclosure.root(log.id, log.size)
+        assert disclosing.root(log) == merkle_tree_hash(leaves) == disclosure.root(log.id, log.size)
     assert sign_due(story.app) == 1
     for m in range(1, len(leaves) + 1):
         response = client.get(f"/log/QH/proof/consistency?from={m}").json
         assert [bytes.fromhex(h) for h in response["proof"]] == proof(m, leaves)
-        assert response["from_root"] == mth(leaves[:m]).hex()
+        assert response["from_root"] == merkle_tree_hash(leaves[:m]).hex()
 
 
-def test_an_entry_holds_codes_only_and_its_content_is_the_manifests_hash(story):
+def test_log_entry_holds_only_codes_and_manifest_hash(story):
     disclose(story, 1)
     row = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc())).first()
     entry = json.loads(row.entry)
@@ -143,7 +143,7 @@ def test_nothing_disclosed_is_changed_by_plain_sql(story, statement):
 
 
 @pytest.mark.each_database
-def test_a_part_may_only_be_destroyed_whole(story):
+def test_content_part_can_be_erased_but_not_altered(story):
     story.post("D1", story.subjects(1))
     with begin_write():
         db.session.execute(text("UPDATE content_part SET body = NULL, salt = NULL WHERE name = 'facts'"))
@@ -153,7 +153,7 @@ def test_a_part_may_only_be_destroyed_whole(story):
 
 
 @pytest.mark.each_database
-def test_an_entry_stands_only_at_the_head(story):
+def test_entries_can_only_be_appended(story):
     disclose(story, 1)
     last = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc())).first()
     kept = {c.key: getattr(last, c.key) for c in LogEntry.__table__.columns}
@@ -162,7 +162,7 @@ def test_an_entry_stands_only_at_the_head(story):
             db.session.add(LogEntry(**(kept | {"index": index})))
 
 
-def test_no_act_without_its_entry_and_no_entry_without_its_act(story):
+def test_action_and_log_entry_commit_atomically(story):
     before = len(entries())
 
     def broken():
@@ -209,7 +209,7 @@ def refused(code, function, *args):
     assert caught.value.refusal.code == code
 
 
-def test_the_number_is_not_entered_before_it_can_be_known(story):
+def test_draw_seed_cannot_be_entered_early(story):
     with begin_write() as now:
         due = now + timedelta(hours=1)
         prepared = lots.prepare(
@@ -220,12 +220,12 @@ def test_the_number_is_not_entered_before_it_can_be_known(story):
     assert story.do(lots.enter_number, "worker1", prepared, "305") is False
 
 
-def test_a_lot_over_nobody_is_refused(story):
+def test_draw_without_candidates_is_refused(story):
     with pytest.raises(Refused, match="nobody_to_draw"), begin_write() as now:
         lots.prepare(story.actor("worker1"), "notice_test", story.cycle.subject, [], "骰子", now, now)
 
 
-def test_two_people_enter_the_same_number_each_for_themself(story, lot):
+def test_draw_seed_needs_two_independent_matching_entries(story, lot):
     refused("not_allowed", story.do, lots.enter_number, "resident01", lot, "305")
     refused("not_allowed", story.do, lots.enter_number, "worker9", lot, "305")
     for wrong in ("3 5", "-1", "٣", "三", ""):
@@ -233,15 +233,15 @@ def test_two_people_enter_the_same_number_each_for_themself(story, lot):
     assert story.do(lots.enter_number, "worker1", lot, "007") is False
     refused("second_person", story.do, lots.enter_number, "worker1", lot, "007")
     refused("number_differs", story.do, lots.enter_number, "moderator", lot, "7")
-    assert db.session.get_one(lots.Lot, lot.id).drawn_at is None
+    assert db.session.get_one(lots.RandomDraw, lot.id).drawn_at is None
     assert story.do(lots.enter_number, "affairs", lot, "007") is True
     refused("already_drawn", story.do, lots.enter_number, "moderator", lot, "007")
 
 
 @pytest.mark.each_database
-def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
+def test_draw_is_reproducible_from_disclosed_data(story, lot, monkeypatch):
     calls = []
-    beside(monkeypatch, disclosure_hooks.lot_drawn.bind("notice_test", lambda *a: calls.append(a)))
+    register_for_test(monkeypatch, disclosure_hooks.lot_drawn.bind("notice_test", lambda *a: calls.append(a)))
     story.do(lots.enter_number, "worker1", lot, "0305")
     story.do(lots.enter_number, "moderator", lot, "0305")
     by_kind = {}
@@ -251,24 +251,24 @@ def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
     prepared, drawn = by_kind["lot.prepared"], by_kind["lot.drawn"]
     codes = prepared[1]["codes"]
     population = hashlib.sha256(json.dumps(sorted(codes), separators=(",", ":")).encode()).digest()
-    root = mth(entries()[: prepared[0].index + 1])  # the log up to the frozen population
+    root = merkle_tree_hash(entries()[: prepared[0].index + 1])  # the log up to the frozen population
     seed = hashlib.sha256(population + root + (4).to_bytes(2, "big") + b"0305").digest()
     order = sorted(codes, key=lambda code: hashlib.sha256(seed + code.encode()).digest())
     assert drawn[1]["order"] == order
     assert drawn[1]["seed"] == seed.hex()
-    by_code = {p.code: p for p in queries.lot_places(lot.id)}
+    by_code = {p.code: p for p in queries.draw_entrants(lot.id)}
     assert calls[0][1] == [by_code[code].member_id for code in order]
     assert [by_code[code].rank for code in order] == list(range(1, 21))
 
 
 @pytest.mark.each_database
-def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
+def test_large_draw_is_batched_and_visible_only_when_complete(story, client):
     with begin_write() as now:
         members = list(range(1, 3001))
         prepared = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, members, "骰子", now, now
         )
-    before = {place.code: place.member_id for place in queries.lot_places(prepared.id)}
+    before = {place.code: place.member_id for place in queries.draw_entrants(prepared.id)}
     assert sorted(before.values()) == members
     assert [before[population.waiting_code(prepared.id, member)] for member in (1, 10, 3000)] == [1, 10, 3000]
     assert population.waiting_code(prepared.id, 3001) is None
@@ -289,22 +289,22 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     tick(story.app)
     db.session.refresh(prepared)
     assert prepared.drawn_at == story.clock.now()
-    places = {place.code: place.rank for place in queries.lot_places(prepared.id)}
+    places = {place.code: place.rank for place in queries.draw_entrants(prepared.id)}
     assert sorted(places, key=places.get) == list(draw(places, prepared.log_root, "0305").order)
     assert sorted(places.values()) == list(range(1, 3001))
-    assert population.of_lot(prepared.id) == before
-    assert population.waiting(prepared.id) == {}
+    assert population.load_entrants(prepared.id) == before
+    assert population.load_packed_entrants(prepared.id) == {}
     if db.engine.dialect.name == "postgresql":  # what follows the lot is planned for so many places
         assert db.session.scalar(text("SELECT reltuples FROM pg_class WHERE relname = 'lot_place'")) >= 3000
     assert "本页刚才重算过，结果一致" in client.get(f"/lots/{prepared.code}").text
-    entry = f"/disclosures/QH/{page_queries.lot_entries(prepared)[-1].index}"
+    entry = f"/disclosures/QH/{page_queries.draw_log_entries(prepared)[-1].index}"
     page, last = client.get(entry).text, max(places, key=places.get)
     assert "……共3000个" in page
     assert (min(places, key=places.get) in page, last in page) == (True, False)
     assert last in client.get(f"{entry}/parts/facts").text
 
 
-def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, client):
+def test_long_draw_order_is_paginated_and_searchable_by_code(story, client):
     with begin_write() as now:
         prepared = lots.prepare(
             story.actor("worker1"), "tie2", story.cycle.subject, range(1, 251), "骰子", now, now
@@ -312,7 +312,7 @@ def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, cli
     for login in ("worker1", "moderator"):
         story.do(lots.enter_number, login, prepared, "06")
     tick(story.app)
-    order = [(place.code, str(place.rank)) for place in queries.lot_places(prepared.id)]
+    order = [(place.code, str(place.rank)) for place in queries.draw_entrants(prepared.id)]
     row, url = re.compile(r'rowheader">(\w+)</th><td[^>]*><span>(\d+)<'), f"/lots/{prepared.code}"
     pages = [client.get(url).text]
     while on := re.search(r'href="([^"#]+)#codes" rel="next"', pages[-1]):
@@ -335,14 +335,14 @@ def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, cli
         "UPDATE lot_place SET rank = 1",
     ],
 )
-def test_a_drawn_lot_is_not_touched_again(story, lot, statement):
+def test_completed_draw_is_immutable(story, lot, statement):
     story.do(lots.enter_number, "worker1", lot, "305")
     story.do(lots.enter_number, "moderator", lot, "305")
     with pytest.raises(DBAPIError), begin_write():
         db.session.execute(text(statement))
 
 
-def test_the_lots_page_takes_the_number_and_redraws(story, client):
+def test_draw_page_accepts_seed_and_reproduces_draw(story, client):
     from support.founded import PASSWORD
 
     with begin_write() as now:
@@ -362,20 +362,20 @@ def test_the_lots_page_takes_the_number_and_redraws(story, client):
     assert client.post(f"{url}/number", data={"number": "06"}).status_code == 409
 
 
-def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
+def test_downgrade_preserves_large_draw_candidates(story, database_url):
     with begin_write() as now:
         prepared = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, range(1, 1202), "骰子", now, now
         )
-    before = population.of_lot(prepared.id)
+    before = population.load_entrants(prepared.id)
     db.session.rollback()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     migrations.downgrade(db.engine, "0026")
     assert dict(db.session.execute(text("SELECT code, member_id FROM lot_place")).all()) == before
     assert len(before) == 1201
 
 
-def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait_for(story):
+def test_five_draws_sharing_a_seed_run_at_once_and_rest_on_next_tick(story):
     with begin_write() as now:
         prepared = [
             lots.prepare(
@@ -398,18 +398,18 @@ def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait
     assert all(row.drawn_at for row in prepared)
 
 
-def test_who_mistyped_the_first_entry_puts_it_right(story, lot, client):
+def test_mistyped_first_seed_can_be_corrected(story, lot, client):
     story.do(lots.enter_number, "worker1", lot, "350")
     refused("number_differs", story.do, lots.enter_number, "moderator", lot, "305")
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
     assert f'action="/lots/{lot.code}/number"' in client.get(f"/lots/{lot.code}").get_data(as_text=True)
     assert client.post(f"/lots/{lot.code}/number", data={"number": "305"}).status_code == 303
     db.session.rollback()
-    assert db.session.get_one(lots.Lot, lot.id).drawn_at is None
+    assert db.session.get_one(lots.RandomDraw, lot.id).drawn_at is None
     assert story.do(lots.enter_number, "moderator", lot, "305") is True
 
 
-def test_a_mistyped_number_of_somebody_who_has_left_gives_way(story, lot):
+def test_departed_users_mistyped_seed_can_be_replaced(story, lot):
     story.do(lots.enter_number, "worker1", lot, "350")
     story.leaves("worker1")
     assert story.do(lots.enter_number, "moderator", lot, "305") is False

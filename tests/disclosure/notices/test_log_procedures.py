@@ -19,7 +19,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects.app import create_app
-from micro_projects.cli.main import attach
+from micro_projects.cli.main import register_commands
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import checks
@@ -30,7 +30,7 @@ from micro_projects.disclosure.signing import keys as log_keys
 from micro_projects.disclosure.signing import queries as log_queries
 from micro_projects.disclosure.signing.actions import MOST_OF_ONE
 from micro_projects.disclosure.signing.models import LogCheckpoint, LogCosignature, LogKey
-from micro_projects.disclosure.signing.signer import extended, sign_due
+from micro_projects.disclosure.signing.signer import sign_due, verify_extension
 from micro_projects.disclosure.signing.succession import after_loss
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import ManualClock, clock_from
@@ -39,8 +39,8 @@ from micro_projects.kernel.tlog.checkpoint import Checkpoint
 from micro_projects.ops import backup
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
-from support.crowd import PATIENCE
+from support.ballot import stamp_newest_migration
+from support.crowd import TIMEOUT
 from support.databases import Databases
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -52,7 +52,7 @@ WITNESS = cosignature.Verifier(NAME, note.public_of(SEED))
 @pytest.fixture(autouse=True)
 def newest(database_url: str) -> None:
     """These databases are made from the models, without a migration's mark."""
-    stamp(database_url)
+    stamp_newest_migration(database_url)
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def folder(inside: Flask) -> Path:
 @pytest.fixture
 def application(inside: Flask) -> Flask:
     """A log of a few entries, signed."""
-    grow(inside, 3)
+    append_and_sign(inside, 3)
     return inside
 
 
@@ -75,14 +75,14 @@ def run(environment: dict[str, str]) -> Any:
 
     def command(*args: str) -> Result:
         db.session.rollback()
-        done = CliRunner().invoke(attach(), args, env=environment)
+        done = CliRunner().invoke(register_commands(), args, env=environment)
         db.session.rollback()
         return done
 
     return command
 
 
-def grow(app: Flask, count: int = 1) -> None:
+def append_and_sign(app: Flask, count: int = 1) -> None:
     place = places.place("QH")
     for n in range(count):
         with begin_write() as now:
@@ -120,7 +120,7 @@ def begun_facts() -> dict[str, Any]:
     return {"kind": entry.kind, **json.loads(part.body or b"{}")}
 
 
-def stands(code: str) -> int:
+def check_initial_state_entries(code: str) -> int:
     """What a log says of how things stood when it began, right after its first entry; how many entries that are."""
     summaries = []
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id).where(Log.code == code)
@@ -191,14 +191,14 @@ def test_both_keys_sign_until_the_rotation_is_finished(
     assert note.fingerprint(second) in page
 
 
-def test_a_new_key_counts_only_once_it_was_witnessed(application: Flask, run: Any) -> None:
+def test_key_rotation_finishes_only_after_witness_cosigns(application: Flask, run: Any) -> None:
     assert run("log", "witness", "add", WITNESS.line, "社区法律服务所").exit_code == 0
     assert run("log", "rotate").exit_code == 0
     sign_due(application)
     refused = run("log", "rotate", "--finish")
     assert refused.exit_code == 1
     assert "见证人" in refused.output
-    leave(application.test_client(), head())
+    post_cosignature(application.test_client(), head())
     assert run("log", "rotate", "--finish").exit_code == 0
 
 
@@ -210,7 +210,7 @@ def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folde
     assert run("log", "succeed", "--lost-key").exit_code == 1, "it is not lost"
     old = head()
     shutil.rmtree(folder)
-    grow(application)  # disclosed, and signed by nobody
+    append_and_sign(application)  # disclosed, and signed by nobody
     assert head().size == old.size
     done = run("log", "succeed", "--lost-key")
     assert done.exit_code == 0, done.output
@@ -227,8 +227,8 @@ def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folde
         "lost_first": None,
         "lost_last": None,
     }
-    grow(application)
-    assert head().size == (size := 2 + stands("QH-2"))
+    append_and_sign(application)
+    assert head().size == (size := 2 + check_initial_state_entries("QH-2"))
     assert findings() == []
     first, second = client.get("/log").json
     assert (first["id"], first["current"], first["successor"]) == ("QH", False, "QH-2")
@@ -245,12 +245,12 @@ def test_a_lost_key_is_followed_by_a_new_log(application: Flask, run: Any, folde
 
 
 @pytest.mark.parametrize("with_key", [True, False])
-def test_an_old_copy_of_the_memory_is_a_lost_one(
+def test_stale_signer_state_is_treated_as_lost(
     application: Flask, run: Any, folder: Path, with_key: bool
 ) -> None:
     """The machine is gone; its key folder was copied once, long before the last back-up."""
     copy = (folder / "log-QH.checkpoint").read_bytes()
-    grow(application, 2)
+    append_and_sign(application, 2)
     last = head()
     (folder / "log-QH.checkpoint").write_bytes(copy)
     if not with_key:
@@ -258,29 +258,27 @@ def test_an_old_copy_of_the_memory_is_a_lost_one(
     done = run("log", "succeed", "--lost-key")
     assert done.exit_code == 0, done.output
     assert (begun_facts()["signed_size"], begun_facts()["signed_root"]) == (last.size, last.root.hex())
-    grow(application)
+    append_and_sign(application)
     assert (newest_log(), findings()) == ("QH-2", [])
     assert (folder / "log-QH.checkpoint.old").read_bytes() == copy
 
 
-def test_a_memory_that_the_tree_does_not_extend_is_no_old_copy(
-    application: Flask, run: Any, folder: Path
-) -> None:
+def test_forked_signer_state_is_not_treated_as_stale(application: Flask, run: Any, folder: Path) -> None:
     body, _lines = note.split(head().note)
     origin, size, _root = body.splitlines()
     other = note.sign(Checkpoint(origin, int(size), b"\x07" * 32).text(), log_keys.signers(folder, "QH"))
-    grow(application, 2)
-    log_keys.keep(folder, "QH", other)
+    append_and_sign(application, 2)
+    log_keys.save_checkpoint(folder, "QH", other)
     assert run("log", "succeed", "--lost-key").exit_code == 1
-    assert (newest_log(), log_keys.kept(folder, "QH")) == ("QH", other)
+    assert (newest_log(), log_keys.read_checkpoint(folder, "QH")) == ("QH", other)
 
 
 @pytest.mark.parametrize("copied", [True, False])
-def test_a_head_that_nobody_signed_does_not_make_the_memory_old(
+def test_unsigned_checkpoint_does_not_make_signer_state_stale(
     application: Flask, run: Any, folder: Path, copied: bool
 ) -> None:
     """A row written past the program: with the note of another head, or one that no key of the log signed."""
-    last, memory = head().note, log_keys.kept(folder, "QH")
+    last, memory = head().note, log_keys.read_checkpoint(folder, "QH")
     place = places.place("QH")
     with begin_write() as now:
         facts = {"cycle": "FT-LH-2026", "year": 2026}
@@ -288,33 +286,33 @@ def test_a_head_that_nobody_signed_does_not_make_the_memory_old(
             "cycle.ended", build_message("一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
     newest = log_queries.head()
-    forged = Checkpoint(newest.origin, newest.size, extended(newest, None))
+    forged = Checkpoint(newest.origin, newest.size, verify_extension(newest, None))
     signed = last if copied else note.sign(forged.text(), [note.Signer(newest.origin, SEED)])
     with begin_write() as now:
         db.session.add(
             LogCheckpoint(log_id=newest.id, size=forged.size, root=forged.root, note=signed, signed_at=now)
         )
     assert run("log", "succeed", "--lost-key").exit_code == 1
-    assert (newest_log(), log_keys.kept(folder, "QH")) == ("QH", memory)
+    assert (newest_log(), log_keys.read_checkpoint(folder, "QH")) == ("QH", memory)
 
 
-def test_an_old_copy_stays_where_it_is_when_no_new_log_begins(application: Flask, folder: Path) -> None:
-    copy = log_keys.kept(folder, "QH")
-    grow(application, 2)
-    log_keys.keep(folder, "QH", copy)
+def test_stale_signer_state_is_kept_unless_new_log_starts(application: Flask, folder: Path) -> None:
+    copy = log_keys.read_checkpoint(folder, "QH")
+    append_and_sign(application, 2)
+    log_keys.save_checkpoint(folder, "QH", copy)
     db.session.execute(
         text("CREATE TRIGGER no_room BEFORE INSERT ON log BEGIN SELECT RAISE(ABORT, 'full'); END")
     )
     db.session.commit()
     with pytest.raises(DBAPIError, match="full"):
         after_loss(folder, "https://projects.example")
-    assert (newest_log(), log_keys.kept(folder, "QH")) == ("QH", copy)
+    assert (newest_log(), log_keys.read_checkpoint(folder, "QH")) == ("QH", copy)
 
 
-def test_the_command_given_twice_begins_one_log(application: Flask, run: Any, folder: Path) -> None:
+def test_repeated_succeed_command_starts_only_one_new_log(application: Flask, run: Any, folder: Path) -> None:
     shutil.rmtree(folder)
     assert [run("log", "succeed", "--lost-key").exit_code for _twice in range(2)] == [0, 1]
-    grow(application)
+    append_and_sign(application)
     assert (newest_log(), findings()) == ("QH-2", [])
 
 
@@ -323,12 +321,12 @@ def test_no_signature_is_promised_in_a_log_that_has_ended(
     application: Flask, run: Any, folder: Path, client: Any
 ) -> None:
     shutil.rmtree(folder)
-    grow(application)
+    append_and_sign(application)
     unsigned = f"/disclosures/QH/{head().size}"
     assert "就会签好" in client.get(unsigned).get_data(as_text=True)
     assert run("log", "succeed", "--lost-key").exit_code == 0
     folder.chmod(0o755)  # others may read it: the new log is never signed
-    grow(application)
+    append_and_sign(application)
     folder.chmod(0o700)
     assert run("log", "succeed", "--lost-key").exit_code == 0
     for address in (unsigned, "/log/QH-2"):
@@ -336,11 +334,11 @@ def test_no_signature_is_promised_in_a_log_that_has_ended(
         assert ("就会签好" in page, "不会再签" in page) == (False, True)
 
 
-def test_a_second_loss_counts_on(application: Flask, run: Any, folder: Path) -> None:
+def test_second_loss_increments_log_number(application: Flask, run: Any, folder: Path) -> None:
     for code in ("QH-2", "QH-3"):
         shutil.rmtree(folder)
         assert run("log", "succeed", "--lost-key").exit_code == 0
-        grow(application)
+        append_and_sign(application)
         assert newest_log() == code
     assert findings() == []
 
@@ -354,7 +352,7 @@ def newest_log() -> str:
 
 
 @pytest.mark.each_database
-def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
+def test_restoring_old_backup_starts_new_log_disclosing_loss(
     application: Flask,
     databases: Databases,
     database_kind: str,
@@ -363,7 +361,7 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
 ) -> None:
     backup.back_up(application, tmp_path / "copy")
     held = head().size
-    grow(application, 4)
+    append_and_sign(application, 4)
     lost = head()
     db.session.remove()
     settings = replace(application.extensions["settings"], database_url=databases.bare(database_kind))
@@ -384,14 +382,14 @@ def test_an_older_back_up_goes_on_in_a_new_log_that_says_what_is_lost(
             "lost_first": held,
             "lost_last": lost.size - 1,
         }
-        grow(elsewhere)
-        assert head().size == 2 + stands("QH-2")
+        append_and_sign(elsewhere)
+        assert head().size == 2 + check_initial_state_entries("QH-2")
         assert findings() == []
         db.session.remove()
         db.engine.dispose()
 
 
-def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
+def test_restoring_current_backup_continues_same_log(
     application: Flask, databases: Databases, clock: ManualClock, tmp_path: Path, run: Any
 ) -> None:
     backup.back_up(application, tmp_path / "copy")
@@ -401,7 +399,7 @@ def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
     elsewhere = create_app(settings, clock)
     with elsewhere.app_context():
         assert backup.restore(elsewhere, tmp_path / "copy") is None
-        grow(elsewhere)
+        append_and_sign(elsewhere)
         assert (newest_log(), head().size) == ("QH", before.size + 1)
         assert findings() == []
         db.session.remove()
@@ -410,7 +408,9 @@ def test_a_back_up_that_misses_nothing_goes_on_in_its_log(
 
 @pytest.mark.parametrize("since", [0, 1])
 @pytest.mark.logs_errors
-def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run: Any, since: int) -> None:
+def test_signing_stops_after_manual_restore_until_succeed_command(
+    application: Flask, run: Any, since: int
+) -> None:
     """The database file was put back by hand: the signer refuses, until somebody says what happened.
 
     What was disclosed `since` does not count among what is left of the signed entries.
@@ -422,14 +422,14 @@ def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run:
     db.session.remove()
     db.engine.dispose()
     shutil.copyfile(url, f"{url}.copy")
-    grow(application, 2)
+    append_and_sign(application, 2)
     db.session.remove()
     db.engine.dispose()
     for end in ("-wal", "-shm"):
         Path(url + end).unlink(missing_ok=True)
     shutil.copyfile(f"{url}.copy", url)
     application.extensions.pop("signer_at_rest", None)
-    grow(application, since)
+    append_and_sign(application, since)
     assert sign_due(application) == 0
     assert any("shrunk" in what for what in findings())
     done = run("log", "succeed", "--restored")
@@ -437,37 +437,37 @@ def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run:
     facts = begun_facts()
     assert (facts["held_size"], facts["lost_first"], facts["lost_last"]) == (held + since, held, held + 1)
     assert f"只剩前{held}条" in application.test_client().get("/disclosures/QH-2/0").get_data(as_text=True)
-    grow(application)
+    append_and_sign(application)
     assert findings() == []
     assert run("log", "succeed", "--restored").exit_code == 1, "nothing is missing now"
 
 
-def test_the_same_database_put_back_twice_goes_on_after_one_command(application: Flask, run: Any) -> None:
+def test_restoring_same_database_twice_starts_new_log_each_time(application: Flask, run: Any) -> None:
     url = application.extensions["settings"].database_url.removeprefix("sqlite:///")
     with closing(sqlite3.connect(":memory:")) as copy, closing(sqlite3.connect(url)) as running:
         running.backup(copy)
         for code in ("QH-2", "QH-3"):
-            grow(application, 2)
+            append_and_sign(application, 2)
             db.session.remove()
             copy.backup(running)
             assert f"goes on as {code}" in run("log", "succeed", "--restored").output
-    grow(application)
-    assert head().size == 2 + stands("QH-3")
+    append_and_sign(application)
+    assert head().size == 2 + check_initial_state_entries("QH-3")
 
 
 # -- witnesses ---------------------------------------------------------------------------------------------
 
 
-def leave(client: Any, row: LogCheckpoint, line: str | None = None, size: int | None = None) -> Any:
+def post_cosignature(
+    client: Any, row: LogCheckpoint, line: str | None = None, size: int | None = None
+) -> Any:
     text, _lines = note.split(row.note)
     line = line or cosignature.sign(text, NAME, SEED, int(row.signed_at.timestamp()) + 5)
     return client.post(f"/log/QH/cosignatures?size={size or row.size}", data=line.encode())
 
 
-def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(
-    application: Flask, run: Any, client: Any
-) -> None:
-    assert leave(application.test_client(), head()).status_code == 422, "not named yet"
+def test_known_witness_cosignature_is_stored_and_shown(application: Flask, run: Any, client: Any) -> None:
+    assert post_cosignature(application.test_client(), head()).status_code == 422, "not named yet"
     named = run("log", "witness", "add", WITNESS.line, "社区法律服务所")
     assert named.exit_code == 0, named.output
     assert run("log", "witness", "add", WITNESS.line, "又一次").exit_code == 1
@@ -475,8 +475,10 @@ def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(
     assert newest_facts()["witness"] == NAME
     row = head()
     assert "还没有作证" in client.get("/log/QH").get_data(as_text=True)
-    assert leave(application.test_client(), row).status_code == 201
-    assert leave(application.test_client(), row).status_code == 200, "the same again changes nothing"
+    assert post_cosignature(application.test_client(), row).status_code == 201
+    assert post_cosignature(application.test_client(), row).status_code == 200, (
+        "the same again changes nothing"
+    )
     db.session.rollback()
     kept = db.session.scalars(select(LogCosignature)).one()
     shown = client.get("/log/QH/checkpoint").get_data(as_text=True)
@@ -490,7 +492,7 @@ def test_a_named_witnesss_line_is_kept_and_shown_with_its_date(
     assert findings() == []
 
 
-def test_a_line_that_is_no_witnesss_changes_nothing(application: Flask, run: Any) -> None:
+def test_invalid_cosignature_is_rejected_and_not_stored(application: Flask, run: Any) -> None:
     run("log", "witness", "add", WITNESS.line, "社区法律服务所")
     sign_due(application)
     row = head()
@@ -508,13 +510,13 @@ def test_a_line_that_is_no_witnesss_changes_nothing(application: Flask, run: Any
         other,
         "— " + "x" * 20_000,
     ):
-        assert leave(client, row, line or "\n").status_code == 422, line
-    assert leave(client, row, size=row.size + 1).status_code == 404, "only signed heads"
+        assert post_cosignature(client, row, line or "\n").status_code == 422, line
+    assert post_cosignature(client, row, size=row.size + 1).status_code == 404, "only signed heads"
     db.session.rollback()
     assert db.session.scalars(select(LogCosignature)).all() == []
 
 
-def test_a_witness_tells_the_real_time_whatever_day_a_demo_lives_at(application: Flask, run: Any) -> None:
+def test_cosignature_timestamp_is_checked_against_real_time_in_demo(application: Flask, run: Any) -> None:
     run("log", "witness", "add", WITNESS.line, "社区法律服务所")
     sign_due(application)
     row, client = head(), application.test_client()
@@ -522,25 +524,27 @@ def test_a_witness_tells_the_real_time_whatever_day_a_demo_lives_at(application:
     text, _lines = note.split(row.note)
     for ahead, status in ((3600, 422), (0, 201)):
         line = cosignature.sign(text, NAME, SEED, int(time.time()) + ahead)
-        assert leave(client, row, line).status_code == status
+        assert post_cosignature(client, row, line).status_code == status
 
 
-def test_a_stolen_witness_key_fills_no_disk(application: Flask, run: Any) -> None:
+def test_cosignatures_per_witness_and_checkpoint_are_capped(application: Flask, run: Any) -> None:
     run("log", "witness", "add", WITNESS.line, "社区法律服务所")
     sign_due(application)
     row, client = head(), application.test_client()
     text, _lines = note.split(row.note)
     at = int(row.signed_at.timestamp())
     lines = [cosignature.sign(text, NAME, SEED, at - n).removesuffix("\n") for n in range(MOST_OF_ONE + 1)]
-    assert leave(client, row, "\n".join(lines[:MOST_OF_ONE])).status_code == 201
-    assert leave(client, row, lines[-1]).status_code == 200, "an hourly witness of an idle log is not refused"
-    assert leave(client, row, lines[-1][:-6] + "AAAA==").status_code == 422
-    assert leave(client, row, lines[0]).status_code == 200, "what is known is known"
+    assert post_cosignature(client, row, "\n".join(lines[:MOST_OF_ONE])).status_code == 201
+    assert post_cosignature(client, row, lines[-1]).status_code == 200, (
+        "an hourly witness of an idle log is not refused"
+    )
+    assert post_cosignature(client, row, lines[-1][:-6] + "AAAA==").status_code == 422
+    assert post_cosignature(client, row, lines[0]).status_code == 200, "what is known is known"
     db.session.rollback()
     assert len(db.session.scalars(select(LogCosignature)).all()) == MOST_OF_ONE
 
 
-def test_no_more_of_a_body_is_read_than_a_few_lines_take(application: Flask) -> None:
+def test_cosignature_request_body_is_size_limited(application: Flask) -> None:
     class Endless(io.RawIOBase):
         taken = 0
 
@@ -562,7 +566,7 @@ def test_no_more_of_a_body_is_read_than_a_few_lines_take(application: Flask) -> 
 # -- the signer's own command ------------------------------------------------------------------------------
 
 
-def test_the_signer_runs_alone_and_ends_when_told(
+def test_standalone_signer_signs_and_exits_on_sigterm(
     application: Flask, environment: dict[str, str], home: Path
 ) -> None:
     import os
@@ -589,14 +593,14 @@ def test_the_signer_runs_alone_and_ends_when_told(
         process = subprocess.Popen(
             [sys.executable, "-c", COMMAND, "signer"], cwd=ROOT, env=os.environ | environment, stderr=out
         )
-    until = time.monotonic() + PATIENCE
+    until = time.monotonic() + TIMEOUT
     while head().size < waiting and time.monotonic() < until:
         db.session.rollback()
         assert process.poll() is None, (home / "signer.log").read_text()
         time.sleep(0.05)
     assert head().size == waiting
     process.send_signal(signal.SIGTERM)
-    assert process.wait(PATIENCE) == 0
+    assert process.wait(TIMEOUT) == 0
 
 
 def test_exposed_keys_stop_every_command_with_one_line(application: Flask, run: Any, folder: Path) -> None:

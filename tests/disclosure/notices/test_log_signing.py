@@ -29,7 +29,7 @@ from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint, parse
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration, pytest.mark.database_specific]
 
@@ -68,7 +68,7 @@ def findings() -> list[str]:
     return [found.what for check in log_checks.CHECKS for found in check()]
 
 
-def without_guards(statement: str, **values: Any) -> None:
+def execute_without_triggers(statement: str, **values: Any) -> None:
     """As somebody with the file could write."""
     db.session.rollback()
     db.session.execute(text("PRAGMA foreign_keys = OFF"))
@@ -97,7 +97,7 @@ def signed(inside: Flask) -> list[LogCheckpoint]:
 
 
 @pytest.mark.fast
-def test_a_grown_log_is_signed_once_and_remembered(
+def test_new_entries_are_signed_once_and_checkpoint_is_saved(
     inside: Flask, folder: Path, signed: list[LogCheckpoint]
 ) -> None:
     head = signed[-1]
@@ -107,7 +107,7 @@ def test_a_grown_log_is_signed_once_and_remembered(
     assert parse(opened.text) == Checkpoint(
         log().origin, len(entries), merkle.root_of(map(merkle.leaf_hash, entries))
     )
-    assert log_keys.kept(folder, "QH") == head.note
+    assert log_keys.read_checkpoint(folder, "QH") == head.note
     assert sign_due(inside) == 0
     disclose()
     assert sign_due(inside) == 1
@@ -115,16 +115,16 @@ def test_a_grown_log_is_signed_once_and_remembered(
     assert findings() == []
 
 
-def test_an_empty_log_has_no_head(inside: Flask) -> None:
+def test_empty_log_is_not_signed(inside: Flask) -> None:
     with begin_write() as now:
         disclosing.begin_log("QH-9", "127.0.0.1", now)
     assert sign_due(inside) == 0
     assert alarms() == []
 
 
-def test_at_rest_a_pass_is_one_statement(inside: Flask, signed: list[LogCheckpoint]) -> None:
+def test_idle_signer_pass_runs_one_query(inside: Flask, signed: list[LogCheckpoint]) -> None:
     sign_due(inside)
-    with counted() as statements:
+    with record_statements() as statements:
         assert sign_due(inside) == 0
     assert len(statements) == 1
 
@@ -136,7 +136,7 @@ def test_at_rest_a_pass_is_one_statement(inside: Flask, signed: list[LogCheckpoi
     "told", [None, {"signed_size": 1}, {"predecessor": "XX"}, {"signed_root": "00" * 32}]
 )
 @pytest.mark.logs_errors
-def test_another_log_is_not_begun_behind_the_signers_back(
+def test_signer_refuses_successor_log_without_valid_first_entry(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], told: dict[str, Any] | None
 ) -> None:
     """Who may write to the database leaves the log that was signed, and goes on in one of their own."""
@@ -174,11 +174,9 @@ def test_another_log_is_not_begun_behind_the_signers_back(
 
 @pytest.mark.logs_errors
 @pytest.mark.fast
-def test_a_forked_tree_is_not_signed_until_it_is_whole_again(
-    inside: Flask, signed: list[LogCheckpoint]
-) -> None:
+def test_forked_tree_is_not_signed_until_repaired(inside: Flask, signed: list[LogCheckpoint]) -> None:
     right = list(db.session.execute(select(LogNode.level, LogNode.hash).where(LogNode.index == 0)))
-    without_guards('UPDATE log_node SET hash = :h WHERE "index" = 0', h=bytes(32))
+    execute_without_triggers('UPDATE log_node SET hash = :h WHERE "index" = 0', h=bytes(32))
     disclose()
     assert sign_due(inside) == 0
     assert sign_due(inside) == 0
@@ -186,17 +184,17 @@ def test_a_forked_tree_is_not_signed_until_it_is_whole_again(
     assert alarms() == [("fork", True)], "said once"
     assert any("nothing is signed" in what for what in findings())
     for level, digest in right:
-        without_guards('UPDATE log_node SET hash = :h WHERE level = :l AND "index" = 0', h=digest, l=level)
+        execute_without_triggers(
+            'UPDATE log_node SET hash = :h WHERE level = :l AND "index" = 0', h=digest, l=level
+        )
     assert sign_due(inside) == 1
     assert alarms() == [("fork", False)]
 
 
 @pytest.mark.logs_errors
-def test_a_tree_that_is_not_over_its_entries_is_not_signed(
-    inside: Flask, signed: list[LogCheckpoint]
-) -> None:
+def test_tree_not_matching_entries_is_not_signed(inside: Flask, signed: list[LogCheckpoint]) -> None:
     disclose(2)
-    without_guards('UPDATE log_entry SET entry = :e WHERE "index" = :i', e=b"{}", i=signed[-1].size)
+    execute_without_triggers('UPDATE log_entry SET entry = :e WHERE "index" = :i', e=b"{}", i=signed[-1].size)
     assert sign_due(inside) == 0
     assert alarms() == [("entries", True)]
     assert heads() == signed
@@ -206,8 +204,8 @@ def test_a_tree_that_is_not_over_its_entries_is_not_signed(
 @pytest.mark.fast
 def test_a_shorter_log_is_not_signed(inside: Flask, signed: list[LogCheckpoint], client: Any) -> None:
     size = signed[-1].size
-    without_guards("UPDATE log SET size = :s", s=size - 1)
-    without_guards("DELETE FROM log_checkpoint WHERE size = :s", s=size)
+    execute_without_triggers("UPDATE log SET size = :s", s=size - 1)
+    execute_without_triggers("DELETE FROM log_checkpoint WHERE size = :s", s=size)
     assert sign_due(inside) == 0
     assert alarms() == [("shrunk", True)]
     inside.extensions["settings"].home.joinpath("last_tick").touch()
@@ -218,27 +216,25 @@ def test_a_shorter_log_is_not_signed(inside: Flask, signed: list[LogCheckpoint],
 
 
 @pytest.mark.logs_errors
-def test_another_logs_head_is_not_taken_for_ours(
+def test_checkpoint_of_another_log_is_rejected(
     inside: Flask, folder: Path, signed: list[LogCheckpoint]
 ) -> None:
     key = log_keys.read(folder, "QH", 1)
     assert key is not None
     other = Checkpoint("elsewhere.example/log/QH", signed[-1].size, signed[-1].root)
-    log_keys.keep(folder, "QH", note.sign(other.text(), [key]))
+    log_keys.save_checkpoint(folder, "QH", note.sign(other.text(), [key]))
     disclose()
     assert sign_due(inside) == 0
     assert alarms() == [("fork", True)]
 
 
 @pytest.mark.logs_errors
-def test_an_older_memory_is_not_gone_on_from(
-    inside: Flask, folder: Path, signed: list[LogCheckpoint]
-) -> None:
-    old = log_keys.kept(folder, "QH")
+def test_stale_signer_state_is_rejected(inside: Flask, folder: Path, signed: list[LogCheckpoint]) -> None:
+    old = log_keys.read_checkpoint(folder, "QH")
     disclose()
     sign_due(inside)
     assert old is not None
-    log_keys.keep(folder, "QH", old)  # the folder of keys came back from a copy
+    log_keys.save_checkpoint(folder, "QH", old)  # the folder of keys came back from a copy
     disclose()
     assert sign_due(inside) == 0
     assert alarms() == [("memory", True)]
@@ -246,7 +242,7 @@ def test_an_older_memory_is_not_gone_on_from(
 
 @pytest.mark.parametrize("lost", ["memory", "key"])
 @pytest.mark.logs_errors
-def test_without_key_or_memory_nothing_is_signed(
+def test_nothing_is_signed_without_key_or_signer_state(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], lost: str
 ) -> None:
     (folder / ("log-QH.checkpoint" if lost == "memory" else "log-QH-1.key")).unlink()
@@ -259,7 +255,7 @@ def test_without_key_or_memory_nothing_is_signed(
 
 @pytest.mark.parametrize("by", [b"\n1\n", b"\n\xff\n"])
 @pytest.mark.logs_errors
-def test_a_memory_that_was_written_over_is_no_memory(
+def test_overwritten_signer_state_is_rejected(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], by: bytes
 ) -> None:
     kept = folder / "log-QH.checkpoint"
@@ -273,7 +269,7 @@ def test_a_memory_that_was_written_over_is_no_memory(
     ("name", "mode"), [("log-QH-1.key", 0o640), ("log-QH.checkpoint", 0o604), (".", 0o750)]
 )
 @pytest.mark.logs_errors
-def test_what_others_may_read_is_refused_with_a_line(
+def test_signer_files_readable_by_others_are_refused(
     inside: Flask, folder: Path, signed: list[LogCheckpoint], name: str, mode: int
 ) -> None:
     (folder / name).chmod(mode)
@@ -286,7 +282,7 @@ def test_what_others_may_read_is_refused_with_a_line(
     assert alarms() == [("key", False)]
 
 
-def test_keys_are_made_for_their_owner_alone(folder: Path, signed: list[LogCheckpoint]) -> None:
+def test_key_files_are_readable_only_by_owner(folder: Path, signed: list[LogCheckpoint]) -> None:
     assert folder.stat().st_mode & 0o777 == 0o700
     assert {path.name: path.stat().st_mode & 0o777 for path in log_keys.files(folder)} == {
         "log-QH-1.key": 0o600,
@@ -298,23 +294,23 @@ def test_keys_are_made_for_their_owner_alone(folder: Path, signed: list[LogCheck
 # -- crashes -----------------------------------------------------------------------------------------------
 
 
-class Power(BaseException):
+class PowerLoss(BaseException):
     """It went."""
 
 
 @contextmanager
-def cut(step: str, target: str) -> Iterator[None]:
+def power_loss_at(step: str, target: str) -> Iterator[None]:
     """The power goes as soon as the system is asked for that step with such a file, or the database with such a row."""
     real = getattr(os, step, None)
 
     def system(path: Any, *more: Any, **named: Any) -> Any:
         if str(path).endswith(f".{target}.new"):
-            raise Power
+            raise PowerLoss
         return real(path, *more, **named)
 
     def database(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
         if statement.startswith(f"INSERT INTO {target} "):
-            raise Power
+            raise PowerLoss
 
     if real:
         with pytest.MonkeyPatch.context() as patch:
@@ -336,28 +332,28 @@ def cut(step: str, target: str) -> Iterator[None]:
     ],
 )
 @pytest.mark.parametrize("first", [True, False], ids=["the first head", "a later head"])
-def test_after_a_crash_anywhere_the_next_pass_goes_on(
+def test_signer_recovers_from_crash_at_any_step(
     inside: Flask, folder: Path, step: str, of: str, first: bool
 ) -> None:
     if first:
-        without_guards("DELETE FROM log_checkpoint")
-        without_guards("DELETE FROM log_key")
+        execute_without_triggers("DELETE FROM log_checkpoint")
+        execute_without_triggers("DELETE FROM log_key")
         for path in log_keys.files(folder):
             path.unlink()
     disclose()
     before = heads()
-    with cut(step, of):
+    with power_loss_at(step, of):
         if of == "key" and not first:
             assert sign_due(inside) == 1
         else:
-            with pytest.raises(Power):
+            with pytest.raises(PowerLoss):
                 sign_due(inside)
             assert heads() == before, "nobody saw what was not remembered"
     disclose()
-    remembered = log_keys.kept(folder, "QH")
+    remembered = log_keys.read_checkpoint(folder, "QH")
     while sign_due(inside):
         pass
-    assert [h.note for h in heads()][-1] == log_keys.kept(folder, "QH")
+    assert [h.note for h in heads()][-1] == log_keys.read_checkpoint(folder, "QH")
     if remembered is not None:
         assert remembered in [h.note for h in heads()], "what was signed is published"
     assert heads()[-1].size == log().size
@@ -385,21 +381,21 @@ BROKEN = {
 
 
 @pytest.mark.parametrize("how", BROKEN)
-def test_doctor_names_what_is_wrong_with_a_signed_head(signed: list[LogCheckpoint], how: str) -> None:
+def test_doctor_reports_invalid_checkpoint(signed: list[LogCheckpoint], how: str) -> None:
     assert findings() == []
     statement, values, expected = BROKEN[how]
-    without_guards(statement, **values)
+    execute_without_triggers(statement, **values)
     assert any(expected in what for what in findings())
 
 
-def test_doctor_tells_of_entries_nobody_signs(signed: list[LogCheckpoint], clock: Any) -> None:
+def test_doctor_reports_entries_left_unsigned(signed: list[LogCheckpoint], clock: Any) -> None:
     disclose(2)
     assert findings() == []
     clock.move_to(clock.now() + log_queries.PATIENCE * 2)
     assert [what for what in findings() if "2 entries wait" in what]
 
 
-def test_the_log_itself_is_still_whole(signed: list[LogCheckpoint]) -> None:
+def test_signed_log_passes_integrity_checks(signed: list[LogCheckpoint]) -> None:
     assert list(checks.log_findings()) == []
 
 
@@ -417,7 +413,7 @@ FORBIDDEN = [
 
 
 @pytest.mark.each_database
-def test_what_was_signed_is_not_rewritten_in_the_database(inside: Flask) -> None:
+def test_database_rejects_changes_to_signing_records(inside: Flask) -> None:
     disclose(3)
     sign_due(inside)
     assert heads()

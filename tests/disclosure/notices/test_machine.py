@@ -14,7 +14,7 @@ from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
@@ -59,7 +59,7 @@ class World:
     def file(self, who, about):
         target = None if about is None else self.things[about]
         notice = self.story.notice(self.code)
-        self.story.do(objections.file_objection, f"resident{who:02d}", notice, Said(target, "不对"))
+        self.story.do(objections.file_objection, f"resident{who:02d}", notice, ObjectionInput(target, "不对"))
 
     def one(self, n):
         notice = queries.notice(self.code)
@@ -121,7 +121,7 @@ class World:
 
 @settings(max_examples=25, suppress_health_check=list(HealthCheck))
 @given(taken=steps)
-def test_no_gate_opens_early_or_held(story, heard, taken):
+def test_notice_never_takes_effect_early_or_while_on_hold(story, heard, taken):
     monday = datetime.fromisoformat("2026-03-02T09:00+08:00")
     weeks = (story.clock.now() - monday) // timedelta(days=7) + 1
     story.clock.move_to(monday + timedelta(days=7 * weeks))

@@ -13,7 +13,7 @@ from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_use
 from micro_projects.disclosure.log import disclosing, machine_form
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.work import called
+from support.work import count_calls
 
 FACTS = {"cycle": "FT-LH-2026", "silent": False, "text": ""}
 PHOTO = b"\xff\xd8 not really a picture"
@@ -38,7 +38,7 @@ def index(inside, founded) -> int:
     return _disclose(founded, 1, facts=FACTS, attachments={"photo-1": ("image/jpeg", PHOTO)})
 
 
-def _whole(form: dict, fetch) -> None:
+def _assert_hashes_match(form: dict, fetch) -> None:
     """What docs/reference/log-format.md promises of a form, from the bytes alone."""
     entry = json.loads(form["entry"])
     assert entry["content"] == "sha256:" + hashlib.sha256(form["manifest"].encode()).hexdigest()
@@ -52,19 +52,19 @@ def _whole(form: dict, fetch) -> None:
 
 
 @pytest.mark.founded
-def test_alone_and_in_a_batch(index, client):
+def test_entry_json_is_same_alone_and_in_batch(index, client):
     address = f"/disclosures/QH/{index}"
     got = client.get(address + ".json")
     form = json.loads(got.data)
     assert (form["log"], form["index"]) == ("QH", index)
-    _whole(form, lambda file: client.get(f"{address}/{file}").data)
+    _assert_hashes_match(form, lambda file: client.get(f"{address}/{file}").data)
     lines = client.get("/disclosures/QH/batch/0.jsonl").data.splitlines()
     assert lines[index] == got.data
     assert [json.loads(line)["index"] for line in lines] == list(range(index + 1))
 
 
 @pytest.mark.founded
-def test_readable_from_anywhere_and_not_sent_twice(index, client, founded):
+def test_entry_json_supports_cors_and_conditional_requests(index, client, founded):
     for address in (f"{index}.json", "batch/0.jsonl", f"{index}/parts/photo-1"):
         got = client.get(f"/disclosures/QH/{address}")
         assert got.headers["Access-Control-Allow-Origin"] == "*"
@@ -76,32 +76,32 @@ def test_readable_from_anywhere_and_not_sent_twice(index, client, founded):
 
 
 @pytest.mark.founded
-def test_a_batch_that_the_reader_has_is_not_made(index, client):
+def test_cached_batch_is_not_rebuilt(index, client):
     got = client.get("/disclosures/QH/batch/0.jsonl")
     assert got.content_length == len(got.data), "one that is cut off is not taken for a short one"
-    with called() as ran:
+    with count_calls() as ran:
         again = client.get("/disclosures/QH/batch/0.jsonl", headers={"If-None-Match": got.headers["ETag"]})
-    assert (again.status_code, ran[machine_form.form.__code__]) == (304, 0)
+    assert (again.status_code, ran[machine_form.serialise_entry.__code__]) == (304, 0)
 
 
 @pytest.mark.founded
-def test_nothing_beyond_the_end(index, client):
+def test_entries_beyond_log_end_are_not_served(index, client):
     assert client.get("/disclosures/QH/batch/1.jsonl").status_code == 404
     assert client.get(f"/disclosures/QH/{index + 1}.json").status_code == 404
     assert client.get(f"/disclosures/QH/{index}/parts/none").status_code == 404
 
 
 @pytest.mark.founded
-def test_names_and_own_words_are_parts_of_their_own(inside, founded, client):
+def test_user_text_is_stored_as_separate_part(inside, founded, client):
     index = _disclose(founded, 1, facts=FACTS | {"text": mark_user_text("路灯坏了")})
     form = json.loads(client.get(f"/disclosures/QH/{index}.json").data)
-    _whole(form, None)
+    _assert_hashes_match(form, None)
     assert json.loads(form["parts"]["facts"]["text"]) == FACTS | {"text": {"part": "said-1"}}
     assert form["parts"]["said-1"]["text"] == "路灯坏了"
     assert "路灯坏了" in client.get(f"/disclosures/QH/{index}").text
 
 
-def test_taken_apart_and_put_together():
+def test_splitting_into_parts_round_trips():
     original = {
         "paid": {"by": mark_person_name("张三"), "fen": 3},
         "comments": [{"text": mark_user_text("路灯坏了")}, {"text": mark_user_text("")}],
@@ -118,7 +118,7 @@ def test_taken_apart_and_put_together():
 
 
 @pytest.mark.played
-def test_what_was_disclosed_in_a_year_names_people_in_parts_of_their_own(client):
+def test_years_disclosures_keep_names_and_user_text_in_separate_parts(client):
     """Payments, comments and texts: the facts alone name nobody and quote nobody."""
     forms = [json.loads(line) for line in client.get("/disclosures/QH/batch/0.jsonl").data.splitlines()]
     kinds = {json.loads(form["entry"])["kind"]: form for form in forms}
@@ -128,4 +128,6 @@ def test_what_was_disclosed_in_a_year_names_people_in_parts_of_their_own(client)
     assert all(set(proposal["text"]["problem"]) == {"part"} for proposal in listed)
     assert all(set(comment["text"]) == {"part"} for proposal in listed for comment in proposal["comments"])
     for form in forms:
-        _whole(form, lambda file, at=form["index"]: client.get(f"/disclosures/QH/{at}/{file}").data)
+        _assert_hashes_match(
+            form, lambda file, at=form["index"]: client.get(f"/disclosures/QH/{at}/{file}").data
+        )

@@ -11,8 +11,8 @@ from sqlalchemy.exc import DBAPIError
 
 from makers import holidays, outages
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.household_queries import with_households
 from micro_projects.disclosure.log import lots, queries
 from micro_projects.disclosure.log.models import LogEntry, NoticeSubject
@@ -20,7 +20,7 @@ from micro_projects.disclosure.notices import actions
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection, ObjectionVote
 from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.open_data.tables import tables
@@ -29,9 +29,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 from support.founded import PASSWORD
-from support.overtaken import overtaken
+from support.overtaken import run_job_after_change
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -60,7 +60,7 @@ def file(story, login="resident01", about=0, **details):
     """File an objection on the web; `about` None: against the procedure."""
     target = None if about is None else story.things[about]
     notice = story.notice(story.code)
-    return story.do(objections.file_objection, login, notice, Said(target, "这里写错了", **details))
+    return story.do(objections.file_objection, login, notice, ObjectionInput(target, "这里写错了", **details))
 
 
 def handler(story, objection):
@@ -68,19 +68,19 @@ def handler(story, objection):
     return next(n for n in logins if story.actor(n).id == objection.handler_id)
 
 
-def again(objection):
+def reload_objection(objection):
     return db.session.get_one(Objection, objection.id, populate_existing=True)
 
 
 def acknowledged(story, objection):
     story.do(objection_deciding.acknowledge, handler(story, objection), objection)
-    return again(objection)
+    return reload_objection(objection)
 
 
 def decided(story, objection, outcome, answer="查过了，理由如下。"):
     current = acknowledged(story, objection)
     story.do(objection_deciding.decide, handler(story, current), current, outcome, answer)
-    return again(current)
+    return reload_objection(current)
 
 
 def confirm(story):
@@ -100,7 +100,7 @@ def kinds(prefix="objection."):
 
 
 @pytest.mark.fast
-def test_an_objection_is_filed_told_disclosed_and_given_to_somebody_without_part(d1):
+def test_filed_objection_is_disclosed_and_assigned_to_uninvolved_handler(d1):
     filed = file(d1)
     assert filed.code == f"{d1.code}-O1"
     assert (filed.office, filed.state, filed.level, filed.standing) == ("officer", "received", 0, "roll")
@@ -111,12 +111,14 @@ def test_an_objection_is_filed_told_disclosed_and_given_to_somebody_without_part
     name = d1.actor("resident01").name.encode()
     parts = queries.parts(entry)
     assert all(name not in (p.body or b"") and "写错了".encode() not in (p.body or b"") for p in parts)
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{filed.code}"))
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url == f"/objections/{filed.code}")
+    )
     assert {d1.actor("resident01").id, filed.handler_id} <= set(notified)
 
 
 @pytest.mark.fast
-def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
+def test_objection_is_accepted_until_just_before_midnight(d1):
     d1.at(LAST)
     assert file(d1).state == "received"
     d1.at(OVER)
@@ -126,7 +128,7 @@ def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
 @pytest.mark.each_database
 @pytest.mark.fast
 @pytest.mark.database_specific
-def test_the_database_refuses_what_came_too_late(d1):
+def test_database_rejects_late_objection(d1):
     filed = file(d1)
     late = datetime.fromisoformat(OVER)
     twin = twin_of(filed, code="X", number=9, received_at=late, entered_at=late, person_id=2)
@@ -144,27 +146,29 @@ def twin_of(filed, **changed):
 @pytest.mark.each_database
 @pytest.mark.parametrize("about", [0, None])
 @pytest.mark.database_specific
-def test_the_database_holds_one_open_objection_per_person_and_thing(d1, about):
+def test_database_allows_one_open_objection_per_person_and_subject(d1, about):
     twin = twin_of(file(d1, about=about), code="X", number=9)
     with pytest.raises(DBAPIError, match=r"(?i)unique"), begin_write():
         db.session.add(twin)
 
 
-def test_a_notice_without_a_period_takes_none(story):
+def test_notice_without_period_accepts_no_objections(story):
     story.things = story.subjects(1)
     story.code = story.post("E2", story.things)
     refused("no_period", file, story)
 
 
 @pytest.mark.fast
-def test_only_what_the_notice_speaks_of_can_be_objected_to(d1):
+def test_objection_must_target_subject_of_notice(d1):
     other = d1.things[0]._replace(id=d1.cycle.id)
     notice = d1.notice(d1.code)
-    refused("not_in_notice", d1.do, objections.file_objection, "resident01", notice, Said(other, "错"))
+    refused(
+        "not_in_notice", d1.do, objections.file_objection, "resident01", notice, ObjectionInput(other, "错")
+    )
 
 
 @pytest.mark.fast
-def test_one_open_objection_per_person_and_thing_but_never_less(d1):
+def test_person_can_have_one_open_objection_per_subject(d1):
     first = file(d1)
     refused("already_open", file, d1)
     assert file(d1, about=1).number == 2  # another thing
@@ -174,7 +178,7 @@ def test_one_open_objection_per_person_and_thing_but_never_less(d1):
     assert file(d1).number == 5  # the first is closed
 
 
-def test_who_is_not_on_the_roll_says_how_it_touches_them(d1):
+def test_nonresident_objector_must_state_interest(d1):
     refused("say_how_affected", file, d1, "neighbour01")
     assert file(d1, "neighbour01", affected="每天从这里过").standing == "affected"
     refused("say_how_affected", file, d1, "contractor1")
@@ -186,7 +190,7 @@ def test_any_supplier_may_object_to_an_award(story):
     assert file(story, "contractor2").standing == "supplier"
 
 
-def test_a_shielded_objector_is_named_nowhere_but_to_the_handler_and_that_is_journalled(d1):
+def test_shielded_name_is_shown_only_to_handler_and_audited(d1):
     filed = file(d1, shielded=True)
     assert filed.objector == "不公开"
     for login in ("worker1", "resident01", "admin", "auditor", "moderator"):
@@ -194,7 +198,7 @@ def test_a_shielded_objector_is_named_nowhere_but_to_the_handler_and_that_is_jou
     name, phone = d1.do(objection_deciding.reveal, handler(d1, filed), filed)
     assert name
     assert phone.startswith("000")
-    looks = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.reveal")).all()
+    looks = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "objection.reveal")).all()
     assert [look.subject_id for look in looks] == [filed.id]
     assert name not in looks[0].facts
 
@@ -207,14 +211,14 @@ def enter(
 ):
     notice = story.notice(story.code)
     target = None if about is None else story.things[about]
-    details = Said(target, "信里这样写", affected=affected)
+    details = ObjectionInput(target, "信里这样写", affected=affected)
     return story.do(objections.enter_objection, login, notice, details, name, phone, box_on)
 
 
-def test_a_worker_enters_what_is_said_at_the_counter(d1):
+def test_worker_files_objection_for_resident(d1):
     filed = enter(d1)
     assert (filed.channel, filed.objector) == ("counter", "王**")
-    row = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.receive")).one()
+    row = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "objection.receive")).one()
     assert row.person_id == d1.actor("worker1").id
     assert row.on_behalf_of == filed.person_id
     assert enter(d1, about=1).person_id == filed.person_id  # the same person is not made twice
@@ -237,7 +241,7 @@ def test_a_letter_of_the_posting_day_is_in_time(d1):
 
 
 @pytest.mark.each_database
-def test_a_timely_letter_found_after_the_gate_opened_holds_again(d1, heard):
+def test_timely_letter_found_after_release_puts_subject_on_hold(d1, heard):
     d1.at(THIRD_NOON)
     d1.tick()
     assert len(heard.opened) == 3
@@ -255,7 +259,7 @@ def test_a_timely_letter_found_after_the_gate_opened_holds_again(d1, heard):
         actions.require_gate(d1.things[0], "D1", now)
 
 
-def test_no_letter_once_everything_it_bears_on_has_gone_on(d1):
+def test_letter_is_refused_after_all_subjects_proceeded(d1):
     d1.at(THIRD_NOON)
     d1.tick()
     d1.clock.forward(SECOND)
@@ -288,7 +292,7 @@ def test_a_step_refused_after_the_period_names_the_release_time(d1):
     assert "生效时间已到" in explain()
 
 
-def test_a_gate_opens_at_noon_after_the_letter_box_is_confirmed(d1, heard):
+def test_notice_takes_effect_at_noon_after_letter_box_check(d1, heard):
     confirm(d1)
     d1.at("2026-03-10T11:59:59+08:00")
     d1.tick()
@@ -301,7 +305,7 @@ def test_a_gate_opens_at_noon_after_the_letter_box_is_confirmed(d1, heard):
     assert kinds("notice.unconfirmed") == []
 
 
-def test_unconfirmed_it_opens_at_noon_of_the_third_day_and_that_is_disclosed(d1, heard):
+def test_unconfirmed_letter_box_delays_release_to_third_day(d1, heard):
     d1.at(NOON)
     d1.tick()
     d1.at("2026-03-12T11:59:59+08:00")
@@ -313,7 +317,7 @@ def test_unconfirmed_it_opens_at_noon_of_the_third_day_and_that_is_disclosed(d1,
     assert kinds("notice.unconfirmed") == ["notice.unconfirmed"] * 2  # D1's and C1's, each once
 
 
-def test_one_subjects_objection_holds_that_one_only(d1, heard):
+def test_objection_puts_only_its_own_subject_on_hold(d1, heard):
     file(d1, about=1)
     confirm(d1)
     d1.at(NOON)
@@ -323,7 +327,7 @@ def test_one_subjects_objection_holds_that_one_only(d1, heard):
         refused("held", actions.require_gate, d1.things[1], "D1", now)
 
 
-def test_an_objection_to_the_procedure_holds_them_all(d1, heard):
+def test_procedural_objection_holds_all_subjects(d1, heard):
     file(d1, about=None)
     confirm(d1)
     d1.at(NOON)
@@ -336,7 +340,7 @@ def test_an_objection_to_the_procedure_holds_them_all(d1, heard):
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_last_second_and_the_release_cannot_both_win(d1, heard):
+def test_last_second_objection_and_release_are_mutually_exclusive(d1, heard):
     d1.at(LAST)
     filed = file(d1)
     confirm(d1)
@@ -348,24 +352,24 @@ def test_the_last_second_and_the_release_cannot_both_win(d1, heard):
         db.session.execute(let_go.values(released_at=now))
 
 
-def test_the_database_lets_no_gate_open_early(d1):
+def test_database_rejects_early_release(d1):
     let_go = update(NoticeSubject).where(NoticeSubject.subject_id == d1.things[0].id)
     with pytest.raises(DBAPIError, match="notice_subject_early"), begin_write() as now:
         db.session.execute(let_go.values(released_at=now))
 
 
-def test_only_the_clock_lets_a_gate_open(d1):
+def test_only_scheduler_releases_subjects(d1):
     d1.at(THIRD_NOON)
     notice = d1.notice(d1.code)
     refused("not_allowed", d1.do, actions.release, "admin", notice, d1.things[0])
 
 
-def test_no_gate_without_a_notice(d1):
+def test_release_requires_notice(d1):
     with begin_write() as now:
         refused("no_notice", actions.require_gate, d1.things[0], "D2", now)
 
 
-def test_the_box_is_confirmed_once_after_the_end_by_a_worker_of_the_place(d1):
+def test_local_worker_confirms_letter_box_once_after_period_ends(d1):
     notice = d1.notice(d1.code)
     refused("not_over_yet", d1.do, actions.confirm_letter_box, "worker1", notice)
     d1.at(OVER)
@@ -383,22 +387,22 @@ def take_part(story, login, thing):
         journal.write_audit_entry(story.actor(login), "notice_test.touch", thing, now)
 
 
-def test_nobody_who_took_part_decides(d1):
+def test_involved_officer_cannot_decide_objection(d1):
     take_part(d1, "officer", d1.things[0])
     assert handler(d1, file(d1)) == "officer2"
     assert handler(d1, file(d1, about=None)) == "officer2"
 
 
-def test_nobody_with_an_interest_decides(d1, heard):
+def test_officer_with_conflict_of_interest_is_not_assigned_objection(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor("officer2").id}
     assert handler(d1, file(d1)) == "officer"
 
 
-def test_work_is_spread(d1):
+def test_objections_are_balanced_across_handlers(d1):
     assert {handler(d1, file(d1, f"resident0{n}", about=n)) for n in (1, 2)} == {"officer", "officer2"}
 
 
-def test_only_the_handler_acts_and_one_who_then_took_part_no_longer(d1):
+def test_only_uninvolved_assigned_handler_can_act(d1):
     filed = file(d1)
     others = {"officer", "officer2"} - {handler(d1, filed)}
     for login in (*others, "worker1", "resident01", "district", "admin"):
@@ -411,7 +415,7 @@ def test_only_the_handler_acts_and_one_who_then_took_part_no_longer(d1):
     )
 
 
-def test_decisions_come_after_acknowledging_once_with_an_answer(d1):
+def test_objection_is_decided_once_after_acknowledgement_with_valid_answer(d1):
     filed = file(d1)
     who = handler(d1, filed)
     refused("wrong_state", d1.do, objection_deciding.decide, who, filed, "rejected", "不成立")
@@ -421,7 +425,9 @@ def test_decisions_come_after_acknowledging_once_with_an_answer(d1):
     refused("no_answer", d1.do, objection_deciding.decide, who, current, "rejected", "  ")
     refused("wrong_outcome", d1.do, objection_deciding.decide, who, current, "perhaps", "也许")
     d1.do(objection_deciding.decide, who, current, "rejected", "查过了，不成立。")
-    refused("wrong_state", d1.do, objection_deciding.decide, who, again(current), "fact", "又成立了")
+    refused(
+        "wrong_state", d1.do, objection_deciding.decide, who, reload_objection(current), "fact", "又成立了"
+    )
 
 
 def test_an_answer_is_disclosed_in_full_as_its_own_part(d1):
@@ -447,7 +453,7 @@ ALLOWED = {
 
 @pytest.mark.parametrize("kind", ALLOWED)
 @pytest.mark.parametrize("outcome", OUTCOMES)
-def test_what_each_kind_may_be_upheld_as(story, heard, kind, outcome):
+def test_allowed_outcomes_depend_on_notice_kind(story, heard, kind, outcome):
     story.things = story.subjects(2)
     story.code = story.post(kind, story.things)
     filed = acknowledged(story, file(story))
@@ -457,16 +463,16 @@ def test_what_each_kind_may_be_upheld_as(story, heard, kind, outcome):
         return
     story.do(objection_deciding.decide, who, filed, outcome, "成立")
     assert heard.upheld == [(story.things[0].id, story.code, outcome)]
-    assert again(filed).state == "upheld"
+    assert reload_objection(filed).state == "upheld"
 
 
-def test_upheld_against_the_procedure_it_reaches_every_subject(d1, heard):
+def test_upheld_procedural_objection_affects_every_subject(d1, heard):
     decided(d1, file(d1, about=None), "procedure")
     assert heard.upheld == [(scenario.id, d1.code, "procedure") for scenario in d1.things]
 
 
 @pytest.mark.each_database
-def test_an_upheld_notice_never_opens_and_its_supplement_does(d1, heard):
+def test_supplement_takes_effect_instead_of_upheld_notice(d1, heard):
     decided(d1, file(d1), "fact")
     confirm(d1)
     d1.at(THIRD_NOON)
@@ -484,7 +490,7 @@ def test_an_upheld_notice_never_opens_and_its_supplement_does(d1, heard):
         assert actions.require_gate(d1.things[0], "D1", now).code == supplement
 
 
-def test_a_replaced_notice_lets_nothing_go(d1, heard):
+def test_replaced_notice_does_not_release_reposted_subject(d1, heard):
     d1.clock.forward(timedelta(hours=1))
     d1.post("D1", [d1.things[0]])
     confirm(d1)
@@ -493,76 +499,82 @@ def test_a_replaced_notice_lets_nothing_go(d1, heard):
     assert d1.things[0].id not in {i for i, _ in heard.opened}
 
 
-def test_nor_does_one_replaced_since_the_clock_looked(d1, heard):
+def test_concurrently_replaced_notice_does_not_release_reposted_subject(d1, heard):
     confirm(d1)
     d1.at(NOON)
-    overtaken(d1.app, "notice.gate", lambda: d1.post("D1", [d1.things[0]]))
+    run_job_after_change(d1.app, "notice.gate", lambda: d1.post("D1", [d1.things[0]]))
     assert {i for i, _ in heard.opened} == {subject.id for subject in d1.things[1:]}
 
 
-def test_a_rejection_holds_until_the_appeals_time_has_run(d1, heard):
+def test_rejected_objection_is_settled_when_appeal_deadline_passes(d1, heard):
     current = decided(d1, file(d1), "rejected")
     assert current.due_at == datetime.fromisoformat("2026-03-06T00:00+08:00")
     d1.at("2026-03-05T23:59:59+08:00")
     d1.tick()
-    assert again(current).state == "rejected"
+    assert reload_objection(current).state == "rejected"
     with begin_write() as now:
-        refused("not_due", objection_deciding.lapse, CLOCK_ACTOR, again(current), now)
+        refused("not_due", objection_deciding.lapse, CLOCK_ACTOR, reload_objection(current), now)
     d1.at("2026-03-06T00:00+08:00")
     d1.tick()
-    assert again(current).state == "settled"
-    refused("appeal_late", d1.do, objections.appeal, "resident01", again(current), "不服")
+    assert reload_objection(current).state == "settled"
+    refused("appeal_late", d1.do, objections.appeal, "resident01", reload_objection(current), "不服")
     assert kinds()[-1] == "objection.settled"
     [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
     assert (row["state"], row["due_at"]) == ("settled", None)
 
 
-def test_after_forty_days_down_the_rejection_lapses_and_then_the_gate_opens(d1, heard):
+def test_late_tick_settles_rejected_objection_and_releases_subjects(d1, heard):
     current = decided(d1, file(d1), "rejected")
     d1.clock.forward(timedelta(days=40))
     d1.tick()
-    assert again(current).state == "settled"
+    assert reload_objection(current).state == "settled"
     assert len(heard.opened) == 3
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("appeals", [True, False])
-def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
+def test_outage_extends_appeal_deadline(d1, appeals):
     current = decided(d1, file(d1), "rejected")
     d1.at("2026-03-04T09:00+08:00")
-    outages.down(d1.clock, datetime.fromisoformat("2026-03-09T09:00+08:00"), served=False)
+    outages.simulate_outage(d1.clock, datetime.fromisoformat("2026-03-09T09:00+08:00"), served=False)
     d1.tick()
-    assert again(current).state == "rejected"
+    assert reload_objection(current).state == "rejected"
     with pytest.raises(Refused, match="days_owed"):
-        d1.do(objections.appeal, "resident01", again(current), "不服")
-    outages.look(served=True)
+        d1.do(objections.appeal, "resident01", reload_objection(current), "不服")
+    outages.record_heartbeat(served=True)
     d1.tick()
-    assert again(current).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
+    assert reload_objection(current).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
     [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
-    assert (row["state"], datetime.fromisoformat(row["due_at"])) == ("rejected", again(current).due_at)
+    assert (row["state"], datetime.fromisoformat(row["due_at"])) == (
+        "rejected",
+        reload_objection(current).due_at,
+    )
     d1.at("2026-03-10T23:59+08:00")
     if appeals:
-        d1.do(objections.appeal, "resident01", again(current), "不服")
+        d1.do(objections.appeal, "resident01", reload_objection(current), "不服")
     d1.at("2026-03-11T00:00+08:00")
     d1.tick()
-    assert again(current).state == ("received" if appeals else "settled")
+    assert reload_objection(current).state == ("received" if appeals else "settled")
     assert kinds().count("objection.extended") == 1
 
 
-def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(d1):
+def test_added_holidays_extend_appeal_deadline(d1):
     current = decided(d1, file(d1), "rejected")
-    first = again(current).due_at
+    first = reload_objection(current).due_at
     holidays.last_day_off(first)
     d1.clock.move_to(first)
     d1.tick()
-    assert (again(current).state, again(current).due_at) == ("rejected", first + timedelta(days=1))
+    assert (reload_objection(current).state, reload_objection(current).due_at) == (
+        "rejected",
+        first + timedelta(days=1),
+    )
     sentence = db.session.scalars(
         select(LogEntry.sentence).where(LogEntry.kind == "objection.extended")
     ).one()
     assert sentence.startswith("放假安排有变")
     d1.clock.forward(timedelta(days=1))
     d1.tick()
-    assert again(current).state == "settled"
+    assert reload_objection(current).state == "settled"
 
 
 def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):
@@ -571,13 +583,13 @@ def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):
     refused("not_objector", d1.do, objections.appeal, "resident02", current, "不服")
     refused("not_objector", d1.do, objections.appeal, "worker1", current, "不服")
     d1.do(objections.appeal, "resident01", current, "不服")
-    current = again(current)
+    current = reload_objection(current)
     second = handler(d1, current)
     assert (current.level, current.state, current.outcome) == (1, "received", None)
     assert {first, second} == {"officer", "officer2"}
     current = decided(d1, current, "rejected", "复核后仍不成立。")
     d1.do(objections.appeal, "resident01", current, "还是不服")
-    current = again(current)
+    current = reload_objection(current)
     assert (current.level, current.office, handler(d1, current)) == (2, "district", "district")
     current = decided(d1, current, "rejected", "最后答复。")
     assert (current.state, current.due_at) == ("settled", None)
@@ -590,24 +602,24 @@ def test_an_appeal_with_nobody_left_at_the_sub_district_goes_to_the_district(d1)
     take_part(d1, "officer", d1.things[0])
     current = decided(d1, file(d1), "rejected")
     d1.do(objections.appeal, "resident01", current, "不服")
-    current = again(current)
+    current = reload_objection(current)
     assert (current.level, current.office) == (1, "district")
 
 
-def test_withdrawing_is_the_objectors_and_ends_the_hold(d1):
+def test_only_objector_can_withdraw_and_withdrawal_lifts_hold(d1):
     filed = file(d1)
     refused("not_objector", d1.do, objections.withdraw, "resident02", filed)
     refused("not_objector", d1.do, objections.withdraw, "worker1", filed)
     d1.do(objections.withdraw, "resident01", filed)
     assert queries.open_objections(d1.things[0].id, "D1") == 0
-    refused("wrong_state", d1.do, objections.withdraw, "resident01", again(filed))
+    refused("wrong_state", d1.do, objections.withdraw, "resident01", reload_objection(filed))
     assert kinds()[-1] == "objection.withdrawn"
 
 
-def test_a_worker_acts_for_somebody_who_came_in_person(d1):
+def test_worker_withdraws_counter_objection_on_objectors_behalf(d1):
     filed = enter(d1)
     d1.do(objections.withdraw, "worker2", filed)
-    row = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.withdraw")).one()
+    row = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "objection.withdraw")).one()
     assert row.on_behalf_of == filed.person_id
 
 
@@ -615,16 +627,16 @@ def test_a_worker_acts_for_somebody_who_came_in_person(d1):
 
 
 def overdue(story, objection):
-    story.clock.move_to(again(objection).due_at)
+    story.clock.move_to(reload_objection(objection).due_at)
     story.tick()
-    return again(objection)
+    return reload_objection(objection)
 
 
-def test_overdue_it_goes_to_the_district_then_to_a_panel_each_time_disclosed(d1):
+def test_overdue_objection_escalates_to_district_then_panel(d1):
     filed = file(d1)
     d1.clock.move_to(filed.due_at - SECOND)
     d1.tick()
-    assert again(filed).office == "officer"
+    assert reload_objection(filed).office == "officer"
     current = overdue(d1, filed)
     assert (current.office, handler(d1, current), current.state) == ("district", "district", "received")
     current = overdue(d1, current)
@@ -633,7 +645,7 @@ def test_overdue_it_goes_to_the_district_then_to_a_panel_each_time_disclosed(d1)
     assert kinds() == ["objection.received", "objection.overdue", "objection.overdue"]
 
 
-def test_overdue_it_is_said_to_go_to_a_panel_only_when_one_is_drawn(d1, heard):
+def test_panel_escalation_is_announced_only_if_panel_is_drawn(d1, heard):
     def escalate() -> tuple[str, str]:
         query = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
         return overdue(d1, filed).office, db.session.scalars(query).first()
@@ -645,35 +657,35 @@ def test_overdue_it_is_said_to_go_to_a_panel_only_when_one_is_drawn(d1, heard):
     for _ in range(2):
         office, sentence = escalate()
         assert (office, "小组" in sentence, "没有可以办理的人" in sentence) == ("district", False, True)
-    inbox = select(Letter.msgid).filter_by(person_id=filed.person_id).order_by(Letter.id.desc())
+    inbox = select(Notification.msgid).filter_by(person_id=filed.person_id).order_by(Notification.id.desc())
     assert db.session.scalars(inbox).first() == sentence
     heard.interested[d1.things[0].id] = council
     office, sentence = escalate()
     assert (office, "小组" in sentence, "已经找到" in sentence) == ("officer", False, True)
 
 
-def test_a_panel_that_was_never_drawn_is_not_said_to_be_late(d1):
+def test_overdue_disclosure_says_panel_was_never_formed(d1):
     filed = overdue(d1, overdue(d1, overdue(d1, file(d1))))
     query = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
     assert "小组没有组成" in db.session.scalars(query).first()
     assert len(panelists(d1, filed)) == 3
 
 
-def test_the_lot_for_its_panel_leaves_the_desks_when_it_is_withdrawn(d1):
+def test_withdrawal_removes_panel_draw_task(d1):
     filed = overdue(d1, overdue(d1, file(d1)))
-    assert desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
+    assert find_task_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
     d1.do(objections.withdraw, "resident01", filed)
-    assert not desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
+    assert not find_task_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
 
 
 def panelists(story, objection):
     """Draw the panel; its members' logins."""
-    draw = db.session.get_one(lots.Lot, again(objection).panel_lot_id)
+    draw = db.session.get_one(lots.RandomDraw, reload_objection(objection).panel_lot_id)
     story.clock.move_to(draw.number_due_at)
     story.do(lots.enter_number, "worker1", draw, "305")
     story.do(lots.enter_number, "moderator", draw, "305")
     by_id = {story.actor(f"council{n:02d}").id: f"council{n:02d}" for n in range(1, 22)}
-    return [by_id[v.person_id] for v in objection_queries.panel(again(objection))]
+    return [by_id[v.person_id] for v in objection_queries.panel(reload_objection(objection))]
 
 
 @pytest.fixture
@@ -688,77 +700,91 @@ def with_panel(d1):
 
 
 @pytest.mark.each_database
-def test_two_of_three_decide(with_panel, heard):
+def test_panel_decides_by_two_of_three_votes(with_panel, heard):
     scenario = with_panel
     assert len(scenario.panel) == 3
     refused("not_handler", scenario.do, objection_deciding.acknowledge, "officer", scenario.made)
-    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
-    current = again(scenario.made)
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], reload_objection(scenario.made))
+    current = reload_objection(scenario.made)
     refused("panel_votes", scenario.do, objection_deciding.decide, scenario.panel[0], current, "fact", "成立")
     scenario.do(objection_deciding.vote, scenario.panel[0], current, "substance", "理由甲")
     refused("voted", scenario.do, objection_deciding.vote, scenario.panel[0], current, "fact", "改")
     scenario.do(objection_deciding.vote, scenario.panel[1], current, "rejected", "理由乙")
-    assert again(current).state == "acknowledged"
+    assert reload_objection(current).state == "acknowledged"
     scenario.do(objection_deciding.vote, scenario.panel[2], current, "substance", "理由丙")
-    current = again(current)
+    current = reload_objection(current)
     assert (current.state, current.outcome) == ("upheld", "substance")
     assert current.answer == "理由甲\n\n理由丙"
     assert heard.upheld == [(scenario.things[0].id, scenario.code, "substance")]
 
 
-def test_two_agreeing_need_no_third(with_panel):
+def test_two_matching_panel_votes_decide_without_third(with_panel):
     scenario = with_panel
-    scenario.do(objection_deciding.acknowledge, scenario.panel[1], again(scenario.made))
+    scenario.do(objection_deciding.acknowledge, scenario.panel[1], reload_objection(scenario.made))
     for login in scenario.panel[:2]:
-        scenario.do(objection_deciding.vote, login, again(scenario.made), "rejected", "不成立")
-    assert again(scenario.made).state == "rejected"
+        scenario.do(objection_deciding.vote, login, reload_objection(scenario.made), "rejected", "不成立")
+    assert reload_objection(scenario.made).state == "rejected"
     refused(
         "wrong_state",
         scenario.do,
         objection_deciding.vote,
         scenario.panel[2],
-        again(scenario.made),
+        reload_objection(scenario.made),
         "fact",
         "成立",
     )
 
 
-def test_who_has_left_the_council_has_left_its_panel(with_panel):
+def test_departed_council_member_leaves_panel(with_panel):
     scenario, (gone, *others) = with_panel, with_panel.panel
-    scenario.do(objection_deciding.acknowledge, gone, again(scenario.made))
+    scenario.do(objection_deciding.acknowledge, gone, reload_objection(scenario.made))
     scenario.leaves(gone)
-    refused("not_handler", scenario.do, objection_deciding.vote, gone, again(scenario.made), "fact", "成立")
-    refused("not_handler", scenario.do, objection_deciding.reveal, gone, again(scenario.made))
-    assert not desk_lines(scenario.actor(gone), scenario.clock.now(), "异议")
+    refused(
+        "not_handler",
+        scenario.do,
+        objection_deciding.vote,
+        gone,
+        reload_objection(scenario.made),
+        "fact",
+        "成立",
+    )
+    refused("not_handler", scenario.do, objection_deciding.reveal, gone, reload_objection(scenario.made))
+    assert not find_task_lines(scenario.actor(gone), scenario.clock.now(), "异议")
     client = scenario.app.test_client()
     client.post("/sign-in", data={"login": gone, "password": PASSWORD, "next": ""})
     assert "这里写错了" not in client.get(f"/objections/{scenario.made.code}").get_data(as_text=True)
     for login in others:
-        assert desk_lines(scenario.actor(login), scenario.clock.now(), "异议")
-        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
-    assert again(scenario.made).state == "upheld"
+        assert find_task_lines(scenario.actor(login), scenario.clock.now(), "异议")
+        scenario.do(objection_deciding.vote, login, reload_objection(scenario.made), "fact", "成立")
+    assert reload_objection(scenario.made).state == "upheld"
 
 
-def test_who_has_gained_an_interest_since_the_draw_does_not_vote(with_panel, heard):
+def test_panel_member_with_new_conflict_of_interest_cannot_vote(with_panel, heard):
     scenario = with_panel
     seated = {scenario.actor(login).id for login in scenario.panel}
     # an interest is a household's, and two of the three may be drawn from one: then the third gains it
     kin, *others = sorted(
         scenario.panel, key=lambda login: len(seated & with_households([scenario.actor(login).id]))
     )
-    scenario.do(objection_deciding.acknowledge, kin, again(scenario.made))
+    scenario.do(objection_deciding.acknowledge, kin, reload_objection(scenario.made))
     heard.interested[scenario.things[0].id] = {scenario.actor(kin).id}
     refused(
-        "took_part", scenario.do, objection_deciding.vote, kin, again(scenario.made), "rejected", "不成立"
+        "took_part",
+        scenario.do,
+        objection_deciding.vote,
+        kin,
+        reload_objection(scenario.made),
+        "rejected",
+        "不成立",
     )
-    refused("took_part", scenario.do, objection_deciding.reveal, kin, again(scenario.made))
+    refused("took_part", scenario.do, objection_deciding.reveal, kin, reload_objection(scenario.made))
     for login in others:
-        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
-    assert again(scenario.made).state == "upheld"
+        scenario.do(objection_deciding.vote, login, reload_objection(scenario.made), "fact", "成立")
+    assert reload_objection(scenario.made).state == "upheld"
 
 
 @pytest.mark.parametrize("free", [(21,), (1, 2)])  # they live with none of the others
-def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, free):
+def test_smaller_panel_is_not_described_as_three_members(d1, heard, free):
     heard.interested[d1.things[0].id] = {
         d1.actor(f"council{n:02d}").id for n in range(1, 22) if n not in free
     }
@@ -767,7 +793,7 @@ def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, free):
     filed = file(d1)
     panel = panelists(d1, filed)
     assert len(panel) == len(free)
-    d1.do(objection_deciding.acknowledge, panel[0], again(filed))
+    d1.do(objection_deciding.acknowledge, panel[0], reload_objection(filed))
     client = d1.app.test_client()
     client.post("/sign-in", data={"login": panel[0], "password": PASSWORD, "next": ""})
     shown = client.get(f"/objections/{filed.code}").text + client.get("/letters").text
@@ -776,26 +802,26 @@ def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, free):
     assert "三人" not in shown
 
 
-def test_an_officer_who_has_left_is_not_asked_to_take_it_up(d1):
+def test_departed_officer_loses_objection_task(d1):
     login = handler(d1, file(d1))
-    assert desk_lines(d1.actor(login), d1.clock.now(), "异议")
+    assert find_task_lines(d1.actor(login), d1.clock.now(), "异议")
     d1.leaves(login)
-    assert not desk_lines(d1.actor(login), d1.clock.now(), "异议")
+    assert not find_task_lines(d1.actor(login), d1.clock.now(), "异议")
 
 
-def test_three_opinions_draw_a_fresh_panel_at_once(with_panel):
+def test_three_way_panel_split_draws_new_panel(with_panel):
     scenario = with_panel
-    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], reload_objection(scenario.made))
     for login, outcome in zip(scenario.panel, ("fact", "substance", "rejected"), strict=True):
-        scenario.do(objection_deciding.vote, login, again(scenario.made), outcome, "我的理由")
+        scenario.do(objection_deciding.vote, login, reload_objection(scenario.made), outcome, "我的理由")
     before = set(scenario.panel)
-    assert again(scenario.made).state == "acknowledged"
+    assert reload_objection(scenario.made).state == "acknowledged"
     refused(
         "not_handler",
         scenario.do,
         objection_deciding.vote,
         scenario.panel[0],
-        again(scenario.made),
+        reload_objection(scenario.made),
         "fact",
         "再投",
     )
@@ -803,11 +829,11 @@ def test_three_opinions_draw_a_fresh_panel_at_once(with_panel):
     assert not before & set(fresh)
     assert kinds().count("objection.undecided") == 1
     for login in fresh[:2]:
-        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
-    assert again(scenario.made).state == "upheld"
+        scenario.do(objection_deciding.vote, login, reload_objection(scenario.made), "fact", "成立")
+    assert reload_objection(scenario.made).state == "upheld"
 
 
-def test_an_undecided_panel_is_replaced_publicly_until_one_decides(with_panel):
+def test_overdue_panel_is_replaced_by_new_members_and_disclosed(with_panel):
     scenario = with_panel
     drawn = set(scenario.panel)
     for _ in range(2):
@@ -819,21 +845,21 @@ def test_an_undecided_panel_is_replaced_publicly_until_one_decides(with_panel):
     assert kinds().count("objection.overdue") == 2
 
 
-def test_a_panel_has_neither_the_objector_nor_the_interested(d1, heard):
+def test_panel_draw_excludes_objector_and_interested_members(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor(f"council{n:02d}").id for n in range(1, 16)}
     for login in ("officer", "officer2"):
         take_part(d1, login, d1.things[0])
     filed = file(d1, "council16")
-    members = {p.member_id for p in queries.lot_places(filed.panel_lot_id)}
+    members = {p.member_id for p in queries.draw_entrants(filed.panel_lot_id)}
     assert members == {d1.actor(f"council{n:02d}").id for n in range(17, 22)}
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_votes_and_texts_are_not_rewritten(with_panel):
+def test_database_rejects_changes_to_objections_and_panel_votes(with_panel):
     scenario = with_panel
-    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
-    scenario.do(objection_deciding.vote, scenario.panel[0], again(scenario.made), "fact", "成立")
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], reload_objection(scenario.made))
+    scenario.do(objection_deciding.vote, scenario.panel[0], reload_objection(scenario.made), "fact", "成立")
     for statement in (
         "UPDATE objection_vote SET outcome = 'rejected' WHERE voted_at IS NOT NULL",
         "DELETE FROM objection_vote",
@@ -847,7 +873,7 @@ def test_votes_and_texts_are_not_rewritten(with_panel):
     assert db.session.query(ObjectionVote).count() == 3
 
 
-def test_the_clock_decides_nothing(d1):
+def test_scheduler_cannot_decide_objection(d1):
     filed = file(d1)
     for step in (objection_deciding.acknowledge, objection_deciding.reveal):
         with begin_write() as now:
@@ -859,28 +885,30 @@ def test_the_clock_decides_nothing(d1):
         refused("not_allowed", d1.do, step, "admin", filed)
 
 
-def test_who_has_a_part_is_told_when_a_notice_speaks_of_it(story, heard):
+def test_interested_parties_are_notified_of_notice(story, heard):
     things = story.subjects(1)
     heard.interested[things[0].id] = {story.actor("resident05").id}
     code = story.post("D1", things)
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/notices/{code}")).all()
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url == f"/notices/{code}")
+    ).all()
     assert list(notified) == [story.actor("resident05").id]
 
 
-def test_a_rule_pack_found_wrong_goes_on_notice_again(story):
+def test_ruleset_is_reposted_after_upheld_objection(story):
     story.code = "FT-LH-2026-C1"
     story.things = [story.cycle.ref]
     take_part(story, "officer2", story.cycle.ref)  # `officer` opened it
     filed = file(story, about=None)
     assert filed.office == "panel"
     panel = panelists(story, filed)
-    story.do(objection_deciding.acknowledge, panel[0], again(filed))
+    story.do(objection_deciding.acknowledge, panel[0], reload_objection(filed))
     for login in panel[:2]:
-        story.do(objection_deciding.vote, login, again(filed), "fact", "金额单位写错")
+        story.do(objection_deciding.vote, login, reload_objection(filed), "fact", "金额单位写错")
     again_posted = story.notice("FT-LH-2026-C1.2")
     assert queries.entry_of(again_posted).supersedes == story.notice("FT-LH-2026-C1").log_index
 
 
-def test_what_has_no_period_has_no_letter_box(story):
+def test_notice_without_period_has_no_letter_box(story):
     notice = story.notice(story.post("E2", story.subjects(1)))
     refused("no_period", story.do, actions.confirm_letter_box, "worker1", notice)

@@ -7,20 +7,20 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import notifications as words
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import deciding
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ANSWER = {"outcome": "substance", "answer": "三号楼确实没有征求过意见，退回修改。"}
@@ -36,7 +36,10 @@ def d1(story):
 def file(story, login="resident01", about=0, **details):
     target = None if about is None else story.things[about]
     filed = story.do(
-        objections.file_objection, login, story.notice(story.code), Said(target, "没有征求意见", **details)
+        objections.file_objection,
+        login,
+        story.notice(story.code),
+        ObjectionInput(target, "没有征求意见", **details),
     )
     story.clock.forward(timedelta(seconds=1))
     return filed
@@ -51,14 +54,14 @@ def handler(story, filed):
     return next(n for n in ("officer", "officer2", "district") if story.actor(n).id == filed.handler_id)
 
 
-def test_what_belongs_together_comes_to_one_handler(d1):
+def test_related_objections_go_to_same_handler(d1):
     first = file(d1)
     assert file(d1, about=1).handler_id == first.handler_id  # the same person
     assert file(d1, "resident02").handler_id == first.handler_id  # the same thing
     assert file(d1, "resident03", about=5).handler_id != first.handler_id  # neither
 
 
-def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard, client):
+def test_joint_answer_decides_discloses_and_notifies_each_objection(d1, heard, client):
     same = [
         file(d1, login, shielded=login == "resident02")
         for login in ("resident01", "resident02", "resident03")
@@ -84,7 +87,9 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
     assert states == {**dict.fromkeys(codes, "upheld"), apart.code: "acknowledged"}
     assert set(heard.upheld) == {(d1.things[0].id, d1.code, "substance")}
     assert len(heard.upheld) == 3  # shown twice, done once
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.msgid == words.UPHELD)).all()
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.msgid == words.UPHELD)
+    ).all()
     assert sorted(notified) == sorted(objection.person_id for objection in same)
     decided = db.session.scalars(select(LogEntry).where(LogEntry.kind == "objection.decided")).all()
     assert len(decided) == 3
@@ -92,7 +97,7 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("shielded", [(True, False), (False, True)])
-def test_a_named_objection_does_not_tell_whose_a_shielded_one_is(d1, client, shielded):
+def test_grouped_page_does_not_link_shielded_objection_to_named_one(d1, client, shielded):
     filed = [
         file(d1, shielded=shielded[0]),
         file(d1, "resident02"),
@@ -105,7 +110,7 @@ def test_a_named_objection_does_not_tell_whose_a_shielded_one_is(d1, client, shi
     assert places == sorted(places)
 
 
-def test_only_its_handler_sees_them_together(d1, client):
+def test_only_handler_sees_grouped_objections(d1, client):
     filed = file(d1)
     others = {"officer", "officer2"} - {handler(d1, filed)}
     for login in (*others, "worker1", "resident01", "admin", "auditor"):
@@ -121,7 +126,7 @@ def test_only_its_handler_sees_them_together(d1, client):
     assert "还没有勾选" in answer.get_data(as_text=True)
 
 
-def test_the_first_is_never_refused_and_the_sixth_of_a_day_is(d1):
+def test_daily_limit_refuses_sixth_objection_but_never_first(d1):
     for n in range(5):
         file(d1, about=n)
     with pytest.raises(Refused) as caught:
@@ -129,7 +134,7 @@ def test_the_first_is_never_refused_and_the_sixth_of_a_day_is(d1):
     assert caught.value.refusal.code == "too_many_today"
     assert file(d1, "resident02").state == "received"  # anybody else
     other = d1.post("E6", d1.subjects(1, first=60))
-    filed = d1.do(objections.file_objection, "resident01", d1.notice(other), Said(None, "另一份"))
+    filed = d1.do(objections.file_objection, "resident01", d1.notice(other), ObjectionInput(None, "另一份"))
     assert filed.state == "received"  # the first to another notice
     d1.clock.forward(timedelta(days=1))
     assert file(d1, about=5).state == "received"
@@ -148,8 +153,8 @@ def test_the_list_is_public_with_codes_states_dates_and_outcomes_and_no_names(d1
     assert objection_queries.counts("QH/FT/") == {"received": 1, "withdrawn": 1}
 
 
-def test_a_slip_for_the_objector_also_without_an_account(d1, client):
-    details = Said(d1.things[0], "口头说的", affected="住对面")
+def test_objection_receipt_is_available_only_to_objector_or_assisting_worker(d1, client):
+    details = ObjectionInput(d1.things[0], "口头说的", affected="住对面")
     filed = d1.do(
         objections.enter_objection, "worker1", d1.notice(d1.code), details, "王小明", "13800000001", None
     )
@@ -167,10 +172,10 @@ def test_a_slip_for_the_objector_also_without_an_account(d1, client):
 
 
 @pytest.mark.each_database
-def test_twenty_together_take_as_many_questions_as_two(d1):
+def test_grouped_objections_query_count_is_constant(d1):
     def count_selects(filed):
         by = d1.actor(handler(d1, filed[0]))
-        with counted() as statements:
+        with record_statements() as statements:
             with begin_write() as now:
                 deciding.acknowledge_together(by, filed, now)
             with begin_write() as now:
@@ -191,7 +196,7 @@ def test_twenty_together_take_as_many_questions_as_two(d1):
         assert len(db.session.scalars(select(LogEntry.index).where(LogEntry.kind == kind)).all()) == 22
 
 
-def test_who_answers_together_reads_why_it_was_appealed(d1, client):
+def test_joint_answer_page_shows_appeal_reasons(d1, client):
     filed = file(d1, affected="就住在楼上")
     first = d1.actor(handler(d1, filed))
     with begin_write() as now:

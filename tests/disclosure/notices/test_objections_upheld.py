@@ -15,7 +15,7 @@ from sqlalchemy import select
 from makers.projects import Works
 from makers.proposals import TEXT
 from makers.proposals import Story as Proposing
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.compat.legacy import deliberation
 from micro_projects.deliberation.discussion.opinions import queries as deliberations
 from micro_projects.deliberation.discussion.texts import actions as text_actions
@@ -29,7 +29,7 @@ from micro_projects.disclosure.objections import corrections
 from micro_projects.disclosure.objections import deciding as objection_deciding
 from micro_projects.disclosure.objections import handling as objection_handling
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.signing import actions as log_actions
 from micro_projects.execution.contracts import variation_actions
@@ -47,7 +47,7 @@ from micro_projects.proposals.proposal.moving import STEPPED
 from micro_projects.proposals.versions import rerun_actions
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.voting import Story as Voting
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ANSWER = "金额应为一万六千元，原公示写错。"
@@ -64,7 +64,7 @@ def uphold(actor: Callable[[str], object], subject: Subject, kind: str, outcome:
     """Filed, taken up and upheld by whoever the program found; the notice it was against stays as it was."""
     with begin_write() as now:
         filed = objection_actions.file_objection(
-            actor(OBJECTOR), newest(subject, kind), Said(subject, "这里不对"), now
+            actor(OBJECTOR), newest(subject, kind), ObjectionInput(subject, "这里不对"), now
         )
     assert filed.office == "officer", "somebody without part is there"
     login = next(n for n in ("officer", "officer2", "district") if actor(n).person_id == filed.handler_id)
@@ -73,7 +73,9 @@ def uphold(actor: Callable[[str], object], subject: Subject, kind: str, outcome:
     with begin_write() as now:
         objection_deciding.decide(actor(login), filed, outcome, ANSWER, now)
     assert filed.state == "upheld"
-    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{filed.code}"))
+    notified = db.session.scalars(
+        select(Notification.person_id).where(Notification.url == f"/objections/{filed.code}")
+    )
     assert filed.person_id in set(notified)
     return filed
 
@@ -92,13 +94,13 @@ def corrected(subject: Subject, kind: str, before: Notice) -> dict:
     return facts
 
 
-def gate_refuses(subject: Subject, kind: str, code: str) -> None:
+def assert_gate_refuses(subject: Subject, kind: str, code: str) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
         notice_actions.require_gate(subject, kind, now)
     assert caught.value.refusal.code == code
 
 
-def let_go(notice: Notice, subject: Subject) -> bool:
+def is_released(notice: Notice, subject: Subject) -> bool:
     db.session.rollback()
     return any(s.released_at for s in queries.subjects(notice.id) if s.subject.id == subject.id)
 
@@ -132,7 +134,7 @@ def on_d3(story: Proposing) -> Proposal:
     ("kind", "begin", "state"),
     [("D1", on_d1, "screened_in"), ("D2", on_d2, "advanced"), ("D3", on_d3, "selected")],
 )
-def test_a_wrong_fact_is_corrected_and_goes_on_notice_again(proposing, kind, begin, state):
+def test_upheld_factual_objection_reposts_corrected_proposal_notice(proposing, kind, begin, state):
     proposal = begin(proposing)
     before = newest(proposal.ref, kind)
     text = proposals.version(proposal.id, proposal.version).text_hash
@@ -141,10 +143,10 @@ def test_a_wrong_fact_is_corrected_and_goes_on_notice_again(proposing, kind, beg
     again = proposals.by_id(proposal.id)
     assert again.state == state
     assert proposals.version(again.id, again.version).text_hash == text  # never text or cost
-    gate_refuses(proposal.ref, kind, "notice_running")
+    assert_gate_refuses(proposal.ref, kind, "notice_running")
     proposing.pass_days(16)
-    assert let_go(newest(proposal.ref, kind), proposal.ref)
-    assert not let_go(before, proposal.ref)
+    assert is_released(newest(proposal.ref, kind), proposal.ref)
+    assert not is_released(before, proposal.ref)
 
 
 OTHER = "日期也写错，应为六月。"
@@ -152,14 +154,14 @@ OFFICERS = ("officer", "officer2", "district")
 
 
 @pytest.mark.parametrize("second", [ANSWER + "\n", OTHER])
-def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(proposing, second):
+def test_two_upheld_factual_objections_do_not_duplicate_correction(proposing, second):
     """The same answer again corrects nothing new; another one corrects the correction, and says what."""
     proposal = on_d1(proposing)
     before = newest(proposal.ref, "D1")
     filed = []
     for who in ("resident25", "resident26"):
         with begin_write() as now:
-            details = Said(proposal.ref, "这里不对")
+            details = ObjectionInput(proposal.ref, "这里不对")
             filed.append(objection_actions.file_objection(proposing.as_(who), before, details, now))
     codes = [objection.code for objection in filed]
     for code, answer in zip(codes, (ANSWER, second), strict=True):
@@ -173,7 +175,7 @@ def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(pr
 
 def object_twice_before_a_new_log(actor: Callable[[str], object], subject: Subject, kind: str) -> list[str]:
     with begin_write() as now:
-        notice, details = newest(subject, kind), Said(subject, "这里不对")
+        notice, details = newest(subject, kind), ObjectionInput(subject, "这里不对")
         codes = [
             objection_actions.file_objection(actor(who), notice, details, now).code
             for who in ("resident25", "resident26")
@@ -183,14 +185,14 @@ def object_twice_before_a_new_log(actor: Callable[[str], object], subject: Subje
 
 
 @pytest.mark.each_database
-def test_what_was_corrected_in_the_next_log_is_not_corrected_twice(proposing):
+def test_correction_in_successor_log_is_not_duplicated(proposing):
     proposal = on_d1(proposing)
     for code in object_twice_before_a_new_log(proposing.as_, proposal.ref, "D1"):
         decide_by_whoever_may(proposing, code, ANSWER)
     assert newest(proposal.ref, "D1").number == 2
 
 
-def test_an_award_corrected_in_the_next_log_still_falls_to_an_objection_to_its_first_notice(works):
+def test_objection_to_first_notice_voids_award_corrected_in_successor_log(works):
     codes = object_twice_before_a_new_log(works.as_, on_e1(works), "E1")
     for code, outcome in zip(codes, ("fact", "substance"), strict=True):
         decide(works, objection_queries.find(code).objection, outcome)
@@ -198,11 +200,11 @@ def test_an_award_corrected_in_the_next_log_still_falls_to_an_objection_to_its_f
 
 
 @pytest.mark.each_database
-def test_an_award_corrected_again_in_the_next_log_is_still_what_its_first_correction_tells_of(works):
+def test_award_corrections_resolve_to_latest_across_successor_log(works):
     """So an objection to that one still bears on the award."""
     subject = on_e1(works)
     with begin_write() as now:
-        first, details = newest(subject, "E1"), Said(subject, "这里不对")
+        first, details = newest(subject, "E1"), ObjectionInput(subject, "这里不对")
         filed = [
             objection_actions.file_objection(works.as_(f"resident{n}"), first, details, now) for n in (25, 26)
         ]
@@ -236,7 +238,7 @@ def decide_by_whoever_may(story: Proposing, code: str, answer: str) -> None:
     raise AssertionError("nobody may decide it")
 
 
-def test_d1_procedure_is_disclosed_again_in_full(proposing):
+def test_upheld_d1_procedural_objection_repeats_notice(proposing):
     proposal = on_d1(proposing)
     before = newest(proposal.ref, "D1")
     uphold(proposing.as_, proposal.ref, "D1", "procedure")
@@ -245,7 +247,7 @@ def test_d1_procedure_is_disclosed_again_in_full(proposing):
     proposing.pass_until(proposal, "deliberating")
 
 
-def test_d2_procedure_voids_that_vote_and_it_is_due_again(proposing):
+def test_upheld_d2_procedural_objection_voids_council_vote(proposing):
     proposal = on_d2(proposing)
     uphold(proposing.as_, proposal.ref, "D2", "procedure")
     assert proposals.by_id(proposal.id).state == "deliberating"
@@ -255,7 +257,7 @@ def test_d2_procedure_voids_that_vote_and_it_is_due_again(proposing):
 
 
 @pytest.mark.parametrize(("kind", "begin"), [("D1", on_d1), ("D2", on_d2)])
-def test_d1_and_d2_substance_want_another_version_and_everything_anew(proposing, kind, begin):
+def test_upheld_d1_or_d2_substantive_objection_requires_new_version(proposing, kind, begin):
     proposal = begin(proposing)
     uphold(proposing.as_, proposal.ref, kind, "substance")
     assert proposals.by_id(proposal.id).state == ("screened_in" if kind == "D1" else "deliberating")
@@ -272,7 +274,7 @@ def test_d1_and_d2_substance_want_another_version_and_everything_anew(proposing,
 
 
 @pytest.mark.parametrize(("kind", "begin"), [("D1", on_d1), ("D2", on_d2)])
-def test_a_version_owed_has_an_end(proposing, kind, begin):
+def test_required_new_version_has_deadline(proposing, kind, begin):
     """Invariant 14: nobody writes it: reminded, then over, publicly, with the reason."""
     proposal = begin(proposing)
     uphold(proposing.as_, proposal.ref, kind, "substance")
@@ -281,7 +283,9 @@ def test_a_version_owed_has_an_end(proposing, kind, begin):
     tick(proposing.app)
     db.session.rollback()
     assert proposals.by_id(proposal.id).state != "lapsed"
-    reminded = db.session.scalars(select(Letter.person_id).where(Letter.msgid == rerun_actions.REMIND))
+    reminded = db.session.scalars(
+        select(Notification.person_id).where(Notification.msgid == rerun_actions.REMIND)
+    )
     assert list(reminded) == [proposal.author_id]
     proposing.clock.move_to(due)
     tick(proposing.app)
@@ -295,7 +299,7 @@ def test_a_version_owed_has_an_end(proposing, kind, begin):
     assert "随这一批" not in page
 
 
-def test_d3_substance_defers_it_and_its_money_stays_in_the_pool(proposing):
+def test_upheld_substantive_result_objection_defers_project(proposing):
     proposal = on_d3(proposing)
     other = proposals.of_cycle(proposing.cycle.id, ("not_funded",))
     uphold(proposing.as_, proposal.ref, "D3", "substance")
@@ -305,8 +309,8 @@ def test_d3_substance_defers_it_and_its_money_stays_in_the_pool(proposing):
     assert proposals.of_cycle(proposing.cycle.id, ("approved",)) == []
 
 
-def test_d3_procedure_voids_the_round_and_it_is_held_again(inside, clock, founded):
-    story = Voting(inside, clock, founded)
+def test_upheld_procedural_result_objection_repeats_round(inside, clock, founded):
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
@@ -367,7 +371,7 @@ BEGUN = {"E1": on_e1, "E3": on_e3, "E6": on_e6}
 
 
 @pytest.mark.parametrize("kind", BEGUN)
-def test_a_wrong_fact_about_a_project_is_corrected_and_posted_again(works, kind):
+def test_upheld_factual_objection_reposts_corrected_project_notice(works, kind):
     subject = BEGUN[kind](works)
     before, state = newest(subject, kind), works.project.state
     original_facts = page_queries.facts_of(page_queries.parts(queries.entry_of(before)))
@@ -378,12 +382,12 @@ def test_a_wrong_fact_about_a_project_is_corrected_and_posted_again(works, kind)
     }
     assert works.project.state == state
     works.pass_days(16)
-    assert let_go(newest(subject, kind), subject)
-    assert not let_go(before, subject)
+    assert is_released(newest(subject, kind), subject)
+    assert not is_released(before, subject)
 
 
 @pytest.mark.parametrize("outcome", ["substance", "procedure"])
-def test_e1_goes_back_to_procuring(works, outcome):
+def test_upheld_award_objection_reopens_procurement(works, outcome):
     subject = on_e1(works)
     uphold(works.as_, subject, "E1", outcome)
     assert works.project.state == "procuring"
@@ -392,7 +396,7 @@ def test_e1_goes_back_to_procuring(works, outcome):
     assert works.project.state == "procuring"  # the old notice opens nothing
 
 
-def test_e3_substance_is_rectified_and_accepted_anew(works):
+def test_upheld_substantive_acceptance_objection_requires_rectification(works):
     subject = on_e3(works)
     uphold(works.as_, subject, "E3", "substance")
     assert works.project.state == "rectifying"
@@ -400,7 +404,7 @@ def test_e3_substance_is_rectified_and_accepted_anew(works):
     assert newest(subject, "E3").number == 2
 
 
-def test_e3_procedure_is_accepted_again(works):
+def test_upheld_procedural_objection_repeats_acceptance(works):
     subject = on_e3(works)
     uphold(works.as_, subject, "E3", "procedure")
     assert works.project.state == "acceptance"
@@ -417,7 +421,7 @@ def decide(works: Works, filed: Objection, outcome: str, answer: str = ANSWER) -
 
 
 @pytest.mark.parametrize("outcome", ["substance", "procedure"])
-def test_e6_is_void_and_costs_nothing(works, outcome):
+def test_upheld_objection_voids_variation_without_changing_ledger(works, outcome):
     subject = on_e6(works)
     owed = ledger.balance(works.project.id, "contracted")
     uphold(works.as_, subject, "E6", outcome)
@@ -426,15 +430,15 @@ def test_e6_is_void_and_costs_nothing(works, outcome):
     assert ledger.balance(works.project.id, "contracted") == owed
 
 
-def test_rejected_changes_nothing_and_the_gate_opens_after_the_time_to_appeal(works):
+def test_rejected_objection_releases_subject_after_appeal_period(works):
     subject = on_e3(works)
     with begin_write() as now:
         filed = objection_actions.file_objection(
-            works.as_(OBJECTOR), newest(subject, "E3"), Said(subject, "不对"), now
+            works.as_(OBJECTOR), newest(subject, "E3"), ObjectionInput(subject, "不对"), now
         )
     decide(works, filed, "rejected")
     assert works.project.state == "accepted"
-    gate_refuses(subject, "E3", "notice_running")
+    assert_gate_refuses(subject, "E3", "notice_running")
     works.pass_days(16)
     assert works.project.state == "settling"
     kinds = db.session.scalars(select(LogEntry).where(LogEntry.kind == "objection.decided")).all()

@@ -8,18 +8,18 @@ from makers.objecting import Objecting
 from micro_projects.disclosure.objections import queries
 
 pytestmark = pytest.mark.founded
-TOLD = "和您看到的不一样了"
+STALE_PAGE_ERROR = "和您看到的不一样了"
 
 
-def test_an_answer_that_was_not_read_is_neither_accepted_nor_appealed(story) -> None:
+def test_stale_page_cannot_accept_or_appeal_newer_answer(story) -> None:
     visits = Objecting(story)
     at = visits.objects("resident01", story.notice(story.post("D1", story.subjects(1))), "procedure")
     visits.decides(visits.takes_up(at), "rejected")
     old = visits.opens("resident01", at)
     visits.sends("resident01", f"{at}/appeal", text="请复核。")
     visits.decides(visits.takes_up(at), "rejected")
-    assert TOLD in visits.presses("resident01", old, "/accept", 409).text
+    assert STALE_PAGE_ERROR in visits.presses("resident01", old, "/accept", 409).text
     refreshed = visits.presses("resident01", old, "/appeal", 409, text="还是不同意。")
-    assert TOLD in refreshed.text
+    assert STALE_PAGE_ERROR in refreshed.text
     visits.presses("resident01", refreshed, "/accept")
     assert queries.find(at.rpartition("/")[2]).objection.state == "settled"

@@ -13,7 +13,7 @@ from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.extensions import db
@@ -62,7 +62,7 @@ FACTS = {
 }
 
 
-def test_a_notice_says_what_until_when_and_how(story, client):
+def test_notice_shows_subject_deadline_and_how_to_object(story, client):
     subjects = story.subjects(2)
     code = story.post("D1", subjects, **FACTS)
     page = client.get(f"/notices/{code}").get_data(as_text=True)
@@ -84,14 +84,14 @@ def test_a_notice_says_what_until_when_and_how(story, client):
     assert "{&#34;" not in page.split("核对")[0]
 
 
-def test_facts_of_a_rooms_own_never_pass_for_the_period(story, client):
+def test_package_facts_are_not_mistaken_for_notice_period(story, client):
     code = story.post("E6", story.subjects(1), days=15, period="x")
     page = client.get(f"/notices/{code}").get_data(as_text=True)
     assert "公示 3 个工作日" in page
     assert ">15<" in page
 
 
-def test_the_rule_pack_shows_guidance_and_defaults(story, client):
+def test_ruleset_page_shows_guidance_and_defaults(story, client):
     page = client.get("/notices/FT-LH-2026-C1").get_data(as_text=True)
     for expected in ("实施细则公示", "年度资金", "¥2,000,000.00", "公开的政府指引", "系统默认"):
         assert expected in page, expected
@@ -115,7 +115,7 @@ COUNTED_PATHS = [
 ]
 
 
-def test_pages_cost_the_same_however_much_there_is(story, app, statements):
+def test_page_query_counts_are_constant(story, app, statements):
     def asked(client, limit):
         counts = {}
         for url in urls:
@@ -129,14 +129,14 @@ def test_pages_cost_the_same_however_much_there_is(story, app, statements):
 
     code = story.post("D1", story.subjects(5), **FACTS)
     notice = story.notice(code)
-    story.do(objection_actions.file_objection, "resident01", notice, Said(None, "程序不对"))
+    story.do(objection_actions.file_objection, "resident01", notice, ObjectionInput(None, "程序不对"))
     draw = prepared(story)
     urls = [path.format(code=code, lot=draw.code) for path in COUNTED_PATHS]
     sign_due(story.app)
     make_due(story.app)
     first = asked(app.test_client(), 8)
     for n in range(2, 9):
-        details = Said(objection_queries_subject(notice.id, n % 5 + 1), "不同意")
+        details = ObjectionInput(objection_queries_subject(notice.id, n % 5 + 1), "不同意")
         story.do(objection_actions.file_objection, f"resident{n:02d}", notice, details)
     sign_due(story.app)
     assert asked(app.test_client(), 8) == first
@@ -179,9 +179,9 @@ def test_objecting_on_the_web_keeps_what_was_typed(story, client):
     assert "撤回这件异议" in own
 
 
-def test_the_public_sees_neither_text_nor_a_shielded_name(story, client, app):
+def test_public_sees_neither_objection_text_nor_shielded_name(story, client, app):
     code = story.post("D1", story.subjects(1), **FACTS)
-    details = Said(None, "这段话只给办理人看", shielded=True)
+    details = ObjectionInput(None, "这段话只给办理人看", shielded=True)
     story.do(objection_actions.file_objection, "resident01", story.notice(code), details)
     page = client.get(f"/objections/{code}-O1").get_data(as_text=True)
     assert "这段话只给办理人看" not in page
@@ -192,7 +192,7 @@ def test_the_public_sees_neither_text_nor_a_shielded_name(story, client, app):
 
 def test_a_handler_acknowledges_looks_and_decides_in_the_browser(story, client, heard):
     code = story.post("D1", story.subjects(1), **FACTS)
-    details = Said(None, "程序不对", shielded=True)
+    details = ObjectionInput(None, "程序不对", shielded=True)
     filed = story.do(objection_actions.file_objection, "resident01", story.notice(code), details)
     login = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
     sign_in(client, login)
@@ -215,7 +215,7 @@ def story_subject(code):
     return queries.subjects(queries.notice(code).id)[0].subject.id
 
 
-def test_a_worker_reports_enters_and_confirms(story, client):
+def test_worker_reports_posting_enters_objection_and_confirms_box(story, client):
     code = story.post("D1", story.subjects(1), **FACTS)
     sign_in(client, "worker1")
     assert client.get(f"/notices/{code}/report").status_code == 200
@@ -249,7 +249,7 @@ def test_a_worker_reports_enters_and_confirms(story, client):
     assert client.post(f"/notices/{code}/letter-box").status_code == 409
 
 
-def test_another_communitys_worker_is_turned_away(story, client):
+def test_other_communitys_worker_cannot_act_on_notice(story, client):
     code = story.post("D1", story.subjects(1), **FACTS)
     sign_in(client, "worker9")
     for path in ("report", "enter"):
@@ -259,7 +259,7 @@ def test_another_communitys_worker_is_turned_away(story, client):
     assert client.post(f"/notices/{code}/letter-box").status_code == 403
 
 
-def test_a_list_has_running_notices_first_and_pages_by_key(story, client):
+def test_notice_list_shows_running_notices_first_and_paginates(story, client):
     story.at("2026-03-20T09:00+08:00")
     subjects = story.subjects(1)
     codes = [story.post("D1", subjects) for _ in range(35)]
@@ -276,12 +276,12 @@ def test_a_list_has_running_notices_first_and_pages_by_key(story, client):
         assert client.get(f"/c/FT-LH/notices?after={odd}").status_code == 200
 
 
-def test_an_empty_place_says_what_comes(story, client):
+def test_area_without_notices_shows_empty_state(story, client):
     page = client.get("/c/FT-XM/notices").get_data(as_text=True)
     assert "还没有公示" in page
 
 
-def test_proofs_convince_an_independent_reader(story, client):
+def test_inclusion_and_consistency_proofs_verify_independently(story, client):
     subjects = story.subjects(1)
     for _ in range(5):
         story.post("D1", subjects)
@@ -305,7 +305,7 @@ def test_proofs_convince_an_independent_reader(story, client):
         assert client.get(f"/log/QH/proof/consistency?{wrong}").status_code == 422, wrong
 
 
-def test_a_correction_points_both_ways(story, client):
+def test_correction_and_original_link_to_each_other(story, client):
     subjects = story.subjects(1)
     first = story.post("D1", subjects)
     from micro_projects.disclosure.notices import actions
@@ -332,7 +332,7 @@ def test_a_correction_points_both_ways(story, client):
     assert "这一条更正或补充" in after
 
 
-def test_what_was_withheld_is_said_and_never_breaks_a_page(story, client):
+def test_redacted_parts_are_marked_and_pages_render(story, client):
     code = story.post("D1", story.subjects(1), **FACTS)
     entry = story.notice(code)
     with begin_write():
@@ -353,25 +353,27 @@ NOWHERE = (
 
 
 @pytest.mark.parametrize("path", NOWHERE.split())
-def test_what_is_not_there_is_404(story, client, path):
+def test_unknown_resources_return_404(story, client, path):
     assert client.get(path).status_code == 404
 
 
-def test_every_page_in_english(story, client):
+def test_notice_log_and_objection_pages_render_in_english(story, client):
     code = story.post("D1", story.subjects(2), **FACTS)
-    story.do(objection_actions.file_objection, "resident01", story.notice(code), Said(None, "程序不对"))
+    story.do(
+        objection_actions.file_objection, "resident01", story.notice(code), ObjectionInput(None, "程序不对")
+    )
     client.set_cookie("lang", "en", domain="127.0.0.1")
     for path in (f"/notices/{code}", "/log/QH", f"/objections/{code}-O1", "/c/FT-LH/notices"):
         assert client.get(path).status_code == 200
 
 
 @pytest.mark.unhung
-def test_the_desk_lists_what_waits(story, heard):
+def test_task_list_shows_pending_work(story, heard):
     from micro_projects.disclosure import desk
 
     code = story.post("D1", story.subjects(1), **FACTS)
     filed = story.do(
-        objection_actions.file_objection, "resident01", story.notice(code), Said(None, "程序不对")
+        objection_actions.file_objection, "resident01", story.notice(code), ObjectionInput(None, "程序不对")
     )
 
     def lines(login):

@@ -6,18 +6,18 @@ import pytest
 from sqlalchemy import select
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.demo.visitor import Stuck, Visitor
 from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log import disclosing
 from micro_projects.disclosure.objections import actions as objections
 from micro_projects.disclosure.objections import queries as objection_queries
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.walker import Walker
+from support.walker import FormClient
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 LAW = "《中华人民共和国个人信息保护法》第四十七条"
@@ -26,12 +26,12 @@ LAW = "《中华人民共和国个人信息保护法》第四十七条"
 @pytest.fixture
 def as_(app, settings):
     """Somebody at a browser of their own."""
-    return lambda login: Visitor(Walker(app, settings.base_url).client, login).sign_in(PASSWORD)
+    return lambda login: Visitor(FormClient(app, settings.base_url).client, login).sign_in(PASSWORD)
 
 
-def done(prefix: str) -> list[str]:
+def audited_actions(prefix: str) -> list[str]:
     db.session.rollback()
-    query = select(JournalEntry.act).where(JournalEntry.act.startswith(prefix)).order_by(JournalEntry.id)
+    query = select(AuditEntry.act).where(AuditEntry.act.startswith(prefix)).order_by(AuditEntry.id)
     return [name.removeprefix(prefix) for name in db.session.scalars(query)]
 
 
@@ -54,18 +54,18 @@ def named(inside, founded) -> str:
         return f"/disclosures/QH/{entry.index}"
 
 
-def ask(officer: Visitor, named: str):
+def request_redaction(officer: Visitor, named: str):
     form = officer.get(named).link("/withhold")
     return officer.submit(form, parts=["person-1", "text"], ground="personal", reference=LAW)
 
 
-def test_only_the_other_office_is_asked_to_confirm_and_either_declines(named, as_):
+def test_requesting_office_can_decline_but_not_confirm_redaction(named, as_):
     officer, colleague = as_("officer"), as_("officer2")
     refused = officer.tries(
         f"{named}/withhold", parts=["text"], ground="personal", reference="据13800000051来电"
     )
     assert (refused.status, "手机号码" in refused.text) == (422, True)
-    asked = ask(officer, named)
+    asked = request_redaction(officer, named)
     page = colleague.get(asked.path)
     assert "确认遮盖" not in page.text
     assert "等区里确认" in page.text
@@ -74,12 +74,12 @@ def test_only_the_other_office_is_asked_to_confirm_and_either_declines(named, as
         assert "内容照常公开" in colleague.send(page, "/decline").text
     assert "没有得到确认" in officer.get("/letters").text
     assert "张三" in as_("resident01").get(named).text
-    assert done("redaction.") == ["request", "decline"]
+    assert audited_actions("redaction.") == ["request", "decline"]
 
 
-def test_withheld_appealed_refused_appealed_and_public_again(named, as_):
+def test_redaction_is_reversed_on_second_appeal(named, as_):
     officer, district, third, resident = map(as_, ("officer", "district", "officer2", "resident01"))
-    here = ask(officer, named).path
+    here = request_redaction(officer, named).path
     page = district.get(district.get("/desk").link(here))
     for _press in range(2):
         assert "任何人都可以申诉" in district.send(page, "/confirm").text
@@ -103,7 +103,7 @@ def test_withheld_appealed_refused_appealed_and_public_again(named, as_):
     assert "已经恢复公开" in third.submit(here, "/decide", upheld="yes").text
     assert "张三" in resident.get(named).text
     first = ["request", "confirm", "appeal", "reveal", "decide_appeal"]
-    assert done("redaction.") == [*first, "appeal", "decide_appeal", "restore"]
+    assert audited_actions("redaction.") == [*first, "appeal", "decide_appeal", "restore"]
 
 
 # -- objections ------------------------------------------------------------------------------------------
@@ -115,7 +115,9 @@ def objected(story, heard):
     story.thing = story.subjects(1)[0]
     heard.interested[story.thing.id] = {story.actor("resident02").id}
     notice = story.notice(story.post("D1", [story.thing]))
-    story.objection = story.do(objections.file_objection, "resident01", notice, Said(story.thing, "写错了"))
+    story.objection = story.do(
+        objections.file_objection, "resident01", notice, ObjectionInput(story.thing, "写错了")
+    )
     story.here = f"/objections/{story.objection.code}"
     return story
 
@@ -126,18 +128,18 @@ def handler(story, as_) -> Visitor:
     return as_(next(login for login in logins if story.actor(login).id == story.objection.handler_id))
 
 
-def test_an_objection_is_withdrawn_once_and_who_waited_for_it_is_told(objected, as_):
+def test_objection_is_withdrawn_once_and_notifies_handler_and_interested_party(objected, as_):
     objector, officer = as_("resident01"), handler(objected, as_)
     page = objector.get(objector.get("/desk").link(objected.here))
     for _press in range(2):
         assert "提出人撤回了这件异议" in objector.send(page, "/withdraw").text
-    assert done("objection.") == ["receive", "withdraw"]
+    assert audited_actions("objection.") == ["receive", "withdraw"]
     assert objected.objection.code not in officer.get("/desk").text
     for recipient in (officer, as_("resident02")):
         assert "由提出人撤回" in recipient.get("/letters").text
 
 
-def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
+def test_second_appeal_is_decided_finally_by_drawn_panel(objected, as_):
     here, objector = objected.here, as_("resident01")
     with begin_write() as now:
         journal.write_audit_entry(objected.actor("district"), "notice_test.touch", objected.thing, now)
@@ -163,19 +165,25 @@ def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
     assert "看过现场。" not in second.get(here).text
     page = second.submit(here, "/vote", outcome="rejected", answer="尺寸无误。")
     assert all(expected in page.text for expected in ("已办结", "看过现场。", "尺寸无误。"))
-    assert done("objection.")[-5:] == ["seat_panel", "acknowledge", "vote", "vote", "reject_finally"]
+    assert audited_actions("objection.")[-5:] == [
+        "seat_panel",
+        "acknowledge",
+        "vote",
+        "vote",
+        "reject_finally",
+    ]
     assert objected.objection.code not in third.get("/desk").text
     assert "区里" not in as_("resident01").get("/letters").text
     assert "不成立，就此办结" in as_("resident02").get("/letters").text
 
 
-def test_an_appeal_that_came_since_is_not_dismissed_unread(named, as_):
-    here, third = ask(as_("officer"), named).path, as_("officer2")
+def test_stale_page_cannot_dismiss_newer_redaction_appeal(named, as_):
+    here, third = request_redaction(as_("officer"), named).path, as_("officer2")
     as_("district").submit(here, "/confirm")
     as_("resident01").submit(here, "/appeal", text="这是公职人员。")
     page = third.get(here)
     as_("resident02").submit(here, "/appeal", text="本人已经同意公开。")
     with pytest.raises(Stuck, match="和您看到的不一样"):
         third.send(page, "/decide", upheld="no")
-    assert "decide_appeal" not in done("redaction.")
+    assert "decide_appeal" not in audited_actions("redaction.")
     assert "已经恢复公开" in third.submit(here, "/decide", upheld="yes").text

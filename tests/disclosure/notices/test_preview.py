@@ -11,14 +11,14 @@ from sqlalchemy import func, select
 from makers.pictures import picture
 from micro_projects.community.files import storage
 from micro_projects.community.files.models import File
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log import queries
 from micro_projects.disclosure.log.models import Log, LogEntry, PostingReport
 from micro_projects.disclosure.notices import actions, previewing
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.sheets.making import make_due
 from micro_projects.disclosure.signing.signer import sign_due
@@ -39,7 +39,7 @@ ANSWER = {"outcome": "rejected", "answer": "查过三家报价，估价合理。
 def case(story):
     """An objection its handler has taken up."""
     story.code = story.post("D1", story.subjects(2))
-    details = Said(None, "写错了")
+    details = ObjectionInput(None, "写错了")
     filed = story.do(objection_actions.file_objection, "resident01", story.notice(story.code), details)
     login = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
     story.do(objection_deciding.acknowledge, login, filed)
@@ -67,19 +67,19 @@ def sign_in(client, login):
 
 
 def counts():
-    return [db.session.scalar(select(func.count()).select_from(t)) for t in (LogEntry, Letter)]
+    return [db.session.scalar(select(func.count()).select_from(t)) for t in (LogEntry, Notification)]
 
 
-def shown(answer):
+def parse_preview(answer):
     """The page and its form."""
     page = Page(answer.request.url, answer.status_code, answer.get_data(as_text=True))
     return page, next((form for form in page.forms if SEEN in form.offered), None)
 
 
-def test_an_answer_is_shown_first_and_then_exactly_that_is_published(case, reader):
+def test_objection_answer_is_published_exactly_as_previewed(case, reader):
     sign_in(reader, case.handler)
     before = counts()
-    page, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
+    page, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     assert page.heading == "公开前请确认"
     assert ANSWER["answer"] in page.text
     assert "24:00" in page.text  # until when one may appeal
@@ -94,10 +94,10 @@ def test_an_answer_is_shown_first_and_then_exactly_that_is_published(case, reade
     assert disclosed["text"].decode() in page.text
 
 
-def test_what_was_changed_after_it_was_shown_is_shown_again(case, reader):
+def test_input_changed_after_preview_is_previewed_again(case, reader):
     sign_in(reader, case.handler)
-    _, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
-    page, second = shown(reader.post(form.action, data={**form.values, "answer": "另一份答复。"}))
+    _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
+    page, second = parse_preview(reader.post(form.action, data={**form.values, "answer": "另一份答复。"}))
     assert "要公开的内容有变化" in page.text
     assert "另一份答复。" in page.text
     assert second.values[SEEN] != form.values[SEEN]
@@ -105,19 +105,19 @@ def test_what_was_changed_after_it_was_shown_is_shown_again(case, reader):
     assert reader.post(second.action, data=second.values).status_code == 303
 
 
-def test_what_changed_by_itself_is_shown_again(case, reader):
+def test_state_changed_after_preview_is_previewed_again(case, reader):
     """The day is over: the time to appeal would end later than was shown."""
     sign_in(reader, case.handler)
-    _, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
+    _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     case.clock.forward(timedelta(days=1))
-    page, second = shown(reader.post(form.action, data=form.values))
+    page, second = parse_preview(reader.post(form.action, data=form.values))
     assert "要公开的内容有变化" in page.text
     assert reader.post(second.action, data=second.values).status_code == 303
 
 
-def test_some_seconds_later_nothing_changed(case, reader):
+def test_preview_remains_valid_seconds_later(case, reader):
     sign_in(reader, case.handler)
-    _, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
+    _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     case.clock.forward(timedelta(minutes=7))
     assert reader.post(form.action, data=form.values).status_code == 303
 
@@ -125,28 +125,28 @@ def test_some_seconds_later_nothing_changed(case, reader):
 def test_going_back_keeps_what_was_typed_and_publishes_nothing(case, reader):
     sign_in(reader, case.handler)
     before = counts()
-    _, form = shown(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
+    _, form = parse_preview(reader.post(f"/objections/{case.objection}/decide", data=ANSWER))
     back = reader.post(form.action, data={**form.values, BACK: "1"})
     assert back.status_code == 200
-    page, again = shown(back)
+    page, again = parse_preview(back)
     assert again is None
     assert page.form("/decide").values["answer"].strip() == ANSWER["answer"]
     assert "还没有公开" in page.text
     assert counts() == before
 
 
-def test_a_refusal_comes_before_anything_is_shown(case, reader):
+def test_unauthorized_action_is_refused_before_preview(case, reader):
     sign_in(reader, "resident02")
     answer = reader.post(f"/objections/{case.objection}/decide", data=ANSWER)
     assert answer.status_code == 403
     assert SEEN not in answer.get_data(as_text=True)
 
 
-def test_a_photo_sent_before_is_not_asked_for_again(case, reader):
+def test_uploaded_photo_survives_preview(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    page, form = shown(reader.post(f"/notices/{case.code}/report", data=sent))
+    page, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
     assert "东门公告栏" in page.text
     assert db.session.scalars(select(File.id)).all() == []
     assert reader.post(form.action, data=form.values).status_code == 303
@@ -155,12 +155,12 @@ def test_a_photo_sent_before_is_not_asked_for_again(case, reader):
     assert reader.get(f"/files/{kept.token}/960").status_code == 200
 
 
-def test_the_button_pressed_twice_takes_no_evidence_away(case, reader):
+def test_double_submit_keeps_evidence(case, reader):
     """The second press does nothing; what the first one handed in stays on the disk, whatever is sent again."""
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = shown(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
     assert reader.post(form.action, data=form.values).status_code == 303
     kept = db.session.scalars(select(File)).one()
     reports = len(db.session.scalars(select(PostingReport)).all())
@@ -170,22 +170,22 @@ def test_the_button_pressed_twice_takes_no_evidence_away(case, reader):
     assert len(db.session.scalars(select(PostingReport)).all()) == reports
 
 
-def test_a_photo_that_was_swept_away_meanwhile_is_asked_for_again(case, reader):
+def test_photo_cleaned_up_during_preview_must_be_uploaded_again(case, reader):
     """A form that is shown again renews its signature; the sweep goes by the day on which the photo came."""
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = shown(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
     storage.discard_old(*storage.tokens())
     assert "请重新选择" in reader.post(form.action, data=form.values).text
     assert db.session.scalars(select(File.id)).all() == []
 
 
-def test_a_file_kept_for_one_person_is_no_use_to_another(case, reader):
+def test_pending_upload_cannot_be_used_by_another_user(case, reader):
     sheet_made(case)
     sign_in(reader, "worker1")
     sent = {"board": "东门公告栏", "photo": (BytesIO(picture()), "p.jpg"), "photo_alt": "公告栏全景"}
-    _, form = shown(reader.post(f"/notices/{case.code}/report", data=sent))
+    _, form = parse_preview(reader.post(f"/notices/{case.code}/report", data=sent))
     stolen = {k: v for k, v in form.values.items() if k.startswith("photo")}
     other = case.app.test_client()
     other.confirms = False
@@ -194,12 +194,12 @@ def test_a_file_kept_for_one_person_is_no_use_to_another(case, reader):
     assert db.session.scalars(select(File.id)).all() == []
 
 
-def test_an_act_that_publishes_nothing_is_simply_done(app):
+def test_action_without_disclosure_skips_preview(app):
     with app.test_request_context("/", method="POST", data={}), preview.publish():
         pass
 
 
-def test_lots_are_not_drawn_for_the_page(app, clock):
+def test_preview_digest_ignores_random_draw_codes(app, clock):
     def pending_entry(codes):
         return WouldPublish(
             "lot.prepared",
@@ -247,7 +247,7 @@ def test_the_digest_covers_everything_that_is_published(clock):
     assert digest_of((WouldPublish(**same),)) == digest
 
 
-def test_the_log_is_not_touched_by_showing(case, reader):
+def test_preview_does_not_write_to_log(case, reader):
     size = db.session.scalar(select(Log.size))
     sign_in(reader, case.handler)
     for _ in range(3):
@@ -256,11 +256,11 @@ def test_the_log_is_not_touched_by_showing(case, reader):
 
 
 @pytest.mark.parametrize(("day", "warned"), [("2026-03-02", False), ("2027-02-03", True)])
-def test_who_posts_a_notice_hears_first_that_the_holidays_are_missing(story, day, warned):
+def test_notice_preview_warns_of_missing_holiday_calendar(story, day, warned):
     story.at(f"{day}T09:00+08:00")
     things, by = story.subjects(1), story.actor("worker1")
     with story.app.test_request_context(method="POST"):
-        with pytest.raises(preview.Unseen) as unseen, preview.publish() as now:
+        with pytest.raises(preview.PreviewRequired) as unseen, preview.publish() as now:
             actions.post_notice(
                 by, "D1", story.cycle.subject, things, build_message("测试公示"), now, facts={}
             )

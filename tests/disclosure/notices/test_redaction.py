@@ -17,9 +17,9 @@ from makers import holidays, outages
 from makers.objecting import Objecting
 from makers.visits import Visits
 from micro_projects.app import create_app
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.cycles import actions as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.disclosure.log import disclosing
@@ -39,7 +39,7 @@ from micro_projects.server import supervisor
 from micro_projects.web.formatting import last_minute
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 from support.disclosed import faults
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
@@ -104,7 +104,7 @@ def _form(client, index: int) -> dict:
 
 
 @pytest.mark.fast
-def test_hidden_at_once_and_all_else_provable(story, client):
+def test_redacted_part_is_hidden_and_rest_still_verifies(story, client):
     before = _form(client, story.index)
     story.confirm(story.ask("person-1", "text"))
     after = _form(client, story.index)
@@ -123,7 +123,7 @@ def test_hidden_at_once_and_all_else_provable(story, client):
     assert story.findings() == []
 
 
-def test_a_redaction_entry_says_what_and_why_and_which_offices(story, client):
+def test_redaction_entry_records_parts_ground_and_offices(story, client):
     story.confirm(story.ask())
     form = _form(client, story.index + 1)
     assert json.loads(form["entry"])["kind"] == "redaction"
@@ -139,7 +139,7 @@ def test_a_redaction_entry_says_what_and_why_and_which_offices(story, client):
     }
 
 
-def test_the_etag_changes_only_by_it(story, client):
+def test_etag_changes_only_on_redaction(story, client):
     tags = {a: client.get(a).headers["ETag"] for a in _addresses(story)}
     code = story.ask()
     assert {a: client.get(a).headers["ETag"] for a in _addresses(story)} == tags
@@ -152,7 +152,7 @@ def _addresses(story) -> list[str]:
 
 
 @pytest.mark.fast
-def test_one_office_alone_cannot(story):
+def test_redaction_requires_two_offices(story):
     code = story.ask()
     for login in ("officer", "officer2"):
         with pytest.raises(Refused) as refused:
@@ -161,16 +161,16 @@ def test_one_office_alone_cannot(story):
     assert story.row(code).state == "requested"
 
 
-def test_nobody_else_may_ask(story):
+def test_other_roles_cannot_request_redaction(story):
     for login in ("worker1", "moderator", "admin", "auditor", "resident01"):
         with pytest.raises(Refused) as refused:
             story.ask(login=login)
         assert refused.value.refusal.code == "not_allowed"
 
 
-def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_path, databases, database_url):
+def test_restore_reapplies_redactions_before_serving(story, clock, tmp_path, databases, database_url):
     """A back-up made before the part was withheld: `restore` itself takes it out again, without a tick."""
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     signing.sign_due(story.app)
     backup.back_up(story.app, tmp_path / "copy")
     code = story.ask()
@@ -186,12 +186,12 @@ def test_restoring_withholds_again_before_anything_is_served(story, clock, tmp_p
         assert form["parts"]["text"] is not None
         row = queries.case(code).redaction
         assert (row.state, row.again_at) == ("hidden", clock.now())
-        assert redaction_keeping.carry_out(settings.home) == 0
+        assert redaction_keeping.reapply_all(settings.home) == 0
         db.session.remove()
         db.engine.dispose()
 
 
-def test_serving_withholds_again_before_its_workers_are_there(story, tmp_path, monkeypatch):
+def test_startup_reapplies_redactions_before_workers_start(story, tmp_path, monkeypatch):
     """The database file was put back by hand."""
     code = f"QH-{story.index}-R1"
     now = story.clock.now()
@@ -230,12 +230,12 @@ class _Forked(Exception):  # noqa: N818 - how far it came
     pass
 
 
-def test_the_sheets_go_with_what_they_show_and_come_back_with_it(story, client):
+def test_printouts_are_withheld_and_restored_with_redacted_part(story, client):
     """Given out no more while a part is sealed; there again after an upheld appeal; destroyed with the part."""
     place = story.founded.place()
     with begin_write() as now:
-        cycle = cycles.plan(story.by("moderator"), place, 2026, Pack(), dates(now), now)
-        cycles.decided(cycle.id, True, story.by("moderator"), now)
+        cycle = cycles.plan(story.by("moderator"), place, 2026, Ruleset(), dates(now), now)
+        cycles.apply_council_decision(cycle.id, True, story.by("moderator"), now)
     with begin_write() as now:
         cycles.open_cycle(story.by("officer"), cycle, now)
     signing.sign_due(story.app)
@@ -274,7 +274,7 @@ def dates(now) -> dict:
     }
 
 
-def test_only_on_a_named_ground(story):
+def test_redaction_requires_listed_ground(story):
     for ground, reference, names, code in (
         ("embarrassing", LAW, ("person-1",), "no_ground"),
         ("statute", " ", ("person-1",), "no_reference"),
@@ -285,7 +285,7 @@ def test_only_on_a_named_ground(story):
         assert refused.value.refusal.code == code
 
 
-def test_what_accounts_for_a_withheld_part_is_never_withheld(story):
+def test_redaction_record_cannot_be_redacted(story):
     """Else two offices could leave a gap that nothing explains: no check of anybody's would pass any more."""
     story.confirm(story.ask())
     story.entry, story.log = queries.entry("QH", story.index + 1)
@@ -295,7 +295,7 @@ def test_what_accounts_for_a_withheld_part_is_never_withheld(story):
     assert refused.value.refusal.code == "not_to_be_withheld"
 
 
-def test_appeal_upheld_brings_it_back_as_it_was(story, client):
+def test_upheld_appeal_restores_redacted_part(story, client):
     before = _form(client, story.index)
     code = story.ask("person-1", "text")
     story.confirm(code)
@@ -312,7 +312,7 @@ def test_appeal_upheld_brings_it_back_as_it_was(story, client):
     assert story.findings() == []
 
 
-def test_what_was_restored_and_withheld_anew_is_destroyed_under_both_seals(story):
+def test_part_redacted_again_after_restoration_is_destroyed(story):
     first = story.ask("person-1", "text")
     story.confirm(first)
     with begin_write() as now:
@@ -327,7 +327,7 @@ def test_what_was_restored_and_withheld_anew_is_destroyed_under_both_seals(story
     assert story.findings() == []
 
 
-def test_nobody_decides_an_appeal_of_their_own(story):
+def test_appellant_cannot_decide_own_redaction_appeal(story):
     code = story.ask()
     story.confirm(code)
     with begin_write() as now:
@@ -339,7 +339,7 @@ def test_nobody_decides_an_appeal_of_their_own(story):
     assert story.row(code).state == "hidden"
 
 
-def test_destroyed_when_the_time_for_appeals_is_over(story, client):
+def test_redacted_part_is_destroyed_after_appeal_deadline(story, client):
     code = story.ask()
     story.confirm(code)
     story.clock.move_to(story.row(code).appeal_until - timedelta(minutes=1))
@@ -356,7 +356,7 @@ def test_destroyed_when_the_time_for_appeals_is_over(story, client):
     assert story.findings() == []
 
 
-def test_nothing_of_it_stays_in_the_databases_file(story):
+def test_destroyed_part_leaves_no_bytes_in_database_file(story):
     """Neither the part nor its sentence, once the clock has destroyed them and what was written is in its place."""
     rare, place = "莫须有先生住在第九百七十三号", story.founded.place()
     with begin_write() as now:
@@ -389,7 +389,7 @@ def _in_file(story, phrase: str) -> bool:
     return any(phrase.encode() in file.read_bytes() for file in files)
 
 
-def test_an_open_appeal_keeps_the_bytes(story):
+def test_open_appeal_prevents_destruction(story):
     code = story.ask()
     story.confirm(code)
     with begin_write() as now:
@@ -403,7 +403,7 @@ def test_an_open_appeal_keeps_the_bytes(story):
     assert story.row(code).state == "destroyed"
 
 
-def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
+def test_overdue_redaction_appeal_is_disclosed(story, client):
     code = story.ask()
     story.confirm(code)
     with begin_write() as now:
@@ -421,7 +421,9 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     assert not faults("redaction.appeal_overdue", facts)
     assert (facts["redaction"], facts["offices"]) == (code, ["officer", "district"])
     notified = set(
-        db.session.scalars(select(Letter.person_id).where(Letter.msgid == redaction_overdue.DECIDE))
+        db.session.scalars(
+            select(Notification.person_id).where(Notification.msgid == redaction_overdue.DECIDE)
+        )
     )
     assert story.by("officer2").id in notified
     assert not notified & {story.by("officer").id, story.by("district").id, story.by("resident01").id}
@@ -429,11 +431,11 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     assert story.row(code).state == "hidden"
 
 
-def test_an_outage_takes_nothing_of_the_time_to_appeal(story):
+def test_outage_extends_appeal_deadline(story):
     code = story.ask()
     story.confirm(code)
     first = story.row(code).appeal_until
-    outages.down(story.clock, first + timedelta(days=2))
+    outages.simulate_outage(story.clock, first + timedelta(days=2))
     story.tick()
     row = story.row(code)
     assert row.state == "hidden"
@@ -444,7 +446,7 @@ def test_an_outage_takes_nothing_of_the_time_to_appeal(story):
     assert story.findings() == []
 
 
-def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story):
+def test_outage_extends_appeal_deadline_while_another_appeal_is_open(story):
     code = story.ask()
     story.confirm(code)
     first = story.row(code).appeal_until
@@ -455,7 +457,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
 
     story.clock.move_to(first - timedelta(hours=1))
     appeals("resident01")
-    outages.down(story.clock, first + timedelta(hours=1), served=False)
+    outages.simulate_outage(story.clock, first + timedelta(hours=1), served=False)
     story.tick()
     visits, at = Visits(story.app, story.clock), f"/redactions/{code}"
     assert "期限还要顺延" in visits.sees("resident02", at)
@@ -463,7 +465,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     assert "不是隐私" in visits.presses("resident02", at, "/appeal", 409, text="不是隐私").text
     with pytest.raises(Refused, match="days_owed"):
         appeals("resident02")
-    outages.look(served=True)
+    outages.record_heartbeat(served=True)
     story.tick()
     appeals("resident02")
     story.clock.move_to(story.row(code).appeal_until)
@@ -474,7 +476,7 @@ def test_the_days_of_an_outage_are_given_back_while_another_appeal_is_open(story
     assert (story.row(code).state, list(over_but_appealed(story.clock.now()))) == ("hidden", [])
 
 
-def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story):
+def test_added_holidays_extend_appeal_deadline(story):
     code = story.ask()
     story.confirm(code)
     first = story.row(code).appeal_until
@@ -487,13 +489,15 @@ def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(story):
     assert story.row(code).state == "destroyed"
 
 
-def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(story):
+def test_administrator_is_asked_for_new_officer_when_all_are_involved(story):
     code, visits = story.ask(), Objecting(story)
     story.confirm(code)
     with begin_write() as now:
         actions.appeal(story.by("officer2"), queries.case(code).redaction, "应当公开。", now)
     assert "请管理员再登记一位" in visits.sees("admin", "/letters")
-    sent = db.select(Letter.id).filter_by(person_id=story.by("admin").id, msgid=redaction_overdue.ANOTHER)
+    sent = db.select(Notification.id).filter_by(
+        person_id=story.by("admin").id, msgid=redaction_overdue.ANOTHER
+    )
     assert len(db.session.scalars(sent).all()) == 1
     story.clock.move_to(redaction_overdue.due_of(queries.appeals(story.row(code).id)[0]))
     story.tick()
@@ -502,17 +506,17 @@ def test_where_every_officer_took_part_another_is_asked_for_and_none_is_blamed(s
     assert "请尽快裁决" not in visits.sees("officer2", "/letters")
 
 
-def test_a_line_cut_within_a_character_stops_nothing_and_spoils_no_other(story):
+def test_truncated_line_in_redaction_list_is_ignored(story):
     home = story.app.extensions["settings"].home
     (home / redaction_keeping.FILE).write_bytes('{"reference": "个人信息'.encode()[:-1])
-    assert redaction_keeping.carry_out(home) == 0
+    assert redaction_keeping.reapply_all(home) == 0
     code = story.ask()
     story.confirm(code)
     story.tick()
     assert [line["code"] for line in redaction_keeping.lines(home)] == [code]
 
 
-def test_an_older_backup_does_not_bring_it_back(story, tmp_path, client):
+def test_old_backup_does_not_restore_redacted_part(story, tmp_path, client):
     """The part is there again, the redaction unknown, as after restoring; the list of HOME carries it out again."""
     code = story.ask()
     story.confirm(code)
@@ -550,7 +554,7 @@ REFUSED = (
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_it_so(story):
+def test_database_enforces_redaction_rules(story):
     story.confirm(story.ask())
     for statement in REFUSED:
         with pytest.raises(DBAPIError):
@@ -558,7 +562,7 @@ def test_the_database_keeps_it_so(story):
         db.session.rollback()
 
 
-def test_doctor_finds_a_part_that_went_without_a_redaction(story):
+def test_doctor_reports_part_erased_without_redaction(story):
     with begin_write():
         db.session.execute(text("UPDATE content_part SET body = NULL, salt = NULL WHERE name = 'person-1'"))
     assert any("without a redaction" in what for what in story.findings())

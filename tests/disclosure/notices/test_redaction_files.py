@@ -9,9 +9,9 @@ from dataclasses import replace
 
 import pytest
 from sqlalchemy import select
-from supervision.audits.test_audit import opened
+from supervision.audits.test_audit import open_test_audit
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import PDF, picture
 from makers.proposals import Story
 from makers.visits import Visits
@@ -33,7 +33,7 @@ from micro_projects.proposals.photos import actions as photos
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ALT, NOTICE = "502室的王阿婆站在旁边", "/notices/FT-LH-2026-C1"
@@ -41,8 +41,8 @@ WHY = {"ground": "personal", "reference": "第四十七条"}
 
 
 @pytest.fixture
-def works(inside, clock, founded) -> Watched:
-    scenario = Watched(inside, clock, founded)
+def works(inside, clock, founded) -> SupervisionScenario:
+    scenario = SupervisionScenario(inside, clock, founded)
     scenario.begin()
     return scenario
 
@@ -57,7 +57,7 @@ def token() -> str:
     return db.session.scalars(select(File.token).where(File.alt == ALT)).one()
 
 
-def hung(works: Watched, pages: Visits) -> str:
+def report_posting_with_photo(works: SupervisionScenario, pages: Visits) -> str:
     sign_due(works.app)
     sheets.make_due(works.app)
     photo = (io.BytesIO(picture()), "b.jpg")
@@ -65,7 +65,7 @@ def hung(works: Watched, pages: Visits) -> str:
     return token()
 
 
-def ask(pages: Visits, where: str) -> str:
+def request_redaction(pages: Visits, where: str) -> str:
     """From the link under the photo, on which it is ticked already."""
     (link,) = re.findall(r'href="(/files/[^"]+/withhold)"', pages.browser("officer").get(where).text)
     form = pages.browser("officer").get(html.unescape(link)).location
@@ -83,18 +83,22 @@ def is_shown(pages: Visits, name: str, who: str = "") -> bool:
 def findings() -> list[object]:
     db.session.rollback()
     return [
-        finding for check in (*checks.CHECKS, file_checks.stored, file_checks.whole) for finding in check()
+        finding
+        for check in (*checks.CHECKS, file_checks.check_files_exist, file_checks.check_file_hashes)
+        for finding in check()
     ]
 
 
 @pytest.mark.each_database
-def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pages: Visits, tmp_path) -> None:
+def test_finding_photo_is_redacted_alone_and_bundle_verifies(
+    works: SupervisionScenario, pages: Visits, tmp_path
+) -> None:
     who = works.drawn().seated()[0]
     sent = {"severity": "defect", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg"), "alt": ALT}
     finding, name = pages.sends(who, f"/findings/new/project/{works.project.code}", **sent), token()
     assert "/withhold" not in pages.browser(who).get(finding).text
     pages.sees("worker1", f"/files/{name}/withhold", 403)
-    case = ask(pages, finding)
+    case = request_redaction(pages, finding)
     assert queries.case(case.rpartition("/")[2]).entry.kind == "finding.raised"
     assert f"/files/{name}/" in pages.browser("district").get(case).text
     assert is_shown(pages, name)
@@ -114,9 +118,9 @@ def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pag
     assert run([str(tmp_path / "year.zip")], output, output) == 0, output.getvalue()
 
 
-def test_a_boards_photo_comes_back_on_appeal(works: Watched, pages: Visits) -> None:
-    name = hung(works, pages)
-    case = ask(pages, NOTICE)
+def test_redacted_posting_photo_is_restored_on_appeal(works: SupervisionScenario, pages: Visits) -> None:
+    name = report_posting_with_photo(works, pages)
+    case = request_redaction(pages, NOTICE)
     pages.sends("district", f"{case}/confirm")
     assert ALT not in pages.browser("").get(NOTICE).text
     pages.sends("resident01", f"{case}/appeal", text="看不清人脸。")
@@ -128,17 +132,22 @@ def test_a_boards_photo_comes_back_on_appeal(works: Watched, pages: Visits) -> N
     assert findings() == []
 
 
-def test_it_is_withheld_once_and_takes_no_sheet_along(works: Watched, pages: Visits) -> None:
-    name = hung(works, pages)
+def test_file_is_redacted_once_without_withholding_printouts(
+    works: SupervisionScenario, pages: Visits
+) -> None:
+    name = report_posting_with_photo(works, pages)
     form = f"/disclosures/QH/{notices.notice('FT-LH-2026-C1').log_index}/withhold"
-    first, second = pages.sends("officer", form, parts=f"file:{name}", **WHY), ask(pages, NOTICE)
+    first, second = (
+        pages.sends("officer", form, parts=f"file:{name}", **WHY),
+        request_redaction(pages, NOTICE),
+    )
     pages.sends("district", f"{first}/confirm")
     pages.sends("district", f"{second}/confirm", 409)
     works.pass_days(20)
     assert pages.browser("").get(f"{NOTICE}.pdf").status_code == 200
 
 
-def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works, pages: Visits) -> None:
+def test_only_public_files_of_same_area_can_be_redacted(works, pages: Visits) -> None:
     entry = notices.entry_of(notices.notice("FT-LH-2026-C1"))
     here, above = works.founded.place(), places.place("FT")
     kept = []
@@ -161,13 +170,15 @@ def test_a_document_too_but_nothing_that_is_not_public_or_of_another_place(works
     assert "data:application/pdf" in pages.sends("officer2", f"{case}/reveal", 200)
 
 
-def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_proposal_photo_is_not_copied_and_is_later_destroyed(
+    inside, clock, founded, pages: Visits
+) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, ready = story.submitted(), files.prepare(io.BytesIO(picture()))
     with begin_write() as now:
         photos.add_photo(story.as_("resident01"), proposal, ready, ALT, now)
     name = token()
-    case = ask(pages, f"/proposals/{proposal.code}")
+    case = request_redaction(pages, f"/proposals/{proposal.code}")
     pages.sends("district", f"{case}/confirm")
     assert not is_shown(pages, name)
     assert photos.copies(story.as_("resident01"), proposal) == []
@@ -175,7 +186,7 @@ def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, fou
     pages.days(20)
     assert (findings(), name in set(storage.tokens())) == ([], False)
     assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
-    assert name not in [file.token for file in file_queries.named()]
+    assert name not in [file.token for file in file_queries.list_recorded_files()]
     assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
     assert "已经销毁" in pages.sees("", case)
     assert name not in pages.browser("auditor").get("/audit/files").text
@@ -183,12 +194,12 @@ def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, fou
 
 
 @pytest.mark.each_database
-def test_a_projects_photo_is_never_destroyed_and_opens_for_an_auditor(works: Watched, pages: Visits) -> None:
+def test_redacted_project_photo_is_retained_for_auditor(works: SupervisionScenario, pages: Visits) -> None:
     sent = {"severity": "defect", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg"), "alt": ALT}
     finding = pages.sends(works.drawn().seated()[0], f"/findings/new/project/{works.project.code}", **sent)
-    name, case = token(), ask(pages, finding)
+    name, case = token(), request_redaction(pages, finding)
     pages.sends("district", f"{case}/confirm")
-    opened(works)
+    open_test_audit(works)
     for days in (0, 20):
         works.pass_days(days)
         listed = pages.browser("auditor").get("/audit/files").text
@@ -204,29 +215,29 @@ def test_a_projects_photo_is_never_destroyed_and_opens_for_an_auditor(works: Wat
     )
 
 
-def test_nobody_describes_a_file_as_a_destroyed_one_is(works: Watched, pages: Visits) -> None:
+def test_destroyed_file_marker_is_refused_as_description(works: SupervisionScenario, pages: Visits) -> None:
     sent = {"severity": "note", "text": "螺丝松了", "photo": (io.BytesIO(picture()), "a.jpg")}
     who, at = works.drawn().seated()[0], f"/findings/new/project/{works.project.code}"
     assert "还没有写" in pages.sends(who, at, 422, alt=DESTROYED_ALT, **sent)
 
 
-def test_going_back_to_a_version_that_would_serve_it_is_refused(works, pages, database_url) -> None:
-    hung(works, pages)
-    pages.sends("district", ask(pages, NOTICE) + "/confirm")
+def test_downgrade_exposing_redacted_file_is_refused(works, pages, database_url) -> None:
+    report_posting_with_photo(works, pages)
+    pages.sends("district", request_redaction(pages, NOTICE) + "/confirm")
     db.session.rollback()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="would serve again"):
         migrations.downgrade(db.engine, "0042")
 
 
-def test_an_older_backup_does_not_bring_it_back(
+def test_old_backup_does_not_restore_redacted_file(
     works, pages, clock, tmp_path, databases, database_url
 ) -> None:
-    stamp(database_url)
-    name = hung(works, pages)
+    stamp_newest_migration(database_url)
+    name = report_posting_with_photo(works, pages)
     sign_due(works.app)
     backup.back_up(works.app, tmp_path / "copy")
-    pages.sends("district", ask(pages, NOTICE) + "/confirm")
+    pages.sends("district", request_redaction(pages, NOTICE) + "/confirm")
     pages.days(0)
     db.session.remove()
     settings = replace(works.app.extensions["settings"], database_url=databases.bare("sqlite"))

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-from disclosure.notices.test_redaction_other_pages import holding, leaves
+from disclosure.notices.test_redaction_other_pages import log_parts_containing, redact_and_assert_hidden
 
 from makers import conditions
 from makers.council import Council
@@ -23,7 +23,7 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
 from micro_projects.proposals.conditions import risk_actions
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 WHY = "老张跑路了"
@@ -46,48 +46,48 @@ def upheld(pages: Visits, case: str) -> None:
     pages.sends("officer2", f"{case}/decide", upheld="yes")
 
 
-def asked(pages: Visits, at: str) -> int:
+def count_queries(pages: Visits, at: str) -> int:
     pages.sees("", at)
-    with counted() as statements:
+    with record_statements() as statements:
         pages.sees("", at)
     return len(statements)
 
 
-def test_a_proposals_page_asks_no_more_for_each_withheld_part(inside, clock, founded, pages: Visits) -> None:
+def test_proposal_query_count_is_independent_of_redactions(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     out = story.screened(False, OTHER, "resident02")
     story.pass_until(proposal := story.screened(), "deliberating")
     with begin_write() as now:
         risk_actions.assess_risk(story.as_("officer"), proposal, "街道平安办", conditions.risky(1, 1), now)
     own = f"/proposals/{out.code}"
-    usual = asked(pages, own)
-    leaves(pages, "二栋住户", [f"/proposals/{proposal.code}/risk"])
-    assert asked(pages, own) == usual
-    leaves(pages, TEXT.problem, [f"/proposals/{proposal.code}"])
-    leaves(pages, OTHER.problem, [own])
-    leaves(pages, "形式要件齐备。", [own])
-    assert asked(pages, own) <= usual + 3
+    usual = count_queries(pages, own)
+    redact_and_assert_hidden(pages, "二栋住户", [f"/proposals/{proposal.code}/risk"])
+    assert count_queries(pages, own) == usual
+    redact_and_assert_hidden(pages, TEXT.problem, [f"/proposals/{proposal.code}"])
+    redact_and_assert_hidden(pages, OTHER.problem, [own])
+    redact_and_assert_hidden(pages, "形式要件齐备。", [own])
+    assert count_queries(pages, own) <= usual + 3
 
 
-def test_a_risk_that_is_confirmed(inside, clock, founded, pages: Visits) -> None:
+def test_risk_confirmation_omits_redacted_text(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
     with begin_write() as now:
         risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(1, 1), now)
     at = f"/proposals/{proposal.code}/risk"
-    case = leaves(pages, "二栋住户", [at])
+    case = redact_and_assert_hidden(pages, "二栋住户", [at])
     clock.forward(timedelta(minutes=1))
     with begin_write() as now:
         texts.amend(story.as_("resident01"), proposal, replace(TEXT, wish="装两张。"), now)
     with begin_write() as now:
         risk_actions.confirm_risk(officer, proposal, now)
-    assert (holding("二栋住户"), "二栋住户" in pages.sees("", at)) == ({}, False)
+    assert (log_parts_containing("二栋住户"), "二栋住户" in pages.sees("", at)) == ({}, False)
     upheld(pages, case)
     assert "（已遮盖）" not in pages.sees("", at)
 
 
 @pytest.mark.parametrize("ends", ["project", "contract"])
-def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, ends: str) -> None:
+def test_pause_end_and_suspension_omit_redacted_text(works: Works, pages: Visits, ends: str) -> None:
     officer, own = works.as_("officer"), f"/projects/{works.project.code}"
     with begin_write() as now:
         pause_actions.suspend(officer, works.project, "下雨", works.today() + timedelta(5), now)
@@ -97,8 +97,10 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
     )
     with begin_write() as now:
         propose(officer, works.project, WHY, "contractor", now)
-        termination_actions.say_its_side(works.as_("contractor1"), works.project, "我们有困难", now)
-    case = leaves(pages, WHY, [own])
+        termination_actions.record_contractor_response(
+            works.as_("contractor1"), works.project, "我们有困难", now
+        )
+    case = redact_and_assert_hidden(pages, WHY, [own])
     with begin_write() as now:
         if terminates:
             cycle_hooks.apply_motion_decision(
@@ -108,16 +110,16 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
         else:
             replacement_actions.replace(works.as_("finance"), works.project, now)
     at = [own, f"{own}/plan", f"/contractors/{works.firm(1).credit_code}"]
-    assert (holding(WHY), [url for url in at if WHY in pages.sees("", url)]) == ({}, [])
+    assert (log_parts_containing(WHY), [url for url in at if WHY in pages.sees("", url)]) == ({}, [])
     upheld(pages, case)
-    leaves(pages, WHY, at)
+    redact_and_assert_hidden(pages, WHY, at)
 
 
-def test_why_work_went_on(works: Works, pages: Visits) -> None:
+def test_resumption_reason_respects_redaction(works: Works, pages: Visits) -> None:
     with begin_write() as now:
         pause_actions.suspend(works.as_("officer"), works.project, "下雨", works.today() + timedelta(5), now)
         pause_actions.resume(works.as_("officer"), works.project, "老张出院了", now)
-    leaves(pages, "老张出院了", [f"/projects/{works.project.code}/plan"], stays="下雨")
+    redact_and_assert_hidden(pages, "老张出院了", [f"/projects/{works.project.code}/plan"], stays="下雨")
 
 
 def put_to_council(works: Works, what: str) -> str:
@@ -132,13 +134,11 @@ def put_to_council(works: Works, what: str) -> str:
 
 
 @pytest.mark.parametrize("what", ["termination", "variation"])
-def test_a_session_is_called_without_them_and_votes_all_the_same(
-    works: Works, pages: Visits, what: str
-) -> None:
+def test_session_call_omits_redacted_text_and_vote_proceeds(works: Works, pages: Visits, what: str) -> None:
     council = Council(works.app, works.clock, works.founded)
-    case = leaves(pages, WHY, [put_to_council(works, what)])
+    case = redact_and_assert_hidden(pages, WHY, [put_to_council(works, what)])
     at = f"/sessions/{council.convene().code}"
-    assert (holding(WHY), WHY in pages.sees("", at)) == ({}, False)
+    assert (log_parts_containing(WHY), WHY in pages.sees("", at)) == ({}, False)
     papers = pages.sees("", f"{at}/papers")
     upheld(pages, case)
     assert pages.sees("", f"{at}/papers") == papers
@@ -147,16 +147,14 @@ def test_a_session_is_called_without_them_and_votes_all_the_same(
     council.call()
 
 
-def test_a_motion_on_a_proposal_quotes_none_of_its_authors_sentences(
-    inside, clock, founded, pages: Visits
-) -> None:
+def test_motion_on_proposal_quotes_none_of_authors_text(inside, clock, founded, pages: Visits) -> None:
     story, council = Story(inside, clock, founded).begin(), Council(inside, clock, founded)
     proposal = story.deliberating()
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+        conditions.give_opinions(story.as_("officer"), proposal, proposal.estimate, now)
     at, own = f"/sessions/{council.convene().code}", (TEXT.problem, TEXT.wish, TEXT.beneficiaries)
     for sentence in own:
-        leaves(pages, sentence, [f"{at}/papers"], stays="将表决的动议")
+        redact_and_assert_hidden(pages, sentence, [f"{at}/papers"], stays="将表决的动议")
     council.open()
     council.open_item()
     council.call()
@@ -165,24 +163,26 @@ def test_a_motion_on_a_proposal_quotes_none_of_its_authors_sentences(
         assert (proposal.code in shown, [sentence for sentence in own if sentence in shown]) == (True, [])
 
 
-def test_what_is_withheld_after_the_call_keeps_no_council_from_voting(works: Works, pages: Visits) -> None:
+def test_redaction_after_convening_does_not_block_vote(works: Works, pages: Visits) -> None:
     council = Council(works.app, works.clock, works.founded)
     at = put_to_council(works, "termination")
     council.convene()
-    leaves(pages, WHY, [at])
+    redact_and_assert_hidden(pages, WHY, [at])
     council.open()
     council.open_item()
     council.call()
 
 
-def test_a_required_topic_on_the_desk_and_in_the_next_call(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_petition_topic_is_omitted_from_tasks_and_session_call(
+    inside, clock, founded, pages: Visits
+) -> None:
     council = Council(inside, clock, founded)
     with begin_write() as now:
         required = requirements.start(council.member(1), founded.place(), WHY, now)
         for n in range(2, required.needed + 1):
             requirements.sign(council.member(n), required, now)
     assert WHY in pages.sees("moderator", "/desk")
-    case = leaves(pages, WHY, ["/c/FT-LH/sessions"])
+    case = redact_and_assert_hidden(pages, WHY, ["/c/FT-LH/sessions"])
     assert WHY not in pages.sees("moderator", "/desk")
     session = council.convene("楼道照明")
     with begin_write() as now:

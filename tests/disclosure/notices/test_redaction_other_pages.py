@@ -8,13 +8,13 @@ from datetime import timedelta
 from io import BytesIO
 
 import pytest
-from neighbourhood.troubles.test_urgent import WHY, ordered
+from neighbourhood.troubles.test_urgent import URGENT_FIELDS, order_urgent_project
 from pypdf import PdfReader
 from sqlalchemy import select
 
 from makers import conditions, cycles
 from makers.council import Council
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.projects import SUPERVISOR, Works
 from makers.proposals import OTHER, TEXT, Story
 from makers.troubles import Neighbourhood
@@ -47,7 +47,7 @@ def pages(inside, clock) -> Visits:
     return Visits(inside, clock)
 
 
-def holding(phrase: str) -> dict[int, list[str]]:
+def log_parts_containing(phrase: str) -> dict[int, list[str]]:
     """By entry, the parts of the log in which the words stand."""
     found: dict[int, list[str]] = {}
     db.session.rollback()
@@ -59,19 +59,19 @@ def holding(phrase: str) -> dict[int, list[str]]:
     return found
 
 
-def on_paper(answer) -> str:
+def pdf_text(answer) -> str:
     return "".join("".join(page.extract_text() for page in PdfReader(BytesIO(answer.data)).pages).split())
 
 
 def read(pages: Visits, at: str) -> str:
-    return on_paper(pages.browser("").get(at)) if at.endswith(".pdf") else pages.sees("", at)
+    return pdf_text(pages.browser("").get(at)) if at.endswith(".pdf") else pages.sees("", at)
 
 
-def leaves(pages: Visits, phrase: str, at: Sequence[str], stays: str = "") -> str:
+def redact_and_assert_hidden(pages: Visits, phrase: str, at: Sequence[str], stays: str = "") -> str:
     """A stranger reads the words on each page, and no more once the log has them nowhere; the last redaction."""
     assert [url for url in at if phrase not in read(pages, url)] == []
     why = {"ground": "personal", "reference": "第四十七条"}
-    for index, names in holding(phrase).items():
+    for index, names in log_parts_containing(phrase).items():
         case = pages.sends("officer", f"/disclosures/QH/{index}/withhold", parts=names, **why)
         pages.sends("district", f"{case}/confirm")
     shown = {url: read(pages, url) for url in at}
@@ -81,7 +81,7 @@ def leaves(pages: Visits, phrase: str, at: Sequence[str], stays: str = "") -> st
 
 
 @pytest.mark.each_database
-def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_proposal_text_is_hidden(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal = story.deliberating()
     with begin_write() as now:
@@ -94,14 +94,14 @@ def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
         f"/pass-on/proposal/{proposal.code}",
         "/search?q=座椅",
     )
-    case = leaves(pages, TEXT.problem, at, stays=TEXT.beneficiaries)
+    case = redact_and_assert_hidden(pages, TEXT.problem, at, stays=TEXT.beneficiaries)
     assert proposal.code not in pages.sees("", "/search?q=摔倒")
     pages.sends("resident01", f"{case}/appeal", text="应当公开。")
     assert "的申诉已登记" in pages.sees("resident01", "/letters")
     pages.sends("officer2", f"{case}/decide", upheld="yes")
     assert [url for url in at if TEXT.problem not in pages.sees("", url)] == []
-    leaves(pages, TEXT.problem, at)
-    leaves(pages, TEXT.wish, [f"{own}/versions/1"])
+    redact_and_assert_hidden(pages, TEXT.problem, at)
+    redact_and_assert_hidden(pages, TEXT.wish, [f"{own}/versions/1"])
     assert "消防通道" not in pages.sees("", f"{own}/versions")
     pages.days(20)  # its bytes are destroyed
     with begin_write() as now:
@@ -110,51 +110,56 @@ def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
 
 
 @pytest.mark.each_database
-def test_of_a_screening_its_reason_alone(inside, clock, founded, pages: Visits) -> None:
+def test_screening_redaction_hides_only_reason(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     out = story.screened(False, OTHER, "resident02")
     story.pass_until(story.screened(), "deliberating")
-    assert [name[:4] for names in holding("形式要件齐备。").values() for name in names] == ["said", "said"]
-    leaves(pages, "形式要件齐备。", [f"/proposals/{out.code}", "/notices/FT-LH-2026-D1"], stays=OTHER.problem)
+    assert [name[:4] for names in log_parts_containing("形式要件齐备。").values() for name in names] == [
+        "said",
+        "said",
+    ]
+    redact_and_assert_hidden(
+        pages, "形式要件齐备。", [f"/proposals/{out.code}", "/notices/FT-LH-2026-D1"], stays=OTHER.problem
+    )
 
 
 @pytest.mark.each_database
-def test_of_an_opinion_a_risk_and_a_consent_which_the_next_notice_leaves_out(
+def test_redacted_opinion_risk_and_consent_are_omitted_from_next_notice(
     inside, clock, founded, pages: Visits
 ) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
     with begin_write() as now:
-        given = opinions.Given("feasibility", explanation="老张家挡着路。")
+        given = opinions.OpinionInput("feasibility", explanation="老张家挡着路。")
         opinions.give_opinion(officer, proposal, given, now)
         opinions.give_opinion(officer, proposal, conditions.priced(proposal.estimate), now)
         risk_actions.assess_risk(officer, proposal, "街道平安办", conditions.risky(1, 1), now)
         promises.record_promise(officer, proposal, conditions.consent(officer, proposal, now), now)
     own = f"/proposals/{proposal.code}"
-    leaves(pages, "老张家挡着路。", [f"{own}/opinion"])
-    leaves(pages, "二栋住户", [f"{own}/risk"], stays="只在白天施工")
+    redact_and_assert_hidden(pages, "老张家挡着路。", [f"{own}/opinion"])
+    redact_and_assert_hidden(pages, "二栋住户", [f"{own}/risk"], stays="只在白天施工")
     typed = pages.opens("officer", f"{own}/risk/assess").html
     assert ("只在白天施工" in typed, "二栋住户" in typed, "（已遮盖）" in typed) == (True, False, False)
-    leaves(pages, "同意在公共部位实施。", [f"{own}/conditions"], stays="三号院业主委员会")
-    leaves(pages, "三号院业主委员会", [f"{own}/conditions", own])
+    redact_and_assert_hidden(pages, "同意在公共部位实施。", [f"{own}/conditions"], stays="三号院业主委员会")
+    redact_and_assert_hidden(pages, "三号院业主委员会", [f"{own}/conditions", own])
     story.advance(proposals.by_id(proposal.id))
-    assert (holding("老张家挡着路。"), holding("三号院业主委员会")) == ({}, {})
+    assert (log_parts_containing("老张家挡着路。"), log_parts_containing("三号院业主委员会")) == ({}, {})
 
 
 @pytest.mark.each_database
-def test_of_an_interest_which_the_next_declaration_leaves_out(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_interest_is_omitted_from_next_declaration(inside, clock, founded, pages: Visits) -> None:
     council, at = Council(inside, clock, founded), ["/c/FT-LH/council/register", "/c/FT-LH/council"]
     with begin_write() as now:
         interest_actions.declare(council.member(1), founded.place(), "property", "和老张合住502", now)
-    leaves(pages, "和老张合住502", at)
+    redact_and_assert_hidden(pages, "和老张合住502", at)
     clock.forward(timedelta(minutes=1))
     with begin_write() as now:
         interest_actions.declare(council.member(1), founded.place(), "property", "二栋有一间铺面", now)
-    assert (holding("和老张合住502"), "二栋有一间铺面" in pages.sees("", at[0])) == ({}, True)
+    assert (log_parts_containing("和老张合住502"), "二栋有一间铺面" in pages.sees("", at[0])) == ({}, True)
 
 
 @pytest.mark.each_database
-def test_of_a_session_that_was_required_or_called_off(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_petition_and_cancellation_texts_are_hidden(inside, clock, founded, pages: Visits) -> None:
     council = Council(inside, clock, founded)
     session = council.convene("楼道照明")
     with begin_write() as now:
@@ -162,12 +167,12 @@ def test_of_a_session_that_was_required_or_called_off(inside, clock, founded, pa
         required = requirements.start(council.member(1), founded.place(), "老张占用楼道", now)
         for n in range(2, required.needed + 1):
             requirements.sign(council.member(n), required, now)
-    leaves(pages, "老张住院了", [f"/sessions/{session.code}"])
-    leaves(pages, "老张占用楼道", ["/c/FT-LH/sessions"])
+    redact_and_assert_hidden(pages, "老张住院了", [f"/sessions/{session.code}"])
+    redact_and_assert_hidden(pages, "老张占用楼道", ["/c/FT-LH/sessions"])
 
 
 @pytest.mark.each_database
-def test_of_minutes_and_their_corrections(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_minutes_and_corrections_are_hidden(inside, clock, founded, pages: Visits) -> None:
     council = Council(inside, clock, founded)
     council.convene("楼道照明")
     council.open()
@@ -179,120 +184,128 @@ def test_of_minutes_and_their_corrections(inside, clock, founded, pages: Visits)
     council.draw()
     council.sign()
     at = [f"/sessions/{council.session.code}/minutes{ending}" for ending in ("", ".pdf")]
-    leaves(pages, "老张记错了", at, stays="欧阳阿姨")
-    leaves(pages, "欧阳阿姨", at, stays="法定人数")
-    leaves(pages, "法定人数", at, stays="（已遮盖）")
+    redact_and_assert_hidden(pages, "老张记错了", at, stays="欧阳阿姨")
+    redact_and_assert_hidden(pages, "欧阳阿姨", at, stays="法定人数")
+    redact_and_assert_hidden(pages, "法定人数", at, stays="（已遮盖）")
 
 
 @pytest.mark.each_database
-def test_of_quotations_an_award_a_pause_and_an_end(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_quotation_award_pause_and_termination_texts_are_hidden(
+    inside, clock, founded, pages: Visits
+) -> None:
     works = Works(inside, clock, founded)
     works.begin()
     works.to_execution()
     own = f"/projects/{works.project.code}"
-    leaves(pages, "含安装", [f"{own}/procurement"], stays="报价合理")
-    leaves(pages, "报价合理", [f"{own}/procurement"], stays="座椅四张")
-    leaves(pages, "座椅四张", [f"{own}/procurement"])
+    redact_and_assert_hidden(pages, "含安装", [f"{own}/procurement"], stays="报价合理")
+    redact_and_assert_hidden(pages, "报价合理", [f"{own}/procurement"], stays="座椅四张")
+    redact_and_assert_hidden(pages, "座椅四张", [f"{own}/procurement"])
     with begin_write() as now:
         pause_actions.suspend(
             works.as_("officer"), works.project, "老张阻工", works.today() + timedelta(5), now
         )
-    leaves(pages, "老张阻工", [own, f"{own}/plan"])
+    redact_and_assert_hidden(pages, "老张阻工", [own, f"{own}/plan"])
     works.put_to_terminate("老板跑路了", "contractor")
-    leaves(pages, "我们有困难", [own], stays="老板跑路了")
-    leaves(pages, "老板跑路了", [own])
+    redact_and_assert_hidden(pages, "我们有困难", [own], stays="老板跑路了")
+    redact_and_assert_hidden(pages, "老板跑路了", [own])
 
 
 @pytest.mark.each_database
-def test_of_why_a_firm_is_suspended(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_suspension_reason_is_hidden(inside, clock, founded, pages: Visits) -> None:
     works = Works(inside, clock, founded)
     works.begin()
     works.to_execution().replaced("contractor")
     (index,) = db.session.scalars(select(LogEntry.index).where(LogEntry.kind == "notice.E7"))
-    assert index in holding("停工四十天")
-    leaves(pages, "停工四十天", [f"/contractors/{works.firm(1).credit_code}"])
+    assert index in log_parts_containing("停工四十天")
+    redact_and_assert_hidden(pages, "停工四十天", [f"/contractors/{works.firm(1).credit_code}"])
 
 
 @pytest.mark.each_database
-def test_of_a_fault_found_at_acceptance(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_acceptance_defect_is_hidden(inside, clock, founded, pages: Visits) -> None:
     works = Works(inside, clock, founded)
     works.oversee()
     works.begin()
     works.to_execution().verified(1, 2).asked_to_accept().failed(1, "老张偷工").looked_at(1)
-    leaves(pages, "老张偷工", [f"/projects/{works.project.code}/acceptance"])
+    redact_and_assert_hidden(pages, "老张偷工", [f"/projects/{works.project.code}/acceptance"])
 
 
 @pytest.mark.each_database
-def test_of_a_supervisors_report(inside, clock, founded, pages: Visits) -> None:
-    works = Watched(inside, clock, founded)
+def test_redacted_supervisor_report_is_hidden(inside, clock, founded, pages: Visits) -> None:
+    works = SupervisionScenario(inside, clock, founded)
     works.begin()
     who = works.as_(works.drawn().seated()[0])
     with begin_write() as now:
         seat_actions.leave(who, works.project, now)
         report_actions.report(who, works.project, "看了螺丝", "做得结实", "老张总不来", now)
-    leaves(pages, "老张总不来", [f"/projects/{works.project.code}/oversight"], stays="做得结实")
+    redact_and_assert_hidden(
+        pages, "老张总不来", [f"/projects/{works.project.code}/oversight"], stays="做得结实"
+    )
 
 
-def test_of_what_is_to_be_done_urgently(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_urgent_work_description_is_hidden(inside, clock, founded, pages: Visits) -> None:
     here = Neighbourhood(inside, clock, founded)
     here.begin()
-    service_request = ordered(here, inside.test_client())
-    leaves(
-        pages, WHY["urgent-wish"], [f"/proposals/{proposals.by_id(service_request.proposal_id or 0).code}"]
+    service_request = order_urgent_project(here, inside.test_client())
+    redact_and_assert_hidden(
+        pages,
+        URGENT_FIELDS["urgent-wish"],
+        [f"/proposals/{proposals.by_id(service_request.proposal_id or 0).code}"],
     )
 
 
 @pytest.mark.each_database
-def test_of_who_gives_money(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_contributor_is_hidden(inside, clock, founded, pages: Visits) -> None:
     works = Works(inside, clock, founded)
     works.begin()
     terms = pledges.Terms("person", "欧阳阿姨", Money.yuan(2_000), "", "协议 1 号")
     works.born()
     with begin_write() as now:
         pledges.agree(works.as_("worker1"), works.project.subject, terms, now)
-    leaves(pages, "欧阳阿姨", [f"/projects/{works.project.code}/sources"], stays="协议 1 号")
+    redact_and_assert_hidden(
+        pages, "欧阳阿姨", [f"/projects/{works.project.code}/sources"], stays="协议 1 号"
+    )
 
 
-def test_of_what_is_to_be_done_urgently_where_its_whole_notice_goes(
+def test_urgent_description_is_hidden_when_whole_notice_is_redacted(
     inside, clock, founded, pages: Visits
 ) -> None:
     here = Neighbourhood(inside, clock, founded)
     here.begin()
-    proposal = proposals.by_id(ordered(here, inside.test_client()).proposal_id or 0)
+    proposal = proposals.by_id(order_urgent_project(here, inside.test_client()).proposal_id or 0)
     (index,) = db.session.scalars(select(LogEntry.index).where(LogEntry.kind == "notice.E8"))
     why = {"ground": "personal", "reference": "第四十七条", "parts": ["text", "facts", "said-1"]}
     pages.sends("district", pages.sends("officer", f"/disclosures/QH/{index}/withhold", **why) + "/confirm")
-    assert WHY["urgent-wish"] not in pages.sees("", f"/proposals/{proposal.code}")
+    assert URGENT_FIELDS["urgent-wish"] not in pages.sees("", f"/proposals/{proposal.code}")
 
 
-def test_of_who_will_keep_it_up_which_the_hand_over_does_not_begin_with(
-    inside, clock, founded, pages: Visits
-) -> None:
+def test_redacted_maintainer_is_not_prefilled_at_handover(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal, officer = story.deliberating(), story.as_("officer")
     with begin_write() as now:
         promises.record_promise(officer, proposal, conditions.maintainer(officer, proposal, now), now)
     assert condition_queries.maintainer(proposal.id) == "莲花物业服务中心"
-    leaves(pages, "莲花物业服务中心", [f"/proposals/{proposal.code}/conditions"])
+    redact_and_assert_hidden(pages, "莲花物业服务中心", [f"/proposals/{proposal.code}/conditions"])
     db.session.expire_all()
     assert condition_queries.maintainer(proposal.id) == ""
 
 
-def test_of_a_wish_in_whose_place_no_firm_is_offered_a_mark(inside, clock, founded, pages: Visits) -> None:
+def test_redaction_placeholder_is_not_offered_to_contractors(inside, clock, founded, pages: Visits) -> None:
     works = Works(inside, clock, founded).begin()
     proposal, wish = works.deliberating(), TEXT.wish[:6]
     with begin_write() as now:
         proposal_hooks.proposal_approved.emit(proposal, works.as_("officer"), now)
     works.code, own = proposal.code, f"/projects/{proposal.code}"
-    leaves(pages, wish, [f"/proposals/{proposal.code}/conditions/consent.pdf"], stays="号楼前空地")
+    redact_and_assert_hidden(
+        pages, wish, [f"/proposals/{proposal.code}/conditions/consent.pdf"], stays="号楼前空地"
+    )
     works.oversee()
     works.seat(SUPERVISOR)
     works.registered().procuring()
-    leaves(pages, "座椅四张", [f"{own}/procurement"])
+    redact_and_assert_hidden(pages, "座椅四张", [f"{own}/procurement"])
     assert pages.opens("officer", f"{own}/reinvite").form().values["text"].strip() == ""
     works.quoted().awarded()
     typed = pages.opens("officer", f"{own}/contract").form().values
-    contract = on_paper(pages.browser("officer").post(f"{own}/contract/text", data=typed))
+    contract = pdf_text(pages.browser("officer").post(f"{own}/contract/text", data=typed))
     assert [phrase for phrase in (wish, "已遮盖", "居民决议的内容") if phrase in contract] == [
         "居民决议的内容"
     ]

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from deliberation.discussion.test_visits import SOON, planned
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.proposals import Story
 from makers.visits import Visits
-from micro_projects.community.people.actions import name_in_full
+from micro_projects.community.people.actions import unmask_name
 from micro_projects.community.people.models import Person
 from micro_projects.deliberation.discussion.visits import actions as site_visits
 from micro_projects.disclosure.log import queries as notices
@@ -41,8 +41,8 @@ def withhold(pages: Visits, ref: Subject, text: str) -> str:
     return case
 
 
-def test_of_a_finding_its_answer_and_a_supervisors_visit(inside, clock, founded, pages: Visits) -> None:
-    works = Watched(inside, clock, founded)
+def test_redacted_finding_answer_and_visit_texts_are_hidden(inside, clock, founded, pages: Visits) -> None:
+    works = SupervisionScenario(inside, clock, founded)
     works.begin()
     gone = ("老张有病，没有来", "老张下周住院", "老张住502")
     finding, who = works.drawn().found(text=gone[0]), works.as_(works.seated()[0])
@@ -66,12 +66,12 @@ def test_of_a_finding_its_answer_and_a_supervisors_visit(inside, clock, founded,
     assert gone[0] in pages.sees("", own[0])
 
 
-def test_of_a_site_visit(inside, clock, founded, pages: Visits) -> None:
+def test_redacted_site_visit_text_is_hidden(inside, clock, founded, pages: Visits) -> None:
     story = Story(inside, clock, founded).begin()
     proposal = story.deliberating()
     visit, at = planned(story, proposal), f"/proposals/{proposal.code}/visits"
     clock.forward(SOON)
-    found = site_visits.Found("老张家堆满了东西。", [], ["王阿婆", "市政科"])
+    found = site_visits.VisitFindings("老张家堆满了东西。", [], ["王阿婆", "市政科"])
     with begin_write() as now:
         site_visits.report(story.as_("worker1"), visit, proposal, found, now)
     for text in (found.text, "王阿婆", visit.leader):
@@ -82,7 +82,7 @@ def test_of_a_site_visit(inside, clock, founded, pages: Visits) -> None:
     assert all(text in pages.sees("", at) for text in ("市政科", visit.leader))
 
 
-def test_who_is_named_in_full_since_a_visit_is_not_withheld_with_another(
+def test_redacting_one_visit_attendee_spares_another_whose_public_name_changed(
     inside, clock, founded, pages
 ) -> None:
     story = Story(inside, clock, founded).begin()
@@ -92,12 +92,12 @@ def test_who_is_named_in_full_since_a_visit_is_not_withheld_with_another(
         site_visits.join(who, visit, proposal, now)
     clock.forward(SOON)
     with begin_write() as now:
-        found = site_visits.Found("堆满了东西。", [who.id], ["王阿婆"])
+        found = site_visits.VisitFindings("堆满了东西。", [who.id], ["王阿婆"])
         site_visits.report(story.as_("worker1"), visit, proposal, found, now)
     masked = db.session.get_one(Person, who.id).public_name
     withhold(pages, proposal.ref, "王阿婆")
     with begin_write():
-        name = name_in_full(who.id)
+        name = unmask_name(who.id)
     assert name != masked
     assert f"{name}、（已遮盖）" in pages.sees("", at)
     withhold(pages, proposal.ref, masked)

@@ -44,31 +44,31 @@ def withheld_since(story: Story, number: int) -> str:
     }
     with (home / keeping.FILE).open("a") as file:
         file.write(json.dumps(line) + "\n")
-    assert keeping.carry_out(home) == 1
+    assert keeping.reapply_all(home) == 1
     db.session.rollback()
     assert queries.content(story.log_id, story.index)["person-1"].body is None
     return code
 
 
-def test_doctor_has_nothing_against_what_is_withheld_again(story):
+def test_doctor_accepts_reapplied_redactions(story):
     withheld_since(story, 1)
     assert list(transitions()) == []
 
 
 @pytest.mark.each_database
-def test_a_request_that_still_waited_in_the_backup_gives_way(story):
+def test_reapplied_redaction_supersedes_pending_request_in_backup(story):
     first = story.ask("person-1", "text")
     second = withheld_since(story, 2)
     assert (story.row(first).state, story.row(second).state) == ("declined", "hidden")
     assert list(transitions()) == []
 
 
-def test_the_next_request_gets_a_number_that_is_free(story):
+def test_request_after_restore_gets_unused_redaction_number(story):
     withheld_since(story, 2)
     assert story.ask("text") == f"QH-{story.index}-R3"
 
 
-def test_what_the_backup_still_withholds_is_withheld_a_second_time(story):
+def test_redaction_is_reapplied_to_part_already_redacted_in_backup(story):
     first = story.ask()
     story.confirm(first)
     second = withheld_since(story, 2)
@@ -94,14 +94,14 @@ def grown_since(story: Story, *without: str) -> Story:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("without", [(), ("issued_at",)], ids=["listed now", "listed by an older release"])
-def test_another_entry_under_the_same_number_stays_public(story, without):
+def test_new_entry_reusing_lost_entrys_index_is_not_redacted(story, without):
     other = grown_since(story, *without)
     story.tick()
     assert queries.content(other.log_id, other.index)["person-1"].body is not None
-    assert keeping.carry_out(story.app.extensions["settings"].common) == 0
+    assert keeping.reapply_all(story.app.extensions["settings"].common) == 0
 
 
-def test_what_is_withheld_under_a_code_that_was_lost_is_listed_too(story):
+def test_redaction_reusing_lost_code_is_added_to_redaction_list(story):
     other = grown_since(story)
     code = other.ask("text")
     other.confirm(code)
@@ -127,10 +127,10 @@ def upheld_since(story: Story) -> str:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("by_restore", [True, False], ids=["by restore", "by a late tick"])
-def test_what_an_appeal_saved_since_the_backup_is_public_again_and_not_destroyed(story, by_restore):
+def test_part_restored_on_appeal_since_backup_becomes_public_again(story, by_restore):
     code = upheld_since(story)
     if by_restore:
-        assert keeping.carry_out(story.app.extensions["settings"].common) == 1
+        assert keeping.reapply_all(story.app.extensions["settings"].common) == 1
     story.clock.move_to(story.row(code).appeal_until + timedelta(days=1))
     story.tick()
     assert story.row(code).state == "restored"
@@ -144,7 +144,7 @@ def test_an_appeal_that_is_open_in_the_backup_is_decided_anew_by_an_officer(stor
     code, home = upheld_since(story), story.app.extensions["settings"].common
     with begin_write() as now:
         actions.appeal(story.by("resident01"), queries.case(code).redaction, "应当公开。", now)
-    assert keeping.carry_out(home) == 0
+    assert keeping.reapply_all(home) == 0
     with begin_write() as now:
         actions.decide_appeal(story.by("officer2"), queries.case(code).redaction, False, now)
     story.tick()

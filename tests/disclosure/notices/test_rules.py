@@ -27,7 +27,7 @@ ENDS = datetime(2026, 3, 9, 16, tzinfo=UTC)
         (ENDS, False),
     ],
 )
-def test_a_period_is_half_open(at, running):
+def test_notice_period_includes_start_and_excludes_end(at, running):
     assert objection_rules.running(POSTED, ENDS, at) is running
     assert not objection_rules.running(POSTED, None, at)
 
@@ -40,7 +40,7 @@ def test_a_letter_counts_at_its_days_last_second_but_never_in_the_future():
     assert objection_rules.in_box_at(date(2026, 3, 9), early, ZONE) == early
 
 
-def test_standing():
+def test_residents_suppliers_and_affected_people_have_standing_to_object():
     assert objection_rules.standing(True, False, "") == "roll"
     assert objection_rules.standing(False, True, "") == "supplier"
     assert objection_rules.standing(False, False, "住对面") == "affected"
@@ -60,7 +60,7 @@ def test_standing():
         (2, {9}, None),
     ],
 )
-def test_who_decides(level, barred, found):
+def test_handler_is_chosen_by_appeal_level_skipping_barred_officers(level, barred, found):
     assert objection_rules.chosen_handler(level, [1, 2], [9], barred) == found
 
 
@@ -77,11 +77,11 @@ def test_who_decides(level, barred, found):
         (["fact"], 2, None),
     ],
 )
-def test_two_of_three(votes, size, outcome):
+def test_panel_majority_is_two_of_three(votes, size, outcome):
     assert objection_rules.panel_outcome(votes, size) == outcome
 
 
-def test_what_follows_is_said_for_every_outcome_of_every_kind():
+def test_every_objection_outcome_has_effect_description():
     pairs = {(kind, o) for kind, outcomes in objection_rules.CONSEQUENCES.items() for o in outcomes}
     assert pairs == set(objection_rules.EFFECTS)
     assert all(
@@ -90,7 +90,7 @@ def test_what_follows_is_said_for_every_outcome_of_every_kind():
     assert not objection_rules.may_uphold_as("E2", "fact")
 
 
-def test_the_gate_is_the_confirmed_noon_or_the_third():
+def test_release_time_depends_on_letter_box_confirmation():
     assert rules.gate_at(POSTED, ENDS, True) == POSTED
     assert rules.gate_at(POSTED, ENDS, False) == ENDS
 
@@ -103,7 +103,7 @@ FACTS = st.recursive(
 
 
 @given(st.dictionaries(KEYS, FACTS, max_size=5))
-def test_no_facts_break_a_page(facts):
+def test_arbitrary_facts_render_without_error(facts):
     from flask import Flask
     from flask_babel import Babel
 

@@ -15,7 +15,7 @@ from sqlalchemy.exc import DBAPIError
 
 from makers import holidays
 from makers.pictures import picture
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.disclosure.checking import printed as checking
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log.models import Notice, PostingReport
@@ -36,7 +36,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import NOT_ALLOWED
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.photo import photographed, read_code, rendered
+from support.photo import photographed, read_code, render_pdf_page
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 ADDRESS = {"a4": "/notices/{}.pdf", "a3": "/notices/{}/poster.pdf", "large": "/notices/{}/large.pdf"}
@@ -125,13 +125,13 @@ def test_sheets_are_made_once_after_signing(story, client) -> None:
     assert print_all(story) == 1
     assert {form: row.sha256 for form, row in stored(code).items()} == kept
     assert make_due(story.app) == 0
-    acts = db.session.scalars(select(JournalEntry.act).where(JournalEntry.act == "notice.make_sheet")).all()
+    acts = db.session.scalars(select(AuditEntry.act).where(AuditEntry.act == "notice.make_sheet")).all()
     assert len(acts) == 3
 
 
 @pytest.mark.each_database
 @pytest.mark.logs_errors
-def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_goes_on(story) -> None:
+def test_notice_posted_without_signing_key_is_printed_once_new_log_starts(story) -> None:
     settings = story.app.extensions["settings"]
     print_all(story)
     log_keys.destroy(settings.keys, "QH", 1)
@@ -145,7 +145,7 @@ def test_a_notice_posted_while_the_key_was_lost_gets_its_sheets_once_a_new_log_g
 
 @pytest.mark.each_database
 @pytest.mark.logs_errors
-def test_what_an_ended_log_never_signed_is_printed_all_the_same(story, client) -> None:
+def test_unsigned_entry_of_ended_log_is_still_printed(story, client) -> None:
     settings = story.app.extensions["settings"]
     print_all(story)
     log_keys.destroy(settings.keys, "QH", 1)
@@ -170,21 +170,21 @@ def test_what_an_ended_log_never_signed_is_printed_all_the_same(story, client) -
         assert (f"{address}.pdf" in page, "/proof/inclusion" in page) == (True, False)
 
 
-def test_two_processes_at_once_and_somebody_else(story) -> None:
+def test_printout_is_stored_only_once_and_only_by_scheduler(story) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
     notice, before = story.notice(code), stored(code)
     head = sheet_queries.newest_head(notice.log_id, notice.log_index)
     with begin_write() as now:
-        sheet_actions.keep(CLOCK_ACTOR, notice, dict.fromkeys(FORMS, b"%PDF other"), head, now)
+        sheet_actions.store_pdfs(CLOCK_ACTOR, notice, dict.fromkeys(FORMS, b"%PDF other"), head, now)
     assert {f: r.sha256 for f, r in stored(code).items()} == {f: r.sha256 for f, r in before.items()}
     with pytest.raises(Refused) as refused, begin_write() as now:
-        sheet_actions.keep(story.actor("worker1"), notice, {}, head, now)
+        sheet_actions.store_pdfs(story.actor("worker1"), notice, {}, head, now)
     assert refused.value.refusal == NOT_ALLOWED
 
 
 @pytest.mark.logs_errors
-def test_one_notice_that_cannot_be_printed_does_not_keep_the_others_back(story) -> None:
+def test_unprintable_notice_does_not_block_other_printouts(story) -> None:
     print_all(story)
     broken = story.post("D1", story.subjects(1), **facts(1))
     fine = story.post("D1", story.subjects_again(1), **facts(1))
@@ -204,7 +204,7 @@ def test_one_notice_that_cannot_be_printed_does_not_keep_the_others_back(story) 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_a_sheet_as_it_is(story) -> None:
+def test_stored_printout_is_immutable(story) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
     row = next(iter(stored(code).values()))
@@ -218,11 +218,11 @@ def test_the_database_keeps_a_sheet_as_it_is(story) -> None:
         db.session.execute(db.text("DELETE FROM notice_sheet WHERE id = :id"), {"id": row.id})
 
 
-def test_what_stands_on_it(story) -> None:
+def test_printout_contains_required_content(story) -> None:
     code = story.post("D1", story.subjects(2), **facts(2))
     print_all(story)
     row, notice = stored(code)["a4"], story.notice(code)
-    posted = page_queries.posted(code)
+    posted = page_queries.load_notice_page(code)
     assert row.pdf is not None
     text = read(row.pdf)
     key = db.session.scalars(select(LogKey.public)).one()
@@ -257,10 +257,10 @@ def test_what_stands_on_it(story) -> None:
 
 
 @pytest.mark.parametrize("form", FORMS)
-def test_the_square_code_is_read_from_the_page_and_from_a_photo_of_it(story, form) -> None:
+def test_qr_code_scans_from_page_and_photo(story, form) -> None:
     code = story.post("D1", story.subjects(2), **facts(2))
     print_all(story)
-    row, posted = stored(code)[form], page_queries.posted(code)
+    row, posted = stored(code)[form], page_queries.load_notice_page(code)
     assert row.pdf is not None
     key = db.session.scalars(select(LogKey.public)).one()
     address = checking.address(
@@ -272,11 +272,11 @@ def test_the_square_code_is_read_from_the_page_and_from_a_photo_of_it(story, for
         row.log_root,
         key,
     )
-    assert read_code(rendered(row.pdf, dpi=96)) == address
-    assert read_code(photographed(rendered(row.pdf, dpi=200))) == address
+    assert read_code(render_pdf_page(row.pdf, dpi=96)) == address
+    assert read_code(photographed(render_pdf_page(row.pdf, dpi=200))) == address
 
 
-def test_sixty_proposals_take_several_pages_and_still_little_room(story) -> None:
+def test_sixty_proposal_printout_is_paginated_and_under_150_kb(story) -> None:
     code = story.post("D1", story.subjects(2), **facts(60))
     print_all(story)
     for form, row in stored(code).items():
@@ -289,7 +289,7 @@ def test_sixty_proposals_take_several_pages_and_still_little_room(story) -> None
         assert f"第{total}页，共{total}页" in text
 
 
-def test_large_print_is_large_and_the_poster_is_the_sheet_enlarged(story) -> None:
+def test_large_print_uses_22_points_and_a3_poster_scales_a4(story) -> None:
     code = story.post("D1", story.subjects(2), **facts(3))
     print_all(story)
     readers = {form: pypdf.PdfReader(BytesIO(row.pdf)) for form, row in stored(code).items()}
@@ -318,7 +318,7 @@ def test_large_print_is_large_and_the_poster_is_the_sheet_enlarged(story) -> Non
     assert all(big[word] / small[word] == pytest.approx(1.414, abs=0.02) for word in small)
 
 
-def test_the_posting_names_the_sheet_and_the_photo(story, client) -> None:
+def test_posting_report_needs_photo_and_discloses_printout_and_photo_hashes(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     sign_in(client, "worker1")
     report = f"/notices/{code}/report"
@@ -357,7 +357,7 @@ def test_the_posting_names_the_sheet_and_the_photo(story, client) -> None:
     assert disclosed["board"] == "三号楼公告栏"
 
 
-def test_a_character_no_font_has_is_told_to_the_worker(story, client) -> None:
+def test_worker_is_warned_of_unprintable_character(story, client) -> None:
     plain = story.post("D1", story.subjects(1), **facts(1))
     strange = story.post("D1", story.subjects_again(1), **facts(1, "王𠮷提的"))
     print_all(story)
@@ -370,7 +370,7 @@ def test_a_character_no_font_has_is_told_to_the_worker(story, client) -> None:
 
 
 @pytest.mark.unhung
-def test_a_sheet_that_names_an_earlier_end_is_replaced(story, client) -> None:
+def test_printout_with_outdated_deadline_is_replaced(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
     first = stored(code)["a4"].sha256
@@ -391,7 +391,7 @@ def test_a_sheet_that_names_an_earlier_end_is_replaced(story, client) -> None:
     assert "要换贴新的" not in client.get(f"/notices/{code}").text
 
 
-def test_a_sheet_with_something_withheld_is_not_given_out(story, client) -> None:
+def test_printout_with_redacted_part_is_not_served(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
     notice = story.notice(code)
@@ -413,7 +413,7 @@ def test_a_sheet_with_something_withheld_is_not_given_out(story, client) -> None
     assert f"/notices/{code}.pdf" not in page
 
 
-def test_any_disclosure_on_paper_is_the_same_whenever_and_whoever_asks(story, client) -> None:
+def test_printout_is_deterministic(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(2))
     index = story.notice(code).log_index
     address = f"/disclosures/QH/{index}.pdf"
@@ -427,12 +427,12 @@ def test_any_disclosure_on_paper_is_the_same_whenever_and_whoever_asks(story, cl
     client.set_cookie("lang", "en", domain="127.0.0.1")
     assert client.get(address).data == response.data
     assert client.get(address, headers={"If-None-Match": response.headers["ETag"]}).status_code == 304
-    assert read_code(rendered(response.data)).endswith(
+    assert read_code(render_pdf_page(response.data)).endswith(
         f"&k={checking.fingerprint(db.session.scalars(select(LogKey.public)).one())}"
     )
 
 
-def test_the_page_offers_each_form_with_its_size(story, client) -> None:
+def test_notice_page_links_each_print_format_with_file_size(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     assert "签名后自动生成" in client.get(f"/notices/{code}").get_data(as_text=True)
     print_all(story)
@@ -456,12 +456,10 @@ def test_every_sheet_of_a_played_year_is_small(inside) -> None:
 
 
 @pytest.mark.each_database
-def test_a_period_made_longer_while_a_part_is_withheld_is_printed_whole_once_it_is_back(
-    story, client
-) -> None:
+def test_notice_extended_while_redacted_is_reprinted_in_full_after_restoration(story, client) -> None:
     code = story.post("D1", story.subjects(1), **facts(1))
     print_all(story)
-    posted = page_queries.posted(code)
+    posted = page_queries.load_notice_page(code)
     asked = (posted.entry, posted.log, ["text"], "personal", "个人信息保护法第四十七条")
     row = story.do(redactions.request, "officer", *asked)
     story.do(redactions.confirm, "district", row, posted.log)

@@ -13,7 +13,7 @@ from sqlalchemy.exc import DBAPIError
 from makers import outages
 from makers.pictures import picture
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.letters.rules import DEADLINE, ORDINARY
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure import desk
@@ -49,20 +49,22 @@ def d1(story):
     return story
 
 
-def tell(story, login: str, what: str = "gone", nth: int = 1) -> None:
+def report_missing(story, login: str, what: str = "gone", nth: int = 1) -> None:
     with begin_write() as now:
         notice = story.notice(story.code)
-        posted = down_queries.hung(notice.id)[nth - 1]
-        down_actions.tell(story.actor(login), notice, posted, what, now)
+        posted = down_queries.list_posted_copies(notice.id)[nth - 1]
+        down_actions.report_damage(story.actor(login), notice, posted, what, now)
 
 
-def look(story, down: bool, nth: int = 1) -> None:
+def inspect_board(story, down: bool, nth: int = 1) -> None:
     with begin_write() as now:
         notice = story.notice(story.code)
-        down_actions.look(story.actor("worker1"), notice, down_queries.hung(notice.id)[nth - 1], down, now)
+        down_actions.record_inspection(
+            story.actor("worker1"), notice, down_queries.list_posted_copies(notice.id)[nth - 1], down, now
+        )
 
 
-def hang_again(story, client, board: str = BOARD) -> None:
+def post_again(story, client, board: str = BOARD) -> None:
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD, "next": ""})
     sent = {"board": board, "photo": (BytesIO(picture()), "b.jpg"), "photo_alt": "公告栏上的公示"}
     assert client.post(f"/notices/{story.code}/report", data=sent).status_code == 303
@@ -82,7 +84,7 @@ def ends(story) -> str:
     return local(story.notice(story.code).ends_at)
 
 
-def test_a_hint_is_no_disclosure_and_what_the_worker_finds_is(d1, client):
+def test_worker_finding_is_disclosed_but_resident_tip_is_not(d1, client):
     """Through the pages: a resident tells, the worker has looked and hangs another, both are in the log."""
     client.post("/sign-in", data={"login": "resident05", "password": PASSWORD, "next": ""})
     address = f"/notices/{d1.code}/down"
@@ -94,7 +96,9 @@ def test_a_hint_is_no_disclosure_and_what_the_worker_finds_is(d1, client):
     again = client.post(address, data={"sheet": "1", "what": "gone"})
     assert (again.status_code, "还没有去看" in again.text) == (409, True)
     assert disclosed("notice.down") == []
-    notified = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == down_actions.HINT)))
+    notified = set(
+        db.session.scalars(select(Notification.person_id).where(Notification.msgid == down_actions.HINT))
+    )
     assert d1.actor("worker1").id in notified
     assert d1.actor("resident05").id not in notified
     d1.at("2026-03-03T15:00+08:00")
@@ -109,7 +113,7 @@ def test_a_hint_is_no_disclosure_and_what_the_worker_finds_is(d1, client):
     assert datetime.fromisoformat(facts["since"]) == datetime.fromisoformat("2026-03-03T09:00+08:00")
     assert "现在没有贴着" in client.get(f"/notices/{d1.code}").text
     assert f'<option value="{BOARD}">' in client.get(f"/notices/{d1.code}/report").text
-    hang_again(d1, client, "北门公告栏")
+    post_again(d1, client, "北门公告栏")
     assert len(disclosed("notice.posted")) == 1  # the first was hung without the pages
     assert ends(d1) == "03-10 00:00", "less than a working day"
     assert "现在没有贴着" not in client.get(f"/notices/{d1.code}").text
@@ -124,37 +128,37 @@ def test_a_hint_is_no_disclosure_and_what_the_worker_finds_is(d1, client):
         ("2026-03-06T09:00+08:00", "2026-03-09T09:00+08:00", "03-10 00:00"),  # a weekend is no working day
     ],
 )
-def test_a_whole_working_day_without_makes_it_run_in_full_again(d1, client, fell, hung, until):
+def test_notice_missing_for_working_day_restarts_period(d1, client, fell, hung, until):
     d1.at(fell)
-    tell(d1, "worker1", "damaged")
+    report_missing(d1, "worker1", "damaged")
     d1.at(hung)
-    hang_again(d1, client)
+    post_again(d1, client)
     assert ends(d1) == until
     longer = [f["extended_for"] for f in disclosed("notice.extended")]
     assert longer == (["taken_down"] if until != "03-10 00:00" else [])
 
 
-def test_it_does_so_once_only_and_not_while_another_hangs(d1, client):
-    hang_again(d1, client, "北门公告栏")
+def test_period_restarts_once_and_only_if_no_copy_is_posted(d1, client):
+    post_again(d1, client, "北门公告栏")
     d1.at("2026-03-03T09:00+08:00")
-    tell(d1, "worker1")
+    report_missing(d1, "worker1")
     d1.at("2026-03-05T09:00+08:00")
-    hang_again(d1, client)
+    post_again(d1, client)
     assert ends(d1) == "03-10 00:00", "the one at the north gate hung all the time"
     for nth in (2, 3):
-        tell(d1, "worker1", nth=nth)
+        report_missing(d1, "worker1", nth=nth)
     d1.at("2026-03-07T09:00+08:00")
-    hang_again(d1, client)
+    post_again(d1, client)
     assert (first := ends(d1)) == "03-14 00:00"
-    tell(d1, "worker1", nth=4)
+    report_missing(d1, "worker1", nth=4)
     d1.at("2026-03-11T09:00+08:00")
-    hang_again(d1, client)
+    post_again(d1, client)
     assert ends(d1) == first
 
 
-def test_still_down_at_its_end_it_runs_once_more(d1, heard):
+def test_notice_still_missing_at_end_repeats_period(d1, heard):
     d1.at("2026-03-05T09:00+08:00")
-    tell(d1, "worker1")
+    report_missing(d1, "worker1")
     d1.at("2026-03-10T00:00+08:00")
     d1.tick()
     assert ends(d1) == "03-17 00:00"
@@ -164,48 +168,48 @@ def test_still_down_at_its_end_it_runs_once_more(d1, heard):
     assert len(heard.opened) == 1
 
 
-def test_torn_down_on_the_last_evening_changes_nothing(d1):
+def test_notice_removed_on_last_evening_is_not_extended(d1):
     d1.at("2026-03-09T20:00+08:00")
-    tell(d1, "worker1")
+    report_missing(d1, "worker1")
     d1.at("2026-03-10T00:00+08:00")
     d1.tick()
     assert ends(d1) == "03-10 00:00"
 
 
-def test_of_many_hints_a_worker_hears_the_first_at_once(d1):
-    tell(d1, "resident05")
-    tell(d1, "resident06")
-    theirs = (Letter.person_id == d1.actor("worker1").id, Letter.msgid == down_actions.HINT)
-    weights = db.session.scalars(select(Letter.weight).where(*theirs).order_by(Letter.id))
+def test_only_first_tip_notifies_worker_immediately(d1):
+    report_missing(d1, "resident05")
+    report_missing(d1, "resident06")
+    theirs = (Notification.person_id == d1.actor("worker1").id, Notification.msgid == down_actions.HINT)
+    weights = db.session.scalars(select(Notification.weight).where(*theirs).order_by(Notification.id))
     assert list(weights) == [DEADLINE, ORDINARY]
 
 
-def test_looked_at_and_found_hanging(d1):
-    tell(d1, "resident05")
-    tell(d1, "resident06", "damaged")
-    look(d1, False)
+def test_worker_confirms_notice_is_still_posted(d1):
+    report_missing(d1, "resident05")
+    report_missing(d1, "resident06", "damaged")
+    inspect_board(d1, False)
     assert disclosed("notice.down") == []
     notice = d1.notice(d1.code)
-    (posted,) = down_queries.hung(notice.id)
+    (posted,) = down_queries.list_posted_copies(notice.id)
     assert (posted.found, posted.hints, down_queries.down_since(notice)) == (None, 0, None)
     for login, work, code in (
-        ("worker1", lambda: look(d1, True), "sheet_nothing_told"),
-        ("resident05", lambda: tell(d1, "resident05", "eaten"), "sheet_not_hanging"),
+        ("worker1", lambda: inspect_board(d1, True), "sheet_nothing_told"),
+        ("resident05", lambda: report_missing(d1, "resident05", "eaten"), "sheet_not_hanging"),
     ):
         with pytest.raises(Refused) as caught:
             work()
         assert caught.value.refusal.code == code, login
-    tell(d1, "worker1")
+    report_missing(d1, "worker1")
     with pytest.raises(Refused) as caught:
-        tell(d1, "resident05")
+        report_missing(d1, "resident05")
     assert caught.value.refusal.code == "sheet_not_hanging"
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_what_was_told(d1):
-    tell(d1, "resident05")
-    tell(d1, "worker1")
+def test_database_protects_missing_notice_reports(d1):
+    report_missing(d1, "resident05")
+    report_missing(d1, "worker1")
     for statement in (
         "UPDATE sheet_down SET found = NULL, seen_at = NULL, seen_by = NULL",
         "UPDATE sheet_down SET told_at = '2026-01-01 00:00:00'",
@@ -217,7 +221,7 @@ def test_the_database_keeps_what_was_told(d1):
             db.session.execute(text(statement))
 
 
-def test_a_whole_day_is_counted_by_the_calendar_of_the_place(app, inside):
+def test_full_working_day_is_counted_by_local_calendar(app, inside):
     calendar = places.calendar()
 
     def spans_working_day(since: str, until: str) -> bool:
@@ -229,30 +233,30 @@ def test_a_whole_day_is_counted_by_the_calendar_of_the_place(app, inside):
 
 
 @pytest.mark.each_database
-def test_a_workers_own_word_is_disclosed_from_when_a_resident_first_said_something(d1):
+def test_missing_notice_is_dated_from_first_resident_tip(d1):
     d1.at("2026-03-03T09:00+08:00")
-    tell(d1, "resident05", "gone")
+    report_missing(d1, "resident05", "gone")
     d1.at("2026-03-03T15:00+08:00")
-    tell(d1, "worker1", "damaged")
+    report_missing(d1, "worker1", "damaged")
     (facts,) = disclosed("notice.down")
     since = datetime.fromisoformat("2026-03-03T09:00+08:00")
     assert (facts["damage"], datetime.fromisoformat(facts["since"])) == ("damaged", since)
-    (posted,) = down_queries.hung(d1.notice(d1.code).id)
+    (posted,) = down_queries.list_posted_copies(d1.notice(d1.code).id)
     assert (posted.found.what, posted.found.told_at, posted.hints) == ("damaged", since, 0)
 
 
-def test_it_hangs_is_not_said_against_a_hint_that_came_after_the_look(d1):
+def test_confirmation_does_not_dismiss_later_tip(d1):
     visits = Visits(d1.app, d1.clock)
-    tell(d1, "resident01")
+    report_missing(d1, "resident01")
     old = visits.opens("worker1", f"/notices/{d1.code}")
-    look(d1, down=False)
-    tell(d1, "resident02")
+    inspect_board(d1, down=False)
+    report_missing(d1, "resident02")
     assert "和您看到的不一样了" in visits.presses("worker1", old, "/hangs", 409).text
     assert "还没有去看" not in visits.presses("worker1", f"/notices/{d1.code}", "/hangs").text
 
 
-def test_nobody_who_tells_of_one_hears_that_it_is_over_while_days_are_owed(d1):
+def test_reporter_is_not_told_period_ended_while_extension_is_due(d1):
     d1.at("2026-03-09T21:00+08:00")
-    outages.down(d1.clock, datetime.fromisoformat("2026-03-10T09:00+08:00"), served=False)
+    outages.simulate_outage(d1.clock, datetime.fromisoformat("2026-03-10T09:00+08:00"), served=False)
     with pytest.raises(Refused, match="days_owed"):
-        tell(d1, "resident01")
+        report_missing(d1, "resident01")

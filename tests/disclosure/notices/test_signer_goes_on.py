@@ -15,7 +15,7 @@ from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 
 
-class _Mending(threading.Event):
+class _RepairingStopEvent(threading.Event):
     """Whoever waits on it finds the settings back after the first time, and is told to stop once all is signed."""
 
     def __init__(self, app: Flask) -> None:
@@ -34,13 +34,13 @@ class _Mending(threading.Event):
 
 @pytest.mark.founded
 @pytest.mark.logs_errors
-def test_after_a_pass_that_failed_it_signs(app: Flask, caplog: pytest.LogCaptureFixture) -> None:
+def test_signer_continues_after_failed_pass(app: Flask, caplog: pytest.LogCaptureFixture) -> None:
     with app.app_context(), begin_write() as now:
         district = places.place("QH")
         facts = {"cycle": "FT-LH-2026", "year": 2026}
         where = {"place_id": district.id, "path": district.path}
         disclosing.disclose("cycle.ended", build_message("结束"), at=now, facts=facts, **where)
-    stop = _Mending(app)
+    stop = _RepairingStopEvent(app)
     run_signer(app, stop)
     assert stop.waits > 1
     assert "the signer could not look" in caplog.text

@@ -14,7 +14,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from micro_projects.cli.main import cli
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure import checks
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.periods import uptime_actions, uptime_queries, uptime_watch
@@ -44,13 +44,13 @@ def rows():
     return [(o.cause, o.seconds) for o in db.session.scalars(select(Outage).order_by(Outage.id))]
 
 
-def test_the_first_look_and_short_gaps_are_no_outage(beat):
+def test_first_probe_and_short_gaps_are_not_outages(beat):
     for minutes in (0, 1, 4.9, 1):
         beat(minutes)
     assert rows() == []
 
 
-def test_all_stood_still(beat):
+def test_full_stop_is_recorded_as_outage(beat):
     beat(0)
     beat(90)
     assert rows() == [("all", 5400)]
@@ -60,7 +60,7 @@ def test_all_stood_still(beat):
 
 
 @pytest.mark.each_database
-def test_the_clock_ticked_but_no_page_came(beat):
+def test_unreachable_pages_count_as_outage_while_scheduler_runs(beat):
     beat(0)
     for _ in range(4):
         beat(2, served=False)
@@ -72,14 +72,14 @@ def test_the_clock_ticked_but_no_page_came(beat):
     assert len(rows()) == 1
 
 
-def test_started_again_before_the_pages_are_there_it_is_one_outage(beat):
+def test_restart_during_outage_counts_as_one_outage(beat):
     beat(0)
     beat(60, served=False)
     beat(1)
     assert rows() == [("all", 3660)]
 
 
-def test_never_served_is_no_outage_yet(beat):
+def test_no_outage_is_recorded_before_first_successful_probe(beat):
     for _ in range(10):
         beat(3, served=False)
     assert rows() == []
@@ -87,7 +87,7 @@ def test_never_served_is_no_outage_yet(beat):
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_what_was_measured_stays(beat):
+def test_outage_records_are_immutable(beat):
     beat(0)
     beat(90)
     for statement in (
@@ -101,12 +101,12 @@ def test_what_was_measured_stays(beat):
             db.session.execute(text(statement))
 
 
-def test_only_the_clock_notes_it(story):
+def test_only_scheduler_records_uptime(story):
     with pytest.raises(Refused, match="not_allowed"):
         story.do(lambda by, now: uptime_actions.beat(by, True, now), "admin")
 
 
-def test_the_page_says_it_all(beat, client):
+def test_uptime_page_lists_outages(beat, client):
     page = client.get("/uptime").get_data(as_text=True)
     assert "还没有开始记录" in page
     beat(0)
@@ -120,7 +120,7 @@ def test_the_page_says_it_all(beat, client):
     assert "The whole system was down" in client.get("/uptime").get_data(as_text=True)
 
 
-def test_outages_are_counted_beyond_those_that_are_listed(beat, client):
+def test_uptime_page_counts_outages_beyond_list_limit(beat, client):
     beat(0)
     for _ in range(103):
         beat(6)
@@ -129,18 +129,18 @@ def test_outages_are_counted_beyond_those_that_are_listed(beat, client):
     assert "只列出最新的100条。" in page
 
 
-def test_a_page_is_asked_for_as_a_reader_would(live_server):
+def test_probe_succeeds_against_running_server(live_server):
     assert uptime_watch.is_served(int(live_server.rsplit(":", 1)[1].strip("/")))
 
 
-def test_nobody_there_is_not_served():
+def test_probe_fails_when_no_server_answers():
     with socket.socket() as free:
         free.bind(("127.0.0.1", 0))
         port = free.getsockname()[1]
     assert not uptime_watch.is_served(port)
 
 
-def test_a_look_notes_it_once_a_minute(story, app):
+def test_probe_records_uptime_once_a_minute(story, app):
     asked: list[str] = []
 
     class Pages(BaseHTTPRequestHandler):
@@ -161,10 +161,10 @@ def test_a_look_notes_it_once_a_minute(story, app):
     assert seen.seen_at == story.clock.now()
 
 
-def test_an_outage_that_lasts_is_named_by_doctor_and_told_to_the_administrator_once(beat, founded, clock):
+def test_ongoing_outage_is_reported_by_doctor_and_notifies_administrator_once(beat, founded, clock):
     def count_notifications():
-        mine = Letter.person_id == founded.actor("admin", clock.now()).id
-        return len(db.session.scalars(select(Letter).where(mine, Letter.url == "/uptime")).all())
+        mine = Notification.person_id == founded.actor("admin", clock.now()).id
+        return len(db.session.scalars(select(Notification).where(mine, Notification.url == "/uptime")).all())
 
     beat(0)
     beat(60, served=False)  # started again, before the pages are there
@@ -202,7 +202,7 @@ def tick(web, environment):
     return run
 
 
-def test_a_tick_by_hand_notes_the_outage_before_it_ends_any_time(beat, tick):
+def test_manual_tick_opens_and_closes_outage_by_probe_result(beat, tick):
     beat(0)
     tick(503)
     assert rows() == [("all", None)]
@@ -210,13 +210,13 @@ def test_a_tick_by_hand_notes_the_outage_before_it_ends_any_time(beat, tick):
     assert [seconds is None for _, seconds in rows()] == [False]
 
 
-def test_the_time_between_ticks_by_hand_is_no_outage_where_pages_are_served(beat, tick, clock):
+def test_gap_between_manual_ticks_is_no_outage_if_pages_are_served(beat, tick, clock):
     beat(0)
     tick(200)
     assert rows() == []
     assert uptime_queries.heartbeat("pages").seen_at > clock.now()
 
 
-def test_a_tick_by_hand_notes_nothing_where_no_clockwork_ever_looked(story, tick):
+def test_manual_tick_records_no_outage_without_prior_probe(story, tick):
     tick(503)
     assert (rows(), uptime_queries.heartbeat("pages")) == ([], None)

@@ -7,8 +7,14 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from disclosure.open_data.test_life import CODE, A, B, Log, record, rows, written
-from disclosure.open_data.test_turns import CYCLE, accepted, listed, owing_alike, taken_over
+from disclosure.open_data.test_life import CODE, A, B, Log, assert_files_valid, compile_ocds_record, rows
+from disclosure.open_data.test_turns import (
+    CYCLE,
+    add_proposal_notice,
+    build_accepted_log,
+    build_equal_advances_log,
+    build_replacement_log,
+)
 
 from micro_projects.disclosure.open_data.ocds import merge, oc4ids, releases
 from micro_projects.disclosure.open_data.tables import tables
@@ -26,7 +32,7 @@ def overview(log: Log) -> dict[str, Any]:
     return json.loads(oc4ids.projects(log.data) or "")["projects"][0]
 
 
-def as_before(log: Log, table: str, column: str) -> list[Any]:
+def legacy_column(log: Log, table: str, column: str) -> list[Any]:
     """What a bundle of the version before holds."""
     return [row[column] for row in tables.rows(replace(log.data, rough=True), table)]
 
@@ -37,42 +43,44 @@ def signed() -> Log:
 
 
 @pytest.mark.parametrize(("contract", "firm"), [(1, B), (2, A)])
-def test_an_advance_came_back_under_the_contract_that_the_facts_name(contract: int, firm: dict) -> None:
-    log = owing_alike("money.replace").move("money.reclaim", ("paid", "pool", 1_000), contract=contract)
+def test_advance_refund_is_assigned_to_named_contract(contract: int, firm: dict) -> None:
+    log = build_equal_advances_log("money.replace").move(
+        "money.reclaim", ("paid", "pool", 1_000), contract=contract
+    )
     assert log.data.lives[CODE].transactions[-1].firm == firm
 
 
-def test_days_on_which_work_stood_still_make_no_milestone_late() -> None:
+def test_paused_days_do_not_make_milestone_late() -> None:
     log = signed().tell("project.milestone", after=12, milestone=1, percent=50)
     log.tell("project.suspend").tell("project.resume", after=30, days=30, reason="天晴")
     log.tell("project.milestone", after=7, milestone=2, percent=100)
     assert [row["days_late"] for row in rows(log, "milestones")] == ["2", "0"]
     assert rows(log, "projects")[0]["milestones_late"] == "1"
-    assert as_before(log, "milestones", "days_late") == [2, 30]
+    assert legacy_column(log, "milestones", "days_late") == [2, 30]
 
 
-def test_nor_do_the_days_that_a_variation_gives_the_last_one() -> None:
+def test_variation_extension_does_not_make_last_milestone_late() -> None:
     log = signed().tell("project.milestone", milestone=1, percent=50)
     log.tell("project.variation", number=1, fen=0, days=7, scope=False)
     log.tell("project.milestone", after=26, milestone=2, percent=100)
     assert [row["days_late"] for row in rows(log, "milestones")] == ["0", "1"]
 
 
-def test_a_project_grows_no_later_by_a_contract_that_has_ended() -> None:
+def test_ended_contract_adds_no_project_delay() -> None:
     log = signed().move("money.replace", ("contracted", "committed", 9_000)).tell("project.invite", after=90)
     assert rows(log, "projects")[0]["days_late"] == ""
-    assert as_before(log, "projects", "days_late") == [61]
+    assert legacy_column(log, "projects", "days_late") == [61]
 
 
-def test_a_quotation_that_lost_is_not_chosen_because_its_firm_wins_another_time() -> None:
+def test_losing_quotation_stays_unchosen_when_its_bidder_wins_later() -> None:
     log = Log().proposed().awarded(A, 1)
     log.told[-2].facts["quotations"].append({"contractor": B["credit_code"], "fen": 950_000})
     log.contracted(A, "合1").move("money.replace", ("contracted", "committed", 9_000)).awarded(B, 2)
     assert [row["chosen"] for row in rows(log, "quotations")] == ["true", "false", "true"]
-    assert as_before(log, "quotations", "chosen") == [True] * 3
+    assert legacy_column(log, "quotations", "chosen") == [True] * 3
 
 
-def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
+def test_corrected_award_notice_is_exported_as_award_update() -> None:
     log = Log().proposed().awarded(A, 1).tell("project.award_cancelled", outcome="substance").awarded(B, 2)
     log.tell("notice.E1", notice=f"{CODE}-E1.3", contractor=B, fen=900_000)
     tags = [release["tag"][0] for release in releases.of_project(log.data, CODE) if "awards" in release]
@@ -80,32 +88,32 @@ def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
 
 
 @pytest.mark.parametrize("number", [1, 2])
-def test_what_was_paid_under_a_withheld_contract_is_counted_and_no_other_firms(number: int) -> None:
+def test_payments_under_redacted_contract_stay_with_their_contractor(number: int) -> None:
     def paid(log: Log) -> tuple[dict[str, str], str]:
         by_contractor = {row["contractor_credit_code"]: row["paid_cny"] for row in rows(log, "firms")}
         return by_contractor, rows(log, "projects")[0]["paid_cny"]
 
-    log = taken_over().tell("project.milestone", milestone=2, percent=50)
+    log = build_replacement_log().tell("project.milestone", milestone=2, percent=50)
     log.told[-2].facts["contract"] = 1
     before = paid(log)
     assert paid(withheld(log, "money.contract", number)) == before
-    (left,) = record(log)["contracts"]
+    (left,) = compile_ocds_record(log)["contracts"]
     assert left["id"] == f"{CODE}-C{3 - number}"
     assert sum(bool(row["verified_at"]) for row in rows(log, "milestones")) == 1
-    written(log.data, "a contract withheld")
+    assert_files_valid(log.data, "a contract withheld")
 
 
 def settled(**more: int) -> Log:
-    return accepted().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)
+    return build_accepted_log().tell("notice.E4", notice=f"{CODE}-E4", paid=500_000, retention=10_000, **more)
 
 
-def test_the_final_value_holds_what_the_firm_has_not_asked_for_yet() -> None:
+def test_final_value_includes_unclaimed_amount() -> None:
     project = overview(settled(owed=390_000))
     assert project["completion"]["finalValue"]["amount"] == 9_000
     assert project["contractingProcesses"][0]["summary"]["finalValue"]["amount"] == 9_000
 
 
-def test_withheld_facts_are_no_value_of_nought_and_no_bad_verdict() -> None:
+def test_redacted_facts_are_not_exported_as_zero_or_failure() -> None:
     log = settled().tell("project.moved", became="evaluating").tell("notice.E5", good=True)
     withheld(withheld(log, "notice.E4"), "notice.E5")
     assert "finalValue" not in overview(log)["completion"]
@@ -117,18 +125,20 @@ def test_items_added_to_an_agenda_are_counted() -> None:
     log = Log().tell("session.called", agenda=[{"number": 1}], **about)
     log.tell("session.supplemented", agenda=[{"number": 2}, {"number": 3}], **about)
     assert rows(log, "sessions")[0]["items"] == "3"
-    assert as_before(log, "sessions", "items") == [1]
+    assert legacy_column(log, "sessions", "items") == [1]
 
 
-def test_a_notice_posted_again_leaves_the_outcome_of_screening() -> None:
-    log = listed(listed(Log(), "D1", "screened_in"), "D1", "deliberating", version=2)
+def test_reposted_notice_keeps_screening_outcome() -> None:
+    log = add_proposal_notice(
+        add_proposal_notice(Log(), "D1", "screened_in"), "D1", "deliberating", version=2
+    )
     row = rows(log, "proposals")[0]
     assert (row["screening"], row["stage"], row["version"]) == ("screened_in", "deliberating", "2")
-    assert as_before(log, "proposals", "screening")[0] == "deliberating"
+    assert legacy_column(log, "proposals", "screening")[0] == "deliberating"
 
 
 @pytest.mark.parametrize(("named", "late"), [(1, ["3", "4"]), (2, ["10", "0"])])
-def test_a_variation_gives_its_days_to_the_milestone_that_it_names(named: int, late: list[str]) -> None:
+def test_variation_extends_deadline_of_named_milestone(named: int, late: list[str]) -> None:
     log = signed().tell("project.variation", number=1, fen=0, days=7, scope=False, milestone=named)
     log.tell("project.milestone", after=19, milestone=1, percent=50)
     log.tell("project.milestone", after=4, milestone=2, percent=100)
@@ -144,10 +154,10 @@ def statuses(data: Dataset) -> list[list[str]]:
 
 
 @pytest.mark.parametrize("ending", ["money.terminate", "project.terminated", "money.replace"])
-def test_what_a_contract_left_undone_is_scheduled_no_more(ending: str) -> None:
+def test_ended_contracts_unfinished_milestone_is_exported_as_not_met(ending: str) -> None:
     log = signed().tell("project.milestone", milestone=1, percent=50).tell(ending)
     assert statuses(log.data) == [["met", "notMet"]] * 2
-    written(log.data, ending)
+    assert_files_valid(log.data, ending)
     for flag in ("undone_stands", "with_advances", "only_counted", "rough", "firms_mixed", "earlier"):
         assert statuses(replace(log.data, **{flag: True})) == [["met", "scheduled"]] * 2
     assert "notMet" not in str(statuses(withheld(log, "project.milestone").data))

@@ -51,7 +51,7 @@ HOSTILE = [
 
 
 @pytest.mark.parametrize("cell", HOSTILE)
-def test_a_hostile_cell_is_marked_and_comes_back(cell: str) -> None:
+def test_formula_cell_is_escaped_and_round_trips(cell: str) -> None:
     assert harmless(cell)[0] == "'"
     assert harmless(cell) == "'" + cell
     assert restored(harmless(cell)) == cell
@@ -60,18 +60,18 @@ def test_a_hostile_cell_is_marked_and_comes_back(cell: str) -> None:
 @pytest.mark.parametrize(
     "cell", ["", "三号楼", "2026-03-24", "FT-LH-2026-001", "a=b", "“=1”", "1+1", "第 1 期"]
 )
-def test_an_ordinary_cell_stays(cell: str) -> None:
+def test_ordinary_cell_is_not_escaped(cell: str) -> None:
     assert harmless(cell) == cell == restored(cell)
 
 
 @given(st.text())
-def test_whatever_is_written_comes_back(cell: str) -> None:
+def test_any_cell_round_trips(cell: str) -> None:
     written = harmless(cell)
     assert restored(written) == cell
     assert written.strip()[:1] not in FORMULA or written == ""
 
 
-def test_a_table_of_hostile_cells_reads_back() -> None:
+def test_table_of_formula_cells_round_trips() -> None:
     columns = (Column("text", "text", "", "", ""), Column("cny", "money", "", "", ""))
     table = Table("t", "", "", "", "", columns)
     hostile = [*HOSTILE, 'with "quotes", commas\r\nand lines']

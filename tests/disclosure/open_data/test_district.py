@@ -17,7 +17,7 @@ from micro_projects.disclosure.open_data import producing
 from micro_projects.disclosure.open_data.district import Cycle, archive
 from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 from support import published_schemas as schemas
-from support.work import called
+from support.work import count_calls
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -32,7 +32,7 @@ def rows(body: bytes) -> list[list[str]]:
     return list(csv.reader(io.StringIO(body.decode("utf-8-sig"), newline="")))
 
 
-def test_one_file_has_what_every_years_files_have(client: Client, files: dict[str, bytes]) -> None:
+def test_district_file_contains_all_yearly_data(client: Client, files: dict[str, bytes]) -> None:
     answer = client.get(ADDRESS)
     zip_file = zipfile.ZipFile(io.BytesIO(answer.data))
     assert zip_file.testzip() is None
@@ -45,7 +45,7 @@ def test_one_file_has_what_every_years_files_have(client: Client, files: dict[st
     assert package["releases"] == json.loads(files["ocds-releases.json"])["releases"]
 
 
-def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
+def test_district_file_is_cacheable_and_listed_in_catalogue(client: Client) -> None:
     first = client.get(ADDRESS)
     assert first.data == client.get(ADDRESS).data
     assert client.get(ADDRESS, headers={"If-None-Match": first.headers["ETag"]}).status_code == 304
@@ -69,7 +69,7 @@ def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
     ]
 
 
-def test_ten_times_the_years_take_no_more_memory(inside: Flask) -> None:
+def test_district_export_memory_does_not_grow_with_years(inside: Flask) -> None:
     """Every year is the played one; each is read once, and given away before the next."""
     place = places.community("FT-LH")
 
@@ -86,7 +86,7 @@ def test_ten_times_the_years_take_no_more_memory(inside: Flask) -> None:
         tracemalloc.stop()
         return peak
 
-    with called() as ran:
+    with count_calls() as ran:
         export(2)
     assert ran[producing.dataset.__code__] == 2
     few, many = peak_memory(2), peak_memory(20)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
@@ -47,7 +47,7 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     _contributed(works, 1_000)
     works.procuring().quoted(contractor1=16_000, contractor2=17_000).awarded().contracted().executing()
     works.paid("advance", 4_000)
-    _came_back(works, 1)
+    _reverse_payment(works, 1)
     works.paid("advance", 4_000)
     _stopped(works, 10)
     _varied(works, 1_000, 7)
@@ -70,7 +70,7 @@ def _contributed(works: Works, yuan: int) -> None:
         pledge_actions.contribute(finance, works.project.subject, number, Money.yuan(yuan), "回单1", now)
 
 
-def _came_back(works: Works, number: int) -> None:
+def _reverse_payment(works: Works, number: int) -> None:
     with begin_write() as now:
         request = queries.payment(works.project.id, number)
         payment_reversal_actions.propose_reversal(
@@ -100,9 +100,7 @@ def _varied(works: Works, yuan: int, days: int) -> None:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
-def test_its_releases_add_up_to_its_end_and_its_bundle_verifies(
-    works: Works, inside: Flask, tmp_path: Path
-) -> None:
+def test_releases_sum_to_final_state_and_bundle_verifies(works: Works, inside: Flask, tmp_path: Path) -> None:
     files = producing.files_of_project(works.code)
     for name, schema in (
         ("ocds-releases.json", "release-package-schema.json"),
@@ -111,10 +109,10 @@ def test_its_releases_add_up_to_its_end_and_its_bundle_verifies(
     ):
         assert schemas.faults(schema, json.loads(files[name])) == []
     (record,) = json.loads(files["ocds-records.json"])["records"]
-    _comes_in_order(record["releases"])
-    _is_its_end(works, record["compiledRelease"])
+    _assert_release_order(record["releases"])
+    _assert_matches_final_state(works, record["compiledRelease"])
     (project,) = json.loads(files["oc4ids.json"])["projects"]
-    _says_the_same(project, record["compiledRelease"])
+    _assert_oc4ids_matches_ocds(project, record["compiledRelease"])
     (row,) = json.loads(files["projects.json"])["rows"]
     assert (row["contributed_cny"], row["extension_days"]) == ("1000.00", 17)
     assert row["penalty_cny"] > "0"
@@ -123,12 +121,12 @@ def test_its_releases_add_up_to_its_end_and_its_bundle_verifies(
 
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
-    status, report = asked(tmp_path / "project.zip")
+    status, report = run_verifier(tmp_path / "project.zip")
     assert (status, report["findings"]) == (0, [])
     assert report["checked"]["payment"] >= 5
 
 
-def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
+def test_payment_to_rehired_contractor_is_exported_under_original_contract(
     inside: Flask, clock: ManualClock, founded: Founded, tmp_path: Path
 ) -> None:
     works = Works(inside, clock, founded)
@@ -155,11 +153,11 @@ def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
 
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
-    status, report = asked(tmp_path / "project.zip")
+    status, report = run_verifier(tmp_path / "project.zip")
     assert (status, report["findings"]) == (0, [])
 
 
-def _comes_in_order(releases: list[dict[str, Any]]) -> None:
+def _assert_release_order(releases: list[dict[str, Any]]) -> None:
     dates = [datetime.fromisoformat(release["date"]) for release in releases]
     assert dates == sorted(dates)
     tags = list(dict.fromkeys(tag for release in releases for tag in release["tag"]))
@@ -178,7 +176,7 @@ def _comes_in_order(releases: list[dict[str, Any]]) -> None:
     ]
 
 
-def _is_its_end(works: Works, compiled: dict[str, Any]) -> None:
+def _assert_matches_final_state(works: Works, compiled: dict[str, Any]) -> None:
     """What the releases add up to is what the application itself has."""
     signed = queries.contracts(works.project.id)[-1]
     budget = compiled["planning"]["budget"]
@@ -201,7 +199,7 @@ def _is_its_end(works: Works, compiled: dict[str, Any]) -> None:
     assert round(sum(amounts) * 100) == ledger.balance(works.project.id, "paid").fen
 
 
-def _says_the_same(project: dict[str, Any], compiled: dict[str, Any]) -> None:
+def _assert_oc4ids_matches_ocds(project: dict[str, Any], compiled: dict[str, Any]) -> None:
     (process,) = project["contractingProcesses"]
     (contract,) = compiled["contracts"]
     summary = process["summary"]

@@ -12,10 +12,10 @@ import sqlalchemy as sa
 
 from micro_projects.disclosure.open_data.feeds import atom, calendars
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 
 ZONE = ZoneInfo("Asia/Shanghai")
-WHERE = Where("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")
+WHERE = DatasetScope("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")
 
 
 @pytest.mark.played
@@ -84,13 +84,15 @@ class TestOfAYear:
 HOSTILE = '分号;逗号,反斜杠\\换行\n引号"<b>&amp;</b>' + "很长" * 80
 
 
-def told(kind: str, day: int, text: str = "", about: str = "FT-LH-2026-S1", **facts: object) -> Disclosure:
+def make_disclosure(
+    kind: str, day: int, text: str = "", about: str = "FT-LH-2026-S1", **facts: object
+) -> Disclosure:
     at = datetime(2026, 3, 2, 1, tzinfo=UTC) + timedelta(days=day)
     return Disclosure("QH", day, at, kind, "session", about, text, facts)
 
 
-def test_signs_that_mean_something_come_back_as_they_were() -> None:
-    called = told(
+def test_special_characters_round_trip() -> None:
+    called = make_disclosure(
         "session.called", 0, HOSTILE, starts_at="2026-03-09T15:00:00+08:00", venue=HOSTILE, agenda=[]
     )
     data = Dataset(WHERE, [called])
@@ -106,11 +108,15 @@ def test_signs_that_mean_something_come_back_as_they_were() -> None:
     assert event["DTSTART"].dt == datetime(2026, 3, 9, 7, tzinfo=UTC)
 
 
-def test_a_session_called_again_and_cancelled_is_the_same_event() -> None:
+def test_rescheduled_and_cancelled_session_keeps_calendar_uid() -> None:
     start = "2026-03-09T15:00:00+08:00"
-    first = told("session.called", 0, starts_at=start, venue="一楼", agenda=[{"number": 1, "text": "议题"}])
-    again = told("session.called", 1, starts_at="2026-03-10T15:00:00+08:00", venue="二楼", agenda=[])
-    gone = told("session.cancelled", 2, reason="台风")
+    first = make_disclosure(
+        "session.called", 0, starts_at=start, venue="一楼", agenda=[{"number": 1, "text": "议题"}]
+    )
+    again = make_disclosure(
+        "session.called", 1, starts_at="2026-03-10T15:00:00+08:00", venue="二楼", agenda=[]
+    )
+    gone = make_disclosure("session.cancelled", 2, reason="台风")
 
     def event(*log: Disclosure) -> icalendar.Event:
         (parsed,) = icalendar.Calendar.from_ical(calendars.sessions(Dataset(WHERE, list(log))).decode()).walk(
@@ -127,12 +133,14 @@ def test_a_session_called_again_and_cancelled_is_the_same_event() -> None:
     assert stamps == sorted(set(stamps))
 
 
-def test_a_notice_put_off_keeps_its_id_and_is_updated() -> None:
+def test_extended_notice_keeps_feed_id_and_is_marked_updated() -> None:
     about = {"notice": "FT-LH-2026-D1"}
-    posted = told(
+    posted = make_disclosure(
         "notice.D1", 0, HOSTILE, "FT-LH-2026", period={"ends_at": "2026-03-09T16:00:00+00:00"}, **about
     )
-    later = told("notice.extended", 3, "", "FT-LH-2026", ends_at="2026-03-11T16:00:00+00:00", **about)
+    later = make_disclosure(
+        "notice.extended", 3, "", "FT-LH-2026", ends_at="2026-03-11T16:00:00+00:00", **about
+    )
     before, after = (
         feedparser.parse(atom.feed(Dataset(WHERE, log), "https://example.test/f"))
         for log in ([posted], [posted, later])

@@ -50,20 +50,20 @@ def scalar(statement: str) -> Any:
         ("oc4ids.json", "oc4ids-project-package-schema.json"),
     ],
 )
-def test_the_published_schemas_accept(files: Files, name: str, schema: str) -> None:
+def test_files_validate_against_published_schemas(files: Files, name: str, schema: str) -> None:
     value = json.loads(files[name])
     assert schemas.faults(schema, value) == []
     assert value["license"] == "https://creativecommons.org/licenses/by/4.0/"
 
 
-def test_the_schemas_refuse_what_is_wrong(files: Files) -> None:
+def test_ocds_schema_rejects_invalid_tag_and_date(files: Files) -> None:
     value = json.loads(files["ocds-releases.json"])
     value["releases"][0]["tag"] = ["nonsense"]
     value["releases"][1]["date"] = "yesterday"
     assert len(schemas.faults("release-package-schema.json", value)) == 2
 
 
-def test_a_counted_round_has_each_of_its_files(files: Files) -> None:
+def test_counted_round_is_exported_in_every_format(files: Files) -> None:
     endings = {name.partition(".")[2] for name in files if name.startswith(f"rounds/FT-LH-{YEAR}-R1.")}
     assert endings == {"pb", "csv", "json", "round.json"}
 
@@ -93,7 +93,7 @@ FORMS = {
 }
 
 
-def test_every_cell_is_what_the_dictionary_says(files: Files, read: Read) -> None:
+def test_cells_match_data_dictionary_types(files: Files, read: Read) -> None:
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES, TYPES
 
     assert set(FORMS) == set(TYPES)
@@ -116,7 +116,7 @@ def test_every_cell_is_what_the_dictionary_says(files: Files, read: Read) -> Non
     assert empty <= {"objections", "findings"}, "the played year has something of nearly everything"
 
 
-def test_a_column_is_filled_somewhere_or_the_year_had_nothing_of_it(read: Read) -> None:
+def test_only_expected_columns_are_always_empty(read: Read) -> None:
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
     idle = {
@@ -133,7 +133,7 @@ def test_a_column_is_filled_somewhere_or_the_year_had_nothing_of_it(read: Read) 
     }, "a column nobody fills is a promise not kept"
 
 
-def test_json_says_what_csv_says(files: Files, read: Read) -> None:
+def test_json_rows_equal_csv_rows(files: Files, read: Read) -> None:
     from micro_projects.disclosure.open_data.tables.cells import restored
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
@@ -156,7 +156,7 @@ def test_json_says_what_csv_says(files: Files, read: Read) -> None:
 # -- what they say ----------------------------------------------------------------------------------------
 
 
-def test_the_ledger_adds_up_to_the_balances(read: Read) -> None:
+def test_ledger_csv_sums_to_account_balances(read: Read) -> None:
     from micro_projects.extensions import db
 
     balances: dict[str, Decimal] = defaultdict(Decimal)
@@ -175,7 +175,7 @@ def test_the_ledger_adds_up_to_the_balances(read: Read) -> None:
     assert {k: v for k, v in balances.items() if v} == {k: Decimal(v) / 100 for k, v in stored_balances if v}
 
 
-def test_money_is_the_same_in_every_format(files: Files, read: Read) -> None:
+def test_amounts_agree_across_csv_ocds_and_oc4ids(files: Files, read: Read) -> None:
     paid = Decimal(scalar("SELECT sum(balance) FROM ledger_account WHERE kind = 'paid'")) / 100
     contracted = Decimal(scalar("SELECT sum(amount) FROM contract")) / 100
     assert paid > 0
@@ -192,15 +192,17 @@ def test_money_is_the_same_in_every_format(files: Files, read: Read) -> None:
     assert sum(Decimal(s["contractValue"]["amount"]) for s in summaries) == contracted
     assert sum(Decimal(row["contract_cny"]) for row in read("projects")) == contracted
     now = {row["code"]: Decimal(row["contract_now_cny"]) for row in read("projects")}
-    assert {r["ocid"].removeprefix("ocds-unregistered-"): Decimal(_value(r)) for r in records} == now
+    assert {
+        r["ocid"].removeprefix("ocds-unregistered-"): Decimal(_get_contract_amount(r)) for r in records
+    } == now
 
 
-def _value(record: dict[str, Any]) -> Any:
+def _get_contract_amount(record: dict[str, Any]) -> Any:
     (contract,) = record["compiledRelease"]["contracts"]
     return contract["value"]["amount"]
 
 
-def test_releases_come_in_order_and_tell_the_whole_life(files: Files) -> None:
+def test_ocds_releases_are_ordered_and_cover_project_lifecycle(files: Files) -> None:
     releases = json.loads(files["ocds-releases.json"])["releases"]
     assert len({r["id"] for r in releases}) == len(releases)
     by_process = defaultdict(list)
@@ -233,7 +235,7 @@ def test_releases_come_in_order_and_tell_the_whole_life(files: Files) -> None:
         assert set(used) <= party_ids, "whoever is named is a party"
 
 
-def test_the_log_and_nothing_else(inside: Flask, files: Files) -> None:
+def test_files_contain_no_undisclosed_data(inside: Flask, files: Files) -> None:
     """What was never disclosed is in no file: drafts, contact data, the names of those who spoke or signed."""
     from micro_projects.extensions import db
 
@@ -250,7 +252,7 @@ def test_the_log_and_nothing_else(inside: Flask, files: Files) -> None:
 # -- the same log, the same bytes -----------------------------------------------------------------------------
 
 
-def test_made_twice_they_are_the_same_bytes(inside: Flask, files: Files, clock: ManualClock) -> None:
+def test_regenerated_files_are_byte_identical(inside: Flask, files: Files, clock: ManualClock) -> None:
     from micro_projects.disclosure.open_data import producing
 
     clock.forward(timedelta(days=400))
@@ -259,7 +261,7 @@ def test_made_twice_they_are_the_same_bytes(inside: Flask, files: Files, clock: 
     assert list(files) == list(again)
 
 
-def test_up_to_a_size_nothing_later_is_told(inside: Flask, files: Files) -> None:
+def test_export_up_to_log_size_omits_later_entries(inside: Flask, files: Files) -> None:
     from micro_projects.disclosure.open_data import producing
 
     log = scalar("SELECT code FROM log")
@@ -273,7 +275,7 @@ def test_up_to_a_size_nothing_later_is_told(inside: Flask, files: Files) -> None
     assert whole == files
 
 
-def test_a_project_alone_is_a_part_of_the_whole(inside: Flask, files: Files) -> None:
+def test_project_export_is_subset_of_year_export(inside: Flask, files: Files) -> None:
     from micro_projects.disclosure.open_data import producing
 
     code = scalar("SELECT code FROM subject WHERE kind = 'project' ORDER BY id LIMIT 1")
@@ -289,7 +291,7 @@ def test_a_project_alone_is_a_part_of_the_whole(inside: Flask, files: Files) -> 
     assert schemas.faults("record-package-schema.json", json.loads(alone["ocds-records.json"])) == []
 
 
-def test_what_was_withheld_is_in_no_file(inside: Flask, files: Files) -> None:
+def test_redacted_text_is_removed_from_all_files(inside: Flask, files: Files) -> None:
     from micro_projects.community.places import queries as places
     from micro_projects.disclosure.open_data import kept, producing
     from micro_projects.extensions import db
@@ -326,7 +328,7 @@ def test_what_was_withheld_is_in_no_file(inside: Flask, files: Files) -> None:
 # -- an informal reader ---------------------------------------------------------------------------------------
 
 
-def test_a_journalist_finds_who_was_paid_what_and_what_was_late(read: Read) -> None:
+def test_csv_contractor_totals_and_delays_match_database(read: Read) -> None:
     """With the csv module, the dictionary and nothing else."""
     paid: dict[tuple[str, str], Decimal] = defaultdict(Decimal)
     for row in read("payments"):
@@ -366,7 +368,7 @@ def test_a_journalist_finds_who_was_paid_what_and_what_was_late(read: Read) -> N
     assert late == expected
 
 
-def test_payments_firms_and_projects_say_the_same_sum(read: Read) -> None:
+def test_payment_contractor_and_project_totals_agree(read: Read) -> None:
     """Also where a payment came back: nobody has to know what to leave out."""
     projects = {row["code"]: Decimal(row["paid_cny"]) for row in read("projects")}
     net_paid: defaultdict[str, Decimal] = defaultdict(Decimal)
@@ -377,7 +379,7 @@ def test_payments_firms_and_projects_say_the_same_sum(read: Read) -> None:
     assert sum(Decimal(row["paid_cny"]) for row in read("firms")) == sum(projects.values())
 
 
-def test_a_party_keeps_its_roles_when_lists_are_replaced(files: Files) -> None:
+def test_later_ocds_releases_keep_earlier_party_roles(files: Files) -> None:
     """As the standard merges releases: a later list of texts takes the place of the earlier."""
     roles: dict[tuple[str, str], set[str]] = {}
     for release in json.loads(files["ocds-releases.json"])["releases"]:
@@ -388,7 +390,7 @@ def test_a_party_keeps_its_roles_when_lists_are_replaced(files: Files) -> None:
     assert any({"tenderer", "supplier"} <= party_roles for party_roles in roles.values())
 
 
-def test_a_catalogue_names_every_file_that_is_there(client: Client) -> None:
+def test_catalogue_download_urls_resolve(client: Client) -> None:
     catalogue = client.get("/open-data/catalog.jsonld").get_json()
     sets = {dataset["dct:identifier"]: dataset for dataset in catalogue["dcat:dataset"]}
     assert {"FT-LH-2026", "firms"} <= sets.keys()

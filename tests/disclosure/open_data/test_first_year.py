@@ -9,7 +9,7 @@ from makers.proposals import Story
 pytestmark = pytest.mark.founded
 
 
-def test_before_any_firm_was_paid_their_table_is_empty(inside, clock, founded, client) -> None:
+def test_contractor_table_is_empty_before_first_payment(inside, clock, founded, client) -> None:
     Story(inside, clock, founded).begin()
     assert "/open-data/firms.zh.csv" in client.get("/open-data").text
     for ending in ("csv", "zh.csv"):
@@ -23,7 +23,7 @@ def test_before_any_firm_was_paid_their_table_is_empty(inside, clock, founded, c
 @pytest.mark.parametrize(
     "address", ["/open-data/firms.csv", "/open-data/catalog.jsonld", "/c/FT-LH/notices.ics"]
 )
-def test_a_file_with_nothing_in_it_has_no_time(client, address: str) -> None:
+def test_empty_file_has_no_last_modified_header(client, address: str) -> None:
     answer = client.get(address)
     assert (answer.status_code, answer.last_modified) == (200, None)
     assert "1970" not in answer.text

@@ -11,7 +11,7 @@ from xml.etree import ElementTree as Xml
 
 import pytest
 
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -44,7 +44,7 @@ FILES = (
 
 
 @pytest.mark.parametrize("address", FILES)
-def test_a_file_is_answered_for_everybody(client: Client, address: str) -> None:
+def test_file_response_is_public_cacheable_and_cookieless(client: Client, address: str) -> None:
     client.post("/sign-in", data={"login": "auditor", "password": "a password for tests only"})
     first = client.get(address)
     assert first.status_code == 200
@@ -72,7 +72,7 @@ def test_a_file_is_answered_for_everybody(client: Client, address: str) -> None:
     assert client.post(address, data={}).status_code == 405
 
 
-def test_the_page_lists_every_file_there_is(client: Client, files: dict[str, bytes]) -> None:
+def test_year_page_links_to_every_exported_file(client: Client, files: dict[str, bytes]) -> None:
     page = client.get(HERE).get_data(as_text=True)
     listed = {
         address.removeprefix(f"{HERE}/")
@@ -90,7 +90,7 @@ def test_the_page_lists_every_file_there_is(client: Client, files: dict[str, byt
     assert HERE in client.get("/open-data").get_data(as_text=True)
 
 
-def test_what_is_not_there_is_a_page_that_says_so(client: Client) -> None:
+def test_unknown_files_return_404(client: Client) -> None:
     for address in ("payments.xls", "rounds/FT-LH-2026-R9.pb", "../../config.py", "dictionary.xml"):
         assert client.get(f"{HERE}/{address}").status_code == 404
     assert client.get("/open-data/FT-LH/1999").status_code == 404
@@ -103,23 +103,23 @@ def test_what_is_not_there_is_a_page_that_says_so(client: Client) -> None:
         )
 
 
-def test_few_statements_first_and_fewer_after(client: Client) -> None:
+def test_cached_file_needs_fewer_queries(client: Client) -> None:
     from micro_projects.disclosure.open_data import kept
 
-    for cache in (kept._dataset, kept._file, kept._feed):
+    for cache in (kept._load_cycle_dataset, kept._generate_file, kept._generate_feed):
         cache.cache_clear()
-    with counted() as first:
+    with record_statements() as first:
         client.get(f"{HERE}/ledger.csv")
-    with counted() as then:
+    with record_statements() as then:
         client.get(f"{HERE}/ledger.csv")
     assert len(first) <= 6
     assert len(then) <= 2
-    with counted() as page:
+    with record_statements() as page:
         client.get(HERE)
     assert len(page) <= 8
 
 
-def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask) -> None:
+def test_new_disclosure_invalidates_cached_files(client: Client, inside: Flask) -> None:
     from micro_projects.cycles import queries as cycles
     from micro_projects.disclosure.log.disclosing import disclose
     from micro_projects.web.i18n.messages import build_message
@@ -127,7 +127,7 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
 
     address = f"{HERE}/disclosures.json"
     before, listed = client.get(address), client.get(CATALOGUE)
-    with counted() as again:
+    with record_statements() as again:
         assert client.get(CATALOGUE).data == listed.data
     assert not [statement for statement in again if "log_entry" in str(statement)]
     inside.extensions["clock"].forward(timedelta(days=1))
@@ -150,24 +150,26 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
     assert client.get(CATALOGUE).json["dct:modified"]["@value"] > listed.json["dct:modified"]["@value"]
 
 
-def test_the_sitemap_names_no_part_for_a_gap_in_the_keys(client: Client, inside: Flask) -> None:
+def test_sitemap_index_skips_empty_id_ranges(client: Client, inside: Flask) -> None:
     from micro_projects.community.journal.models import SubjectRow
     from micro_projects.community.places import queries as places
     from micro_projects.extensions import db
     from micro_projects.web.transactions import begin_write
 
-    before, place = locations(client.get("/sitemap.xml").data), places.place("FT-LH")
+    before, place = parse_sitemap_urls(client.get("/sitemap.xml").data), places.place("FT-LH")
     with begin_write():
         db.session.add(SubjectRow(id=10**9, kind="far", code="FAR", place_id=place.id, path=place.path))
-    added = set(locations(client.get("/sitemap.xml").data)) - set(before)
+    added = set(parse_sitemap_urls(client.get("/sitemap.xml").data)) - set(before)
     assert [address.rpartition("/")[2] for address in added] == ["subjects-200000.xml"]
 
 
-def test_search_engines_find_public_pages_only(client: Client, inside: Flask) -> None:
+def test_sitemap_lists_only_public_pages(client: Client, inside: Flask) -> None:
     base = inside.extensions["settings"].base_url.rstrip("/")
     assert f"Sitemap: {base}/sitemap.xml\n" in client.get("/robots.txt").get_data(as_text=True)
-    parts = locations(client.get("/sitemap.xml").data)
-    found = [address for part in parts for address in locations(client.get(part.removeprefix(base)).data)]
+    parts = parse_sitemap_urls(client.get("/sitemap.xml").data)
+    found = [
+        address for part in parts for address in parse_sitemap_urls(client.get(part.removeprefix(base)).data)
+    ]
     assert len(found) == len(set(found)) > 100
     client.inspect = False
     kinds: dict[str, str] = {}
@@ -183,11 +185,11 @@ def test_search_engines_find_public_pages_only(client: Client, inside: Flask) ->
     assert client.get("/sitemap/notices-x.xml").status_code == 404
 
 
-def locations(document: bytes) -> list[str]:
+def parse_sitemap_urls(document: bytes) -> list[str]:
     return [element.text or "" for element in Xml.fromstring(document).iter() if element.tag.endswith("}loc")]
 
 
-def test_pages_tell_readers_of_the_feeds(client: Client) -> None:
+def test_pages_link_to_feeds_and_open_data(client: Client) -> None:
     for address in ("/c/FT-LH", "/c/FT-LH/notices"):
         page = client.get(address).get_data(as_text=True)
         for feed in ("notices.atom", "notices.ics", "sessions.ics"):
@@ -198,18 +200,18 @@ def test_pages_tell_readers_of_the_feeds(client: Client) -> None:
     assert f'href="{HERE}"' in client.get("/c/FT-LH/2026").get_data(as_text=True)
 
 
-def test_codes_made_up_build_nothing_and_push_nothing_out(client: Client, inside: Flask) -> None:
+def test_unknown_session_codes_leave_cache_unchanged(client: Client, inside: Flask) -> None:
     from micro_projects.disclosure.open_data import kept
 
     assert client.get("/c/FT-LH/sessions.ics").status_code == 200
-    before = kept._of_place.cache_info().misses, kept._feed.cache_info().currsize
+    before = kept._load_place_dataset.cache_info().misses, kept._generate_feed.cache_info().currsize
     for n in range(5):
         assert client.get(f"/sessions/FT-LH-2026-S9{n}.ics").status_code == 404
-    assert (kept._of_place.cache_info().misses, kept._feed.cache_info().currsize) == before
+    assert (kept._load_place_dataset.cache_info().misses, kept._generate_feed.cache_info().currsize) == before
     assert client.get("/sessions/FT-LH-2026-S01.ics").status_code == 200
 
 
-def test_json_names_the_dictionary_that_explains_it(client: Client, inside: Flask) -> None:
+def test_json_links_to_matching_data_dictionary(client: Client, inside: Flask) -> None:
     document = client.get(f"{HERE}/projects.json").json
     base = inside.extensions["settings"].base_url.rstrip("/")
     dictionary = json.loads(client.get(document["dictionary"].removeprefix(base)).data)

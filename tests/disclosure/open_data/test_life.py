@@ -22,10 +22,10 @@ from micro_projects.disclosure.open_data.ocds import oc4ids
 from micro_projects.disclosure.open_data.ocds import package as ocds
 from micro_projects.disclosure.open_data.tables import notice_rows, tables
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from support import published_schemas as schemas
 
-WHERE = Where("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")
+WHERE = DatasetScope("FT-LH", "莲花社区", "Lianhua", "FT", "福田坊街道", 2026, "https://example.test")
 START = datetime(2026, 3, 2, 1, tzinfo=UTC)
 CODE = "FT-LH-2026-001"
 A, B = ({"credit_code": f"91440300TEST00000{n}", "name": f"{n}号公司"} for n in (1, 2))
@@ -128,7 +128,7 @@ def rows(log: Log, name: str) -> list[dict[str, str]]:
     return list(csv.DictReader(io.StringIO(text, newline="")))
 
 
-def record(log: Log) -> dict[str, Any]:
+def compile_ocds_record(log: Log) -> dict[str, Any]:
     for name, build_package, schema in (
         ("releases", ocds.releases, "release-package-schema.json"),
         ("records", ocds.records, "record-package-schema.json"),
@@ -158,8 +158,8 @@ def replaced() -> Log:
     return log
 
 
-def test_an_award_that_fell_and_a_contractor_replaced(replaced: Log) -> None:
-    compiled = record(replaced)
+def test_ocds_record_shows_cancelled_award_and_replaced_contractor(replaced: Log) -> None:
+    compiled = compile_ocds_record(replaced)
     awards = {a["id"][-2:]: a["status"] for a in compiled["awards"]}
     assert awards == {"A1": "cancelled", "A2": "active", "A3": "active"}
     first, second = compiled["contracts"]
@@ -173,7 +173,7 @@ def test_an_award_that_fell_and_a_contractor_replaced(replaced: Log) -> None:
     assert {p["name"] for p in compiled["parties"]} >= {A["name"], B["name"]}
 
 
-def test_rows_of_both_contracts(replaced: Log) -> None:
+def test_tables_cover_both_contracts_after_replacement(replaced: Log) -> None:
     assert [
         (r["contract"], r["number"], bool(r["verified_at"]), r["times_returned"])
         for r in rows(replaced, "milestones")
@@ -202,7 +202,7 @@ def test_rows_of_both_contracts(replaced: Log) -> None:
     assert (variation["state"], variation["amount_cny"]) == ("effective", "-500.00")
 
 
-def test_the_reader_finds_the_late_and_the_paid(replaced: Log) -> None:
+def test_csv_shows_contractor_payments_and_delays(replaced: Log) -> None:
     """How much was paid to which contractor, and what was late: from the files, with csv alone."""
     replaced.tell("project.overdue", after=40, due_at=START.isoformat(), holder="contractor", what="deliver")
     paid: dict[str, Decimal] = defaultdict(Decimal)
@@ -218,7 +218,7 @@ def test_the_reader_finds_the_late_and_the_paid(replaced: Log) -> None:
     assert rows(replaced, "overdue")[0]["holder"] == "contractor"
 
 
-def test_terminated_with_the_advance_reclaimed() -> None:
+def test_terminated_project_with_reclaimed_advance_exports_zero_paid() -> None:
     log = Log().proposed().awarded(A, 1).contracted(A, "合1").paid(1, 2_000, kind="advance")
     log.move(
         "money.terminate", ("contracted", "pool", 7_000), reason="停工", remainder=700_000, reclaim=200_000
@@ -226,7 +226,7 @@ def test_terminated_with_the_advance_reclaimed() -> None:
     log.move("money.reclaim", ("paid", "pool", 2_000))
     (project,) = rows(log, "projects")
     assert (project["stage"], project["paid_cny"], project["days_late"]) == ("terminated", "0.00", "")
-    assert record(log)["contracts"][0]["status"] == "terminated"
+    assert compile_ocds_record(log)["contracts"][0]["status"] == "terminated"
     status = json.loads(oc4ids.projects(log.data) or "")["projects"][0]
     assert (status["status"], status["contractingProcesses"][0]["summary"]["status"]) == (
         "cancelled",
@@ -234,7 +234,7 @@ def test_terminated_with_the_advance_reclaimed() -> None:
     )
 
 
-def test_money_with_fen_is_exact_in_json() -> None:
+def test_large_amounts_keep_fen_precision_in_json() -> None:
     log = Log().proposed().awarded(A, 1).contracted(A, "合1")
     log.tell(
         "money.pay",
@@ -249,7 +249,7 @@ def test_money_with_fen_is_exact_in_json() -> None:
     assert rows(log, "payments")[0]["paid_cny"] == "1234567890123.07"
 
 
-def written(data: Dataset, label: str) -> None:
+def assert_files_valid(data: Dataset, label: str) -> None:
     """Every file can be made; those that published schemas know are valid."""
     for name, make in producing.MAKERS.items():
         content = make(data)
@@ -266,23 +266,23 @@ SCHEMAS = {
 }
 
 
-def test_every_prefix_of_a_life_can_be_written(replaced: Log) -> None:
+def test_every_log_prefix_exports_valid_files(replaced: Log) -> None:
     for size in range(1, len(replaced.told) + 1):
-        written(Dataset(WHERE, replaced.told[:size]), f"{size} disclosures")
+        assert_files_valid(Dataset(WHERE, replaced.told[:size]), f"{size} disclosures")
 
 
-def test_any_disclosure_may_be_withheld(replaced: Log) -> None:
+def test_files_stay_valid_with_any_disclosure_redacted(replaced: Log) -> None:
     for index, disclosure in enumerate(replaced.told):
         bare = Disclosure(
             "QH", index, disclosure.at, disclosure.kind, disclosure.about_kind, disclosure.about
         )
-        written(
+        assert_files_valid(
             Dataset(WHERE, [*replaced.told[:index], bare, *replaced.told[index + 1 :]]),
             f"{disclosure.kind} withheld",
         )
 
 
-def test_merging_is_ocds_merging() -> None:
+def test_release_merge_follows_ocds_rules() -> None:
     base = {"ocid": "o", "tag": ["x"], "initiationType": "tender"}
     first = base | {
         "id": "1",
@@ -308,7 +308,7 @@ def test_merging_is_ocds_merging() -> None:
     assert first["awards"][0]["status"] == "pending", "what is merged stays as it was"
 
 
-def test_an_objection_and_a_notice_put_off() -> None:
+def test_tables_show_upheld_objection_and_extended_notice() -> None:
     log = Log()
     about = {"about": "FT-LH-2026", "of": "cycle", "notice": "FT-LH-2026-D1"}
     period = {"days": 5, "ends_at": "2026-03-10T16:00:00+00:00", "provisional": False}

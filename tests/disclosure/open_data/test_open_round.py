@@ -17,7 +17,7 @@ from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support.routes import addresses
-from support.voting import Story
+from support.voting import VotingScenario
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -29,7 +29,7 @@ pytestmark = pytest.mark.integration
 HERE = "/open-data/FT-LH/2026"
 
 
-class Told(Story):
+class StoryWithNoticeFacts(VotingScenario):
     """Its notices say which proposals they are about, as disclosures must."""
 
     def disclose(self, kind: str, proposals: Sequence[Proposal]) -> Notice:
@@ -43,7 +43,7 @@ class Told(Story):
 
 
 @pytest.fixture
-def voting(inside: Flask, clock: object, request: pytest.FixtureRequest) -> Story:
+def voting(inside: Flask, clock: object, request: pytest.FixtureRequest) -> VotingScenario:
     """A round that is open, in a district just founded."""
     from micro_projects.demo.founding import found
     from micro_projects.kernel.clock import ManualClock
@@ -51,7 +51,7 @@ def voting(inside: Flask, clock: object, request: pytest.FixtureRequest) -> Stor
     assert isinstance(clock, ManualClock)
     with begin_write() as now:
         founded = found(now, "x")
-    story = Told(inside, clock, founded)
+    story = StoryWithNoticeFacts(inside, clock, founded)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
@@ -68,7 +68,7 @@ def every_address(app: Flask) -> list[str]:
     return sorted({*own, *routes})
 
 
-def answers(client: Client, app: Flask) -> dict[str, tuple[int, bytes, dict[str, str]]]:
+def fetch_all_responses(client: Client, app: Flask) -> dict[str, tuple[int, bytes, dict[str, str]]]:
     """Every answer of every address, with its headers: what makes each page its own is left out."""
     client.inspect = False
     found = {}
@@ -79,28 +79,32 @@ def answers(client: Client, app: Flask) -> dict[str, tuple[int, bytes, dict[str,
         html = answer.mimetype == "text/html"
         found[address] = (answer.status_code, b"" if html else answer.data, {} if html else headers)
         if html:
-            found[address + " text"] = (0, _visible(answer.get_data(as_text=True)), {})
+            found[address + " text"] = (0, _strip_request_tokens(answer.get_data(as_text=True)), {})
     return found
 
 
-def _visible(page: str) -> bytes:
+def _strip_request_tokens(page: str) -> bytes:
     return re.sub(r'(nonce|value)="[^"]*"|id="request-id">\w+', "", page).encode()
 
 
-def test_ballots_change_nothing_until_the_round_closed(voting: Story, client: Client, app: Flask) -> None:
-    before = answers(client, app)
+def test_ballots_do_not_change_open_data_until_round_closes(
+    voting: VotingScenario, client: Client, app: Flask
+) -> None:
+    before = fetch_all_responses(client, app)
     assert before[f"{HERE}/rounds.csv"][0] == 200
     assert before[f"{HERE}/rounds/FT-LH-2026-R1.pb"][0] == 404
     voting.cast_many([[voting.codes[0]]] * 37)
-    assert answers(client, app) == before, "37 ballots later every answer is the same, to the byte"
+    assert fetch_all_responses(client, app) == before, (
+        "37 ballots later every answer is the same, to the byte"
+    )
     voting.to(voting.round.closes_at)
-    after = answers(client, app)
+    after = fetch_all_responses(client, app)
     assert after[f"{HERE}/rounds.csv"] != before[f"{HERE}/rounds.csv"]
     assert b",37," in after[f"{HERE}/rounds.csv"][1]
 
 
-def test_an_extension_says_how_many_voted_as_the_log_does_and_nothing_of_choices(
-    voting: Story, client: Client, app: Flask
+def test_extended_round_exports_only_logged_turnout(
+    voting: VotingScenario, client: Client, app: Flask
 ) -> None:
     voting.cast_many([[voting.codes[0]]] * 3)
     first: datetime = voting.round.closes_at
@@ -115,9 +119,9 @@ def test_an_extension_says_how_many_voted_as_the_log_does_and_nothing_of_choices
     (row,) = client.get(f"{HERE}/rounds.json").json["rows"]
     assert row["extended"] is True
     assert row["voted"] is row["ballots"] is row["closed_at"] is None
-    before = answers(client, app)
+    before = fetch_all_responses(client, app)
     voting.cast_many([[voting.codes[1]]] * 4)
-    assert answers(client, app) == before, "who votes in the longer time changes nothing again"
+    assert fetch_all_responses(client, app) == before, "who votes in the longer time changes nothing again"
     voting.to(voting.round.closes_at)
     (row,) = client.get(f"{HERE}/rounds.json").json["rows"]
     assert row["voted"] == 4  # three of them a second time

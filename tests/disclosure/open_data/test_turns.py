@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from disclosure.open_data.test_life import CODE, A, B, Log, record, rows
+from disclosure.open_data.test_life import CODE, A, B, Log, compile_ocds_record, rows
 
 from micro_projects.compat.legacy.execution import CAME_BACK
 from micro_projects.disclosure.open_data.producing import PAYING
@@ -17,7 +17,7 @@ CYCLE, ROUND, RIVAL, THIRD = "FT-LH-2026", "FT-LH-2026-R1", "FT-LH-2026-002", "F
 CODES = (CODE, RIVAL, THIRD)
 
 
-def taken_over() -> Log:
+def build_replacement_log() -> Log:
     """B had an advance and did half; it is paid, and gives back, only after A has signed."""
     log = Log().proposed().awarded(B, 1).contracted(B, "合1")
     pay(log, B, 1, "advance", 2_000).tell("project.milestone", milestone=1, percent=50)
@@ -32,8 +32,8 @@ def pay(log: Log, contractor: dict[str, str], number: int, kind: str, yuan: int)
     return log.move("money.pay", ("contracted", "paid", yuan), kind=kind, number=number, invoice=invoice)
 
 
-def test_what_a_replaced_firm_is_paid_and_gives_back_is_its_own() -> None:
-    log = taken_over()
+def test_replaced_contractor_keeps_own_payments_and_refunds() -> None:
+    log = build_replacement_log()
     paid = [(row["contract"], row["contractor_name"]) for row in rows(log, "payments")]
     assert paid == [("合1", B["name"]), ("合2", A["name"]), ("合1", B["name"])]
     log.move("money.terminate", ("contracted", "pool", 2_800)).move("money.reclaim", ("paid", "pool", 700))
@@ -41,27 +41,27 @@ def test_what_a_replaced_firm_is_paid_and_gives_back_is_its_own() -> None:
     assert paid_by_contractor == {A["name"]: "0.00", B["name"]: "4500.00"}
     sums = [
         [transaction["value"]["amount"] for transaction in contract["implementation"]["transactions"]]
-        for contract in record(log)["contracts"]
+        for contract in compile_ocds_record(log)["contracts"]
     ]
     assert sums == [[2_000, 3_500, -1_000], [700, -700]]
 
 
-def accepted() -> Log:
+def build_accepted_log() -> Log:
     """On the contract's last day."""
     log = Log().proposed().awarded(A, 1).contracted(A, "合1")
     return log.tell("notice.E3", after=30, notice=f"{CODE}-E3", in_use_on="2026-04-07", number=1)
 
 
-def test_a_corrected_notice_of_acceptance_makes_no_project_late() -> None:
-    log = accepted()
+def test_corrected_acceptance_notice_does_not_make_project_late() -> None:
+    log = build_accepted_log()
     (before,) = rows(log, "projects")
     log.tell("notice.E3", after=14, notice=f"{CODE}-E3.2", in_use_on="2026-04-07", number=1)
     (after,) = rows(log, "projects")
     assert (after["days_late"], after["accepted_at"]) == ("0", before["accepted_at"])
 
 
-def test_an_acceptance_that_fell_is_none_and_each_step_after_it_is_told() -> None:
-    log = accepted().tell("project.moved", became="rectifying", was="accepted")
+def test_overturned_acceptance_clears_dates_and_stage_follows_later_steps() -> None:
+    log = build_accepted_log().tell("project.moved", became="rectifying", was="accepted")
     (row,) = rows(log, "projects")
     assert (row["stage"], row["accepted_at"], row["in_use_on"]) == ("rectifying", "", "")
     for kind, stage in (
@@ -73,8 +73,12 @@ def test_an_acceptance_that_fell_is_none_and_each_step_after_it_is_told() -> Non
 
 
 @pytest.mark.parametrize("became", ["acceptance", "rectifying"])
-def test_an_acceptance_falls_also_while_the_account_is_drafted(became: str) -> None:
-    log = accepted().tell("project.account_drafted").tell("project.moved", became=became, was="settling")
+def test_acceptance_overturned_during_settlement_resets_stage_and_date(became: str) -> None:
+    log = (
+        build_accepted_log()
+        .tell("project.account_drafted")
+        .tell("project.moved", became=became, was="settling")
+    )
     (row,) = rows(log, "projects")
     assert (row["stage"], row["accepted_at"]) == (became, "")
     log.tell("notice.E3", after=14, notice=f"{CODE}-E3.2", in_use_on="2026-04-21", number=2)
@@ -82,12 +86,16 @@ def test_an_acceptance_falls_also_while_the_account_is_drafted(became: str) -> N
     assert (row["stage"], row["in_use_on"], row["days_late"]) == ("settling", "2026-04-21", "16")
 
 
-def test_a_corrected_acceptance_does_not_take_the_drafted_account_back() -> None:
-    log = accepted().tell("project.account_drafted").tell("notice.E3", notice=f"{CODE}-E3.2", number=1)
+def test_corrected_acceptance_notice_keeps_settling_stage() -> None:
+    log = (
+        build_accepted_log()
+        .tell("project.account_drafted")
+        .tell("notice.E3", notice=f"{CODE}-E3.2", number=1)
+    )
     assert rows(log, "projects")[0]["stage"] == "settling"
 
 
-def test_the_districts_table_gives_back_an_advance_to_the_same_firm_as_the_years() -> None:
+def test_district_and_year_tables_attribute_repayment_to_same_contractor() -> None:
     log = Log().proposed().awarded(B, 1).contracted(B, "合1")
     log.move("money.replace", ("contracted", "committed", 9_000)).awarded(A, 2).contracted(A, "合2")
     pay(log, A, 1, "advance", 2_000).move("money.terminate", ("contracted", "pool", 7_000))
@@ -96,7 +104,7 @@ def test_the_districts_table_gives_back_an_advance_to_the_same_firm_as_the_years
     assert rows(log, "firms") == of_year
 
 
-def listed(log: Log, kind: str, outcome: str, **more: Any) -> Log:
+def add_proposal_notice(log: Log, kind: str, outcome: str, **more: Any) -> Log:
     lines = [{"proposal": code, "outcome": outcome, "text": {"title": code}, **more} for code in CODES]
     return log.tell(f"notice.{kind}", about=CYCLE, of="cycle", notice=f"{CYCLE}-{kind}", proposals=lines)
 
@@ -108,20 +116,24 @@ def stages(log: Log) -> list[str]:
 @pytest.mark.parametrize(
     ("choice", "stage"), [("lose", "not_advanced"), ("defer", "deferred"), ("refer", "referred")]
 )
-def test_what_the_council_does_not_advance_is_not_deliberated_for_ever(choice: str, stage: str) -> None:
-    log = listed(Log(), "D1", "deliberating").tell("proposal.withdrawn", about=RIVAL, of="proposal")
+def test_proposal_not_advanced_by_council_leaves_deliberating_stage(choice: str, stage: str) -> None:
+    log = add_proposal_notice(Log(), "D1", "deliberating").tell(
+        "proposal.withdrawn", about=RIVAL, of="proposal"
+    )
     decided = [{"purpose": "proposal.advance", "code": code, "choice": choice} for code in (CODE, RIVAL)]
     log.tell("session.minutes", about=f"{CYCLE}-S01", of="session", decided=decided)
     assert stages(log) == [stage, "withdrawn", "deliberating"]
 
 
-def test_a_corrected_notice_keeps_the_councils_vote() -> None:
-    log = listed(Log(), "D2", "advanced", vote={"yes": 15, "no": 2, "abstain": 1})
-    assert [row["council_yes"] for row in rows(listed(log, "D2", "advanced"), "proposals")] == ["15"] * 3
+def test_corrected_notice_keeps_council_vote_counts() -> None:
+    log = add_proposal_notice(Log(), "D2", "advanced", vote={"yes": 15, "no": 2, "abstain": 1})
+    assert [row["council_yes"] for row in rows(add_proposal_notice(log, "D2", "advanced"), "proposals")] == [
+        "15"
+    ] * 3
 
 
-def test_a_vote_of_the_council_that_is_void_stands_beside_no_later_outcome() -> None:
-    log = listed(Log(), "D2", "advanced", vote={"yes": 15, "no": 2, "abstain": 1})
+def test_voided_council_vote_is_omitted_from_later_outcome() -> None:
+    log = add_proposal_notice(Log(), "D2", "advanced", vote={"yes": 15, "no": 2, "abstain": 1})
     log.tell("proposal.moved", of="proposal", became="deliberating", was="advanced")
     decided = [{"purpose": "proposal.advance", "code": CODE, "choice": "lose"}]
     log.tell("session.minutes", about=f"{CYCLE}-S02", of="session", decided=decided)
@@ -130,26 +142,28 @@ def test_a_vote_of_the_council_that_is_void_stands_beside_no_later_outcome() -> 
     assert next(tables.rows(replace(log.data, undone_stands=True), "proposals"))["council_yes"] == 15
 
 
-def resolved(log: Log) -> Log:
+def add_result_notice(log: Log) -> Log:
     lines = [{"code": code, "funded": code != RIVAL, "votes": 9} for code in CODES]
     return log.tell("notice.D3", about=CYCLE, of="cycle", notice=f"{CYCLE}-D3", round=ROUND, projects=lines)
 
 
-def counted() -> Log:
+def build_counted_round_log() -> Log:
     """Two of three are funded, and the first, which excludes the second, is approved."""
     lines = [{"code": code, "cost": 1, "group": "" if code == THIRD else "1"} for code in CODES]
     result = {"order": CODES, "votes": dict.fromkeys(CODES, 9), "winners": [CODE, THIRD]}
-    log = listed(Log(), "D2", "advanced").tell("round.frozen", about=ROUND, of="round", projects=lines)
+    log = add_proposal_notice(Log(), "D2", "advanced").tell(
+        "round.frozen", about=ROUND, of="round", projects=lines
+    )
     log.tell("round.counted", about=ROUND, of="round", result=result)
-    return resolved(log).tell("proposal.approved", of="proposal")
+    return add_result_notice(log).tell("proposal.approved", of="proposal")
 
 
-def test_a_corrected_result_takes_no_approval_back() -> None:
-    assert stages(resolved(counted())) == ["approved", "not_funded", "selected"]
+def test_corrected_result_notice_keeps_approved_stage() -> None:
+    assert stages(add_result_notice(build_counted_round_log())) == ["approved", "not_funded", "selected"]
 
 
-def test_a_void_round_is_marked_and_funds_only_what_was_approved() -> None:
-    log = counted()
+def test_voided_round_is_marked_and_only_approved_proposals_stay_funded() -> None:
+    log = build_counted_round_log()
     assert [row["void"] for row in rows(log, "rounds")] == ["false"]
     log.tell("round.voided", about=ROUND, of="round")
     assert {row["void"] for row in rows(log, "rounds") + rows(log, "results")} == {"true"}
@@ -160,17 +174,19 @@ def test_a_void_round_is_marked_and_funds_only_what_was_approved() -> None:
     ]
 
 
-def test_a_rounds_row_stands_without_the_facts_of_its_opening() -> None:
-    assert len(rows(counted().tell("round.opened", about=ROUND, of="round"), "rounds")) == 1
+def test_round_is_exported_without_opening_facts() -> None:
+    assert len(rows(build_counted_round_log().tell("round.opened", about=ROUND, of="round"), "rounds")) == 1
 
 
-def test_a_void_that_puts_nothing_back_leaves_each_where_it_is() -> None:
-    log = counted().tell("proposal.moved", about=THIRD, of="proposal", became="deferred", was="selected")
+def test_voiding_round_keeps_stages_if_no_proposal_returns_to_ballot() -> None:
+    log = build_counted_round_log().tell(
+        "proposal.moved", about=THIRD, of="proposal", became="deferred", was="selected"
+    )
     assert stages(log.tell("round.voided", about=ROUND, of="round")) == ["approved", "not_funded", "deferred"]
 
 
-def test_progress_is_that_of_the_firm_in_the_same_row() -> None:
-    log = taken_over()
+def test_progress_resets_when_contractor_is_replaced() -> None:
+    log = build_replacement_log()
     (row,) = rows(log, "projects")
     assert (row["contractor_name"], row["progress_percent"]) == (A["name"], "")
     assert replace(log.data, earlier=True).lives[CODE].percent == 50
@@ -180,7 +196,7 @@ def test_progress_is_that_of_the_firm_in_the_same_row() -> None:
     )
 
 
-def owing_alike(ending: str) -> Log:
+def build_equal_advances_log(ending: str) -> Log:
     """B is replaced, then A's contract ends too: each owes the same advance."""
     log = Log().proposed().awarded(B, 1).contracted(B, "合1")
     pay(log, B, 1, "advance", 1_000).move("money.replace", ("contracted", "committed", 8_000))
@@ -198,29 +214,29 @@ def owing_alike(ending: str) -> Log:
     ],
     ids=["first", "second", "replaced", "terminated"],
 )
-def test_of_two_equal_advances_that_one_came_back_which_the_entry_speaks_of(
+def test_refund_of_equal_advances_is_attributed_by_entry_text(
     ending: str, words: str, number: str, firm: dict[str, str]
 ) -> None:
     text = words % {"code": CODE, "title": "长椅", "amount": "¥1,000", "number": number}
-    log = owing_alike(ending).move("money.reclaim", ("paid", "pool", 1_000), text=text)
+    log = build_equal_advances_log(ending).move("money.reclaim", ("paid", "pool", 1_000), text=text)
     assert [row["contractor_name"] for row in rows(log, "firms") if row["paid_cny"] == "0.00"] == [
         firm["name"]
     ]
 
 
-def test_what_waited_for_a_round_that_is_not_held_is_not_funded() -> None:
-    log = counted().tell("round.voided", about=ROUND, of="round")
+def test_pending_proposals_are_not_funded_if_voided_round_is_not_repeated() -> None:
+    log = build_counted_round_log().tell("round.voided", about=ROUND, of="round")
     log.tell("round.not_repeated", about=ROUND, of="round")
     assert stages(log) == ["approved", "not_funded", "not_funded"]
 
 
-def test_of_two_equal_advances_an_earlier_bundle_gave_back_the_older() -> None:
-    log = owing_alike("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
+def test_legacy_bundle_attributes_repayment_to_older_of_equal_advances() -> None:
+    log = build_equal_advances_log("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
     for data, contractor in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
         assert data.lives[CODE].transactions[-1].firm == contractor
 
 
-def test_an_advance_whose_repayment_was_struck_is_guessed_to_be_owed_again() -> None:
+def test_advance_counts_as_owed_again_after_repayment_is_reversed() -> None:
     """B owes ¥1,000 and A ¥800; neither entry says whose advance it was."""
     log = Log().proposed().awarded(B, 1).contracted(B, "合1")
     pay(log, B, 1, "advance", 1_000).move("money.replace", ("contracted", "committed", 8_000))

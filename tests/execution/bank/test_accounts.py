@@ -9,15 +9,15 @@ from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
 from makers.project_pages import ProjectPages
 from makers.projects import credit
 from makers.visits import Visits
-from makers.warranty import firm, under_mending
+from makers.warranty import get_contractor, start_third_party_repair
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.extensions import db
@@ -30,12 +30,12 @@ BANK = "建设银行深圳青禾支行"
 
 def confirm(bank: Bank, heard: str, n: int = 1, login: str = "finance") -> None:
     with begin_write() as now:
-        contractor = queries.served(credit(n), bank.as_(login))
+        contractor = queries.contractor_in_finance_area(credit(n), bank.as_(login))
         account = queries.live_accounts(contractor=contractor.firm.id)["entered"]
         account_actions.confirm_account(bank.as_(login), contractor, account, heard, "0000-1", now)
 
 
-def test_an_account_is_used_once_finance_heard_it(bank: Bank) -> None:
+def test_payee_account_is_confirmed_only_with_matching_number(bank: Bank) -> None:
     bank.to_execution()
     account = bank.entered()
     assert (account.state, account.tail) == ("entered", "1111")
@@ -48,7 +48,7 @@ def test_an_account_is_used_once_finance_heard_it(bank: Bank) -> None:
     assert "entered" not in live
 
 
-def test_until_a_change_is_confirmed_the_old_account_is_used(bank: Bank) -> None:
+def test_old_payee_account_is_used_until_change_is_confirmed(bank: Bank) -> None:
     old = bank.paid_advance().project
     bank.entered(number="755900000000099999")
     (line,) = queries.to_order(old.path)
@@ -58,7 +58,7 @@ def test_until_a_change_is_confirmed_the_old_account_is_used(bank: Bank) -> None
     assert (line.tail, line.changing) == ("9999", False)
 
 
-def test_going_back_to_the_account_in_use_ends_the_change(bank: Bank) -> None:
+def test_reentering_confirmed_account_cancels_pending_change(bank: Bank) -> None:
     bank.to_execution().confirmed()
     changed = bank.entered(number="755900000000099999")
     kept = bank.entered()
@@ -72,13 +72,15 @@ def test_going_back_to_the_account_in_use_ends_the_change(bank: Bank) -> None:
     ("holder", "number", "code"),
     [("张三", NUMBERS[1], "account_not_the_firms"), (name(1), "1234", "not_an_account_number")],
 )
-def test_only_the_firms_own_account(bank: Bank, holder: str, number: str, code: str) -> None:
+def test_payee_account_with_invalid_holder_or_number_is_rejected(
+    bank: Bank, holder: str, number: str, code: str
+) -> None:
     bank.registered()
     with refused(code), begin_write() as now:
-        account_actions.enter_account(bank.as_("contractor1"), holder, Details(number, BANK), now)
+        account_actions.enter_account(bank.as_("contractor1"), holder, AccountDetails(number, BANK), now)
 
 
-def test_two_firms_never_share_an_account(bank: Bank) -> None:
+def test_two_contractors_cannot_share_payee_account(bank: Bank) -> None:
     bank.to_execution().confirmed()
     bank.born(who="resident02").procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()
     bank.entered(2, NUMBERS[1])
@@ -86,7 +88,7 @@ def test_two_firms_never_share_an_account(bank: Bank) -> None:
         confirm(bank, NUMBERS[1], n=2)
 
 
-def test_other_communities_finance_is_refused(bank: Bank) -> None:
+def test_finance_of_other_community_cannot_manage_accounts(bank: Bank) -> None:
     bank.to_execution().entered()
     with begin_write() as now:
         elsewhere = places.place("FT-XM")
@@ -97,27 +99,27 @@ def test_other_communities_finance_is_refused(bank: Bank) -> None:
     with refused("no_such_bank_part"):
         confirm(bank, NUMBERS[1], login="worker9")
     with refused("not_allowed"), begin_write() as now:
-        account_actions.open_account(bank.as_("worker9"), bank.place, "x", Details(OWN, BANK), now)
+        account_actions.open_account(bank.as_("worker9"), bank.place, "x", AccountDetails(OWN, BANK), now)
 
 
-def test_the_firm_hears_of_a_change_it_did_not_make(bank: Bank) -> None:
+def test_contractor_is_notified_of_account_change(bank: Bank) -> None:
     bank.to_execution().entered()
-    notification = db.session.query(Letter).filter(Letter.url == "/contractor/account").one()
+    notification = db.session.query(Notification).filter(Notification.url == "/contractor/account").one()
     assert notification.person_id == bank.as_("contractor1").id
 
 
-def test_money_of_a_place_goes_through_one_account(bank: Bank) -> None:
+def test_area_has_only_one_active_paying_account(bank: Bank) -> None:
     bank.with_account()
     above = places.place("FT")
     with refused("paying_account_there"), begin_write() as now:
-        account_actions.open_account(bank.as_("finance"), above, "街道办", Details(OWN, BANK), now)
+        account_actions.open_account(bank.as_("finance"), above, "街道办", AccountDetails(OWN, BANK), now)
     first = bank.account.id
     bank.with_account()
     assert bank.account.id != first
 
 
 @pytest.mark.each_database
-def test_a_firm_with_a_new_name_is_asked_for_its_account_and_is_in_no_order_until_then(bank: Bank) -> None:
+def test_renamed_contractor_must_reenter_account_before_payment(bank: Bank) -> None:
     bank.paid_advance()
     visits, new = Visits(bank.app, bank.clock), "青禾建设有限公司"
     with begin_write() as now:
@@ -133,7 +135,7 @@ def test_a_firm_with_a_new_name_is_asked_for_its_account_and_is_in_no_order_unti
 
 
 @pytest.mark.each_database
-def test_the_desk_leads_to_where_a_paying_account_can_be_entered(bank: Bank) -> None:
+def test_task_list_links_to_missing_paying_account(bank: Bank) -> None:
     """The sub-district's, while none of its communities has one; else that of the community that lacks one."""
     bank.to_execution().paid("advance", 4_000)
     visits, typed = Visits(bank.app, bank.clock), {"holder": "居委会", "bank": BANK, "number": OWN}
@@ -144,7 +146,7 @@ def test_the_desk_leads_to_where_a_paying_account_can_be_entered(bank: Bank) -> 
     assert "/c/FT-LH/bank/orders/new" in visits.opens("finance", "/desk").html
 
 
-def test_what_is_paid_from_an_account_above_is_not_on_the_desk_below(bank: Bank) -> None:
+def test_community_finance_gets_no_task_for_subdistrict_account(bank: Bank) -> None:
     bank.to_execution().paid("advance", 4_000)
     with begin_write() as now:
         person = bank.as_("worker9").id
@@ -157,7 +159,7 @@ def test_what_is_paid_from_an_account_above_is_not_on_the_desk_below(bank: Bank)
     assert "/bank/" not in visits.opens("worker9", "/desk").html
 
 
-def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -> None:
+def test_bank_notifications_go_to_current_representative(bank: Bank) -> None:
     bank.paid_advance().entered(number="755900000000099999")
     visits, page = Visits(bank.app, bank.clock), f"/contractors/{credit(1)}/speaker"
     visits.presses("officer", page, "/speaker", account="contractor4", reason="原经办人离职")
@@ -172,11 +174,11 @@ def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -
 
 
 @pytest.mark.each_database
-def test_the_account_of_a_firm_that_only_mends_here_is_checked(bank: Bank) -> None:
+def test_repair_only_contractor_account_can_be_confirmed(bank: Bank) -> None:
     pages, people = ProjectPages(bank), Visits(bank.app, bank.clock)
-    under_mending(pages)
+    start_third_party_repair(pages)
     with begin_write():
-        theirs = select(Contract.project_id).where(Contract.contractor_id == firm(bank, 2).id)
+        theirs = select(Contract.project_id).where(Contract.contractor_id == get_contractor(bank, 2).id)
         district = db.session.get_one(Place, bank.founded.district)
         elsewhere = update(SubjectRow).values(place_id=district.id, path=district.path)
         db.session.execute(elsewhere.where(SubjectRow.id.in_(theirs)))
@@ -184,10 +186,10 @@ def test_the_account_of_a_firm_that_only_mends_here_is_checked(bank: Bank) -> No
     check = f"/contractors/{credit(2)}/account"
     assert check in people.opens("finance", "/desk").html
     people.presses("finance", check, "/account", heard=NUMBERS[2], called="0755-83001234")
-    assert list(queries.live_accounts(contractor=firm(bank, 2).id)) == ["confirmed"]
+    assert list(queries.live_accounts(contractor=get_contractor(bank, 2).id)) == ["confirmed"]
 
 
-def test_an_account_in_the_former_name_is_not_said_to_be_in_use(bank: Bank) -> None:
+def test_account_under_former_contractor_name_is_not_shown_as_active(bank: Bank) -> None:
     bank.paid_advance()
     visits, new, at = Visits(bank.app, bank.clock), "青禾建设有限公司", f"/contractors/{credit(1)}/account"
     visits.sends("contractor1", "/contractor/account", holder=name(1), bank=BANK, number=NUMBERS[2])

@@ -24,7 +24,7 @@ PLAIN = """\
 """
 
 
-def only(text: str | bytes, **balances: Money) -> Statement:
+def parse_single_statement(text: str | bytes, **balances: Money) -> Statement:
     data = text if isinstance(text, bytes) else text.encode()
     read = csv_statement.read(data, TODAY, **balances)
     assert read.faults == ()
@@ -36,14 +36,14 @@ def faults(text: str) -> dict[int, str]:
     return {fault.line: fault.why for fault in csv_statement.read(text.encode(), TODAY).faults}
 
 
-def refused(text: str | bytes, **balances: Money) -> str:
+def get_refusal_code(text: str | bytes, **balances: Money) -> str:
     with pytest.raises(Refused) as refusal:
         csv_statement.read(text if isinstance(text, bytes) else text.encode(), TODAY, **balances)
     return refusal.value.refusal.code
 
 
-def test_a_plain_statement() -> None:
-    read = only(PLAIN)
+def test_plain_statement_yields_balances_dates_and_lines() -> None:
+    read = parse_single_statement(PLAIN)
     assert (read.opening, read.closing) == (Money.yuan(100_000), Money.yuan(96_500))
     assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 6))
     paid, granted = read.lines
@@ -54,8 +54,8 @@ def test_a_plain_statement() -> None:
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gb18030", "utf-16"])
 @pytest.mark.parametrize("mark", [",", ";", "\t"])
-def test_however_it_was_saved(encoding: str, mark: str) -> None:
-    assert only(PLAIN.replace(",", mark).encode(encoding)) == only(PLAIN)
+def test_encoding_and_delimiter_do_not_affect_result(encoding: str, mark: str) -> None:
+    assert parse_single_statement(PLAIN.replace(",", mark).encode(encoding)) == parse_single_statement(PLAIN)
 
 
 @pytest.mark.parametrize(
@@ -80,17 +80,17 @@ def test_however_it_was_saved(encoding: str, mark: str) -> None:
         ("A1\n", "A1\n\n交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,用途,流水号\n"),
     ],
 )
-def test_the_same_in_other_words(change: str, to: str) -> None:
+def test_alternative_notations_parse_identically(change: str, to: str) -> None:
     assert change in PLAIN
-    read, plain = only(PLAIN.replace(change, to)), only(PLAIN)
+    read, plain = parse_single_statement(PLAIN.replace(change, to)), parse_single_statement(PLAIN)
     keep = [(line.on, line.amount, line.name, line.number, line.serial) for line in plain.lines]
     assert [(line.on, line.amount, line.name, line.number, line.serial) for line in read.lines] == keep
     assert (read.opening, read.closing) == (plain.opening, plain.closing)
 
 
-def test_newest_first_is_turned_round() -> None:
+def test_newest_first_statement_is_reordered_chronologically() -> None:
     heading, first, second = PLAIN.splitlines()
-    read = only("\n".join([heading, second, first]))
+    read = parse_single_statement("\n".join([heading, second, first]))
     assert [line.serial for line in read.lines] == ["A1", "A2"]
     assert read.opening == Money.yuan(100_000)
 
@@ -103,20 +103,23 @@ def test_newest_first_is_turned_round() -> None:
         "日期,支出,收入,余额\n2026-03-05,-4000,,96000\n2026-03-06,,500,96500\n",
     ],
 )
-def test_one_column_a_mark_or_a_sign(text: str) -> None:
-    assert [line.amount for line in only(text).lines] == [Money.yuan(-4_000), Money.yuan(500)]
+def test_single_amount_column_takes_direction_from_marker_or_sign(text: str) -> None:
+    assert [line.amount for line in parse_single_statement(text).lines] == [
+        Money.yuan(-4_000),
+        Money.yuan(500),
+    ]
 
 
-def test_red_figures_are_corrections() -> None:
-    read = only("日期,支出,收入,余额\n2026-03-05,4000,,96000\n2026-03-06,-4000,,100000\n")
+def test_negative_debit_is_parsed_as_credit() -> None:
+    read = parse_single_statement("日期,支出,收入,余额\n2026-03-05,4000,,96000\n2026-03-06,-4000,,100000\n")
     assert [line.amount for line in read.lines] == [Money.yuan(-4_000), Money.yuan(4_000)]
 
 
-def test_a_sum_without_direction_is_not_guessed() -> None:
+def test_amount_without_direction_is_an_error() -> None:
     assert faults("日期,金额,余额\n2026-03-05,4000,96000\n") == {2: csv_statement.NO_WAY}
 
 
-def test_every_bad_line_is_named() -> None:
+def test_every_invalid_line_is_reported_with_its_error() -> None:
     wrong = PLAIN + (
         "05/03/2026,1,,1,,,,,B\n2026-02-30,1,,1,,,,,C\n2026-03-07,x,,1,,,,,D\n2026-03-07,1,1,1,,,,,E\n"
         "2026-03-07,,,1,,,,,F\n2027-03-07,1,,1,,,,,G\n2026-03-07,1,,1,,,,,2.02603E+17\n"
@@ -134,7 +137,7 @@ def test_every_bad_line_is_named() -> None:
     }
 
 
-def test_a_line_taken_out_or_changed_is_found_by_the_balances() -> None:
+def test_running_balance_detects_removed_or_altered_line() -> None:
     lines = (PLAIN + "2026-03-07,500.00,,96000.00,甲,,,,A3\n").splitlines()
     assert faults("\n".join([*lines[:2], lines[3]])) == {3: csv_statement.BREAKS}
     assert (
@@ -143,14 +146,16 @@ def test_a_line_taken_out_or_changed_is_found_by_the_balances() -> None:
     assert faults("\n".join(lines).replace(",500.00,96500", ",500.01,96500")) == {3: csv_statement.BREAKS}
 
 
-def test_without_balances_they_are_asked_for_and_must_add_up() -> None:
+def test_file_without_balances_requires_matching_manual_balances() -> None:
     bare = "日期,支出,收入\n2026-03-05,4000,\n2026-03-06,,500\n"
-    assert refused(bare) == "needs_balances"
-    assert refused(bare, opening=Money.yuan(1), closing=Money.yuan(1)) == "statement_not_balanced"
-    assert only(bare, opening=Money.yuan(100_000), closing=Money.yuan(96_500)).until == date(2026, 3, 6)
+    assert get_refusal_code(bare) == "needs_balances"
+    assert get_refusal_code(bare, opening=Money.yuan(1), closing=Money.yuan(1)) == "statement_not_balanced"
+    assert parse_single_statement(
+        bare, opening=Money.yuan(100_000), closing=Money.yuan(96_500)
+    ).until == date(2026, 3, 6)
 
 
-def test_foreign_money_and_two_accounts_are_refused() -> None:
+def test_foreign_currency_and_multiple_accounts_are_rejected() -> None:
     assert faults("日期,支出,收入,币种\n2026-03-05,1,,美元\n") == {2: csv_statement.NOT_YUAN}
     two = "日期,支出,收入,余额,本方账号\n2026-03-05,1,,9,4000021209200001\n2026-03-05,1,,8,4000021209200002\n"
     assert faults(two) == {3: csv_statement.OTHER_OWN}
@@ -166,8 +171,8 @@ def test_foreign_money_and_two_accounts_are_refused() -> None:
         (PLAIN.splitlines()[0].encode(), "no_lines"),
     ],
 )
-def test_what_is_no_statement(data: bytes, code: str) -> None:
-    assert refused(data) == code
+def test_non_statement_file_is_rejected(data: bytes, code: str) -> None:
+    assert get_refusal_code(data) == code
 
 
 ACCOUNT = "44000000000000000009"
@@ -193,17 +198,17 @@ CCB = (
         "2026-03-10 10:00:00,4000.00,,96000.00,青禾,755900000000011111,P1,13523\n",
     ],
 )
-def test_the_headings_of_large_banks(text: str) -> None:
-    (line,) = only(text).lines
+def test_column_headings_of_major_banks_are_recognized(text: str) -> None:
+    (line,) = parse_single_statement(text).lines
     assert (line.on, line.amount, line.balance) == (date(2026, 3, 10), Money.yuan(-4_000), Money.yuan(96_000))
     assert (line.name, line.number, line.serial) == ("青禾", "755900000000011111", "13523")
 
 
-def test_the_account_a_column_names() -> None:
-    assert only(CCB).account == ACCOUNT
+def test_own_account_number_is_read_from_column() -> None:
+    assert parse_single_statement(CCB).account == ACCOUNT
 
 
-def test_a_spreadsheet_as_downloaded() -> None:
+def test_xlsx_and_html_statements_parse_like_csv() -> None:
     book = openpyxl.Workbook()
     book.active.append(["莲花社区账户明细"])
     for cells in csv.reader(io.StringIO(PLAIN)):
@@ -212,50 +217,58 @@ def test_a_spreadsheet_as_downloaded() -> None:
         )
     buffer = io.BytesIO()
     book.save(buffer)
-    assert [replace(line, line=0) for line in only(buffer.getvalue()).lines] == [
-        replace(line, line=0) for line in only(PLAIN).lines
+    assert [replace(line, line=0) for line in parse_single_statement(buffer.getvalue()).lines] == [
+        replace(line, line=0) for line in parse_single_statement(PLAIN).lines
     ]
     rows = "".join(f"<tr><td>{'</td><td>'.join(row.split(','))}</td></tr>" for row in PLAIN.splitlines())
-    assert only(f"<html><body><table>{rows}</table></body></html>".encode("gbk")) == only(PLAIN)
+    assert parse_single_statement(
+        f"<html><body><table>{rows}</table></body></html>".encode("gbk")
+    ) == parse_single_statement(PLAIN)
 
 
-def test_a_month_without_a_line() -> None:
+def test_empty_statement_gets_period_and_requires_equal_balances() -> None:
     heading = PLAIN.splitlines()[0]
-    quiet = only(heading, opening=Money.yuan(5), closing=Money.yuan(5))
+    quiet = parse_single_statement(heading, opening=Money.yuan(5), closing=Money.yuan(5))
     assert (quiet.lines, quiet.since, quiet.until) == ((), date(2026, 3, 31), date(2026, 3, 31))
-    quiet = only(f"起止日期：20260201-20260228\n{heading}", opening=Money.yuan(5), closing=Money.yuan(5))
+    quiet = parse_single_statement(
+        f"起止日期：20260201-20260228\n{heading}", opening=Money.yuan(5), closing=Money.yuan(5)
+    )
     assert (quiet.since, quiet.until) == (date(2026, 2, 1), date(2026, 2, 28))
-    assert refused(heading, opening=Money.yuan(5), closing=Money.yuan(6)) == "statement_not_balanced"
+    assert get_refusal_code(heading, opening=Money.yuan(5), closing=Money.yuan(6)) == "statement_not_balanced"
 
 
-def test_what_a_spreadsheet_or_a_comma_spoilt() -> None:
+def test_mangled_numbers_extra_cells_and_wrong_units_are_rejected() -> None:
     assert faults(PLAIN.replace("755900000000011111", "7.559E+17")) == {2: csv_statement.LOST_NUMBER}
     assert faults("日期,支出,收入,余额\n2026-03-05,4,000.00,,96,000.00\n") == {2: csv_statement.TOO_WIDE}
-    assert refused("日期,支出（万元）,收入（万元）\n2026-03-05,0.40,\n") == "statement_in_ten_thousands"
+    assert (
+        get_refusal_code("日期,支出（万元）,收入（万元）\n2026-03-05,0.40,\n") == "statement_in_ten_thousands"
+    )
     broken = '日期,支出,收入,余额,"对方\n户名"\n2026-03-05,4000,,96000,甲\n2026-03-06,x,,96000,乙\n'
     assert faults(broken) == {3: csv_statement.BAD_SUM}
 
 
-def test_a_line_of_nothing_is_left_out_and_named() -> None:
+def test_zero_amount_line_is_skipped_with_note() -> None:
     read = csv_statement.read((PLAIN + "2026-03-21,0.00,0.00,96500.00,,,利息税,,A3\n").encode(), TODAY)
     assert len(read.statements[0].lines) == 2
     assert read.notes[0].facts == {"rows": "4"}
 
 
-def test_columns_told_by_hand() -> None:
+def test_manual_column_mapping_is_applied() -> None:
     renamed = (
         PLAIN.replace("交易日期,借方金额", "哪天,付了")
         .replace("对方户名", "给谁")
         .replace("摘要,用途", "事由,网点")
     )
-    assert [line.amount for line in only(renamed).lines] == [line.amount for line in only(PLAIN).lines]
+    assert [line.amount for line in parse_single_statement(renamed).lines] == [
+        line.amount for line in parse_single_statement(PLAIN).lines
+    ]
     column_mapping = {"哪天": "on", "付了": "out", "给谁": "name", "事由": "text"}
     read = csv_statement.read(renamed.encode(), TODAY, told=column_mapping)
     assert read.notes[0].facts["heading"] == "网点"  # guessed, because it holds a payment code
     assert [replace(line, text="") for line in read.statements[0].lines] == [
-        replace(line, text="") for line in only(PLAIN).lines
+        replace(line, text="") for line in parse_single_statement(PLAIN).lines
     ]
-    assert read.statements[0].lines[0].text == only(PLAIN).lines[0].text
+    assert read.statements[0].lines[0].text == parse_single_statement(PLAIN).lines[0].text
     left = csv_statement.read(renamed.encode(), TODAY, told={**column_mapping, "网点": "", "对方账号": ""})
     assert (left.unread, left.statements[0].lines[0].number) == ([], "")
     assert [note.why for note in left.notes] == [csv_statement.NO_OWN]
@@ -270,29 +283,29 @@ def test_columns_told_by_hand() -> None:
     ],
 )
 @pytest.mark.parametrize("way", [1, -1])
-def test_two_lines_that_cancel_out_are_read_oldest_first(out: str, back: str, way: int) -> None:
+def test_two_offsetting_lines_are_ordered_oldest_first(out: str, back: str, way: int) -> None:
     lines = [f"{out},4000,,96000", f"{back},,4000,100000"][::way]
-    read = only("\n".join(["交易日期,摘要,流水号,支出,收入,余额", *lines]))
+    read = parse_single_statement("\n".join(["交易日期,摘要,流水号,支出,收入,余额", *lines]))
     assert (read.opening, read.closing) == (Money.yuan(100_000), Money.yuan(100_000))
 
 
 @pytest.mark.parametrize("typed", ["opening", "closing"])
-def test_where_nothing_else_tells_their_order_a_typed_balance_does(typed: str) -> None:
+def test_manual_balance_resolves_ambiguous_line_order(typed: str) -> None:
     text = "交易日期,支出,收入,余额\n2026-03-05,,4000,100000\n2026-03-05,4000,,96000"
-    assert only(text, **{typed: Money.yuan(100_000)}).lines[0].amount == Money.yuan(-4_000)
+    assert parse_single_statement(text, **{typed: Money.yuan(100_000)}).lines[0].amount == Money.yuan(-4_000)
 
 
 @pytest.mark.parametrize("below", ["\u2212{}", "－{}", "({})", "（¥{}）", "{}-", "¥-{}"])
-def test_below_zero_however_it_is_written(below: str) -> None:
+def test_negative_amount_notations_are_parsed(below: str) -> None:
     out, nought = below.format("1250.50"), below.format("0.00")
     one_column = f"交易日期,金额,余额\n2026-03-05,{out},{below.format('250.50')}\n2026-03-06,{nought},\n"
     two_columns = f"交易日期,支出,收入,余额\n2026-03-05,{out},,{below.format('250.50')}\n"
-    for read in (only(one_column), only(two_columns)):
+    for read in (parse_single_statement(one_column), parse_single_statement(two_columns)):
         assert ([line.amount for line in read.lines], read.opening) == ([Money(-125050)], Money.yuan(1000))
 
 
 @pytest.mark.parametrize("typed", ["(-4000.00)", "-4000.00-", "(4000.00", "(见附言)"])
-def test_two_signs_or_half_a_bracket_are_no_amount(typed: str) -> None:
+def test_amount_with_two_signs_or_unmatched_bracket_is_rejected(typed: str) -> None:
     (fault,) = csv_statement.read(PLAIN.replace("500.00,9", f"{typed},9").encode(), TODAY).faults
     assert (fault.line, fault.why, fault.facts) == (3, csv_statement.BAD_SUM, {"typed": typed})
 
@@ -307,19 +320,21 @@ def test_two_signs_or_half_a_bracket_are_no_amount(typed: str) -> None:
         ("流水号\n", "流水号\n2026-03-01,,,100000.00,,,承前余额,,\n"),
     ],
 )
-def test_sums_and_carried_balances_are_no_lines(change: str, to: str) -> None:
-    read = only(PLAIN.replace(change, to))
+def test_total_and_carried_balance_rows_are_skipped(change: str, to: str) -> None:
+    read = parse_single_statement(PLAIN.replace(change, to))
     assert [line.amount for line in read.lines] == [Money.yuan(-4_000), Money.yuan(500)]
 
 
-def test_a_line_without_a_day_below_the_sums_is_still_named() -> None:
+def test_undated_line_after_totals_is_reported() -> None:
     assert faults(PLAIN + "总笔数,2\n,25.00,,96475.00,,,手续费,,A3\n") == {5: csv_statement.BAD_DAY}
 
 
 @pytest.mark.parametrize("both", ["收(付)方", "收（付）方"])
-def test_payee_or_payer_in_one_column_beside_the_own_account(both: str) -> None:
+def test_combined_payee_payer_column_is_read_as_counterparty(both: str) -> None:
     headings = f"账号,交易日,交易类型,借方金额,贷方金额,余额,{both}名称,{both}账号"
-    read = only(f"{headings}\n{ACCOUNT},2026-03-10,对公转账,4000,,96000,青禾,755900000000011111")
+    read = parse_single_statement(
+        f"{headings}\n{ACCOUNT},2026-03-10,对公转账,4000,,96000,青禾,755900000000011111"
+    )
     assert (read.account, read.lines[0].name, read.lines[0].number) == (ACCOUNT, "青禾", "755900000000011111")
 
 
@@ -332,13 +347,13 @@ def test_payee_or_payer_in_one_column_beside_the_own_account(both: str) -> None:
         "账号,4400 0000 0000 0000 0009\n20260301-20260331",
     ],
 )
-def test_the_account_named_above_the_headings(above: str) -> None:
-    assert only(f"{above}\n{PLAIN}").account == ACCOUNT
+def test_own_account_number_is_read_from_preamble(above: str) -> None:
+    assert parse_single_statement(f"{above}\n{PLAIN}").account == ACCOUNT
 
 
-def test_an_accounts_number_is_no_day_of_a_quiet_month() -> None:
+def test_account_number_in_empty_statement_is_not_parsed_as_date() -> None:
     text = f"账号：4000020120315001234\n{PLAIN.splitlines()[0]}"
-    quiet = only(text, opening=Money.yuan(5), closing=Money.yuan(5))
+    quiet = parse_single_statement(text, opening=Money.yuan(5), closing=Money.yuan(5))
     assert (quiet.since, quiet.until) == (date(2026, 3, 31), date(2026, 3, 31))
 
 
@@ -358,28 +373,28 @@ def test_an_accounts_number_is_no_day_of_a_quiet_month() -> None:
         ("支出（转账）,25,975 收入（利息）,5,980", [-25, 5]),
     ],
 )
-def test_a_sign_beside_a_mark_or_a_kind_of_business(lines: str, yuan: list[int]) -> None:
+def test_signed_amounts_are_parsed_alongside_transaction_type_column(lines: str, yuan: list[int]) -> None:
     rows = [f"2026-03-0{day},{line}" for day, line in enumerate(lines.split(), 1)]
-    read = only("\n".join(["交易日期,交易类型,交易金额,余额", *rows]))
+    read = parse_single_statement("\n".join(["交易日期,交易类型,交易金额,余额", *rows]))
     assert [line.amount for line in read.lines] == [Money.yuan(amount) for amount in yuan]
     assert read.opening == Money.yuan(1_000)
 
 
-def test_a_kind_of_business_without_a_sign_says_no_way() -> None:
+def test_transaction_type_with_unsigned_amount_is_direction_error() -> None:
     assert faults("交易日期,交易类型,交易金额,余额\n2026-03-05,转账,25,975") == {2: csv_statement.NO_WAY}
 
 
-def test_a_payee_headed_with_the_payer_in_brackets_is_named() -> None:
-    read = only(PLAIN.replace("对方户名,对方账号", "收(付)款人名称,收(付)款人账号"))
+def test_bracketed_payee_payer_heading_is_recognized() -> None:
+    read = parse_single_statement(PLAIN.replace("对方户名,对方账号", "收(付)款人名称,收(付)款人账号"))
     assert (read.lines[0].name, read.lines[0].number) == ("青禾1号工程有限公司", "755900000000011111")
 
 
 @pytest.mark.parametrize(("out", "text"), [("####", "期末余额"), ("", "上期电费")])
-def test_a_last_line_that_lost_its_amount_is_no_carried_balance(out: str, text: str) -> None:
+def test_last_line_without_amount_is_reported_not_skipped(out: str, text: str) -> None:
     assert list(faults(f"{PLAIN}2026-03-07,{out},,96000.00,,,{text},,A3\n")) == [4]
 
 
-def test_a_statement_is_read_only_in_yuan_wherever_its_unit_stands() -> None:
+def test_non_yuan_unit_is_rejected_anywhere_in_header() -> None:
     heading, line = "日期,支出,收入,余额\n", "2026-03-05,0.40,,9.60\n"
     for lines in (
         f"账户明细,,,单位：万元\n{heading}",
@@ -388,6 +403,6 @@ def test_a_statement_is_read_only_in_yuan_wherever_its_unit_stands() -> None:
         f"{heading},千元,千元,千元\n",
         "日期,支出（千元）,收入（千元）,余额\n",
     ):
-        assert refused(lines + line) == "statement_in_ten_thousands"
+        assert get_refusal_code(lines + line) == "statement_in_ten_thousands"
     for above in ("单位：元", "单位：万元村委会", "授信额度（万元）,50"):
-        assert only(f"{above}\n{heading}{line}").closing == Money(960)
+        assert parse_single_statement(f"{above}\n{heading}{line}").closing == Money(960)

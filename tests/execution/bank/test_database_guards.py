@@ -6,21 +6,23 @@ import pytest
 
 from makers.bank import Bank, Entry, csv_of, name
 from micro_projects.kernel.money import Money
-from support.plain_sql import refused, sql
+from support.plain_sql import assert_sql_rejected, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
 
-def test_an_account_is_not_changed_behind_the_call(bank: Bank) -> None:
+def test_payee_account_cannot_be_changed_by_sql(bank: Bank) -> None:
     bank.to_execution().confirmed()
-    refused("payee_account_fixed", "UPDATE payee_account SET sealed = :other", other=b"x")
-    refused("payee_account_fixed", "UPDATE payee_account SET checked_by = 1")
-    refused("payee_account_no_delete", "DELETE FROM payee_account")
+    assert_sql_rejected("payee_account_fixed", "UPDATE payee_account SET sealed = :other", other=b"x")
+    assert_sql_rejected("payee_account_fixed", "UPDATE payee_account SET checked_by = 1")
+    assert_sql_rejected("payee_account_no_delete", "DELETE FROM payee_account")
     bank.entered(number="755900000000099999")
-    refused(
+    assert_sql_rejected(
         "confirmed|UNIQUE|uq_firm", "UPDATE payee_account SET state = 'confirmed' WHERE state = 'entered'"
     )
-    refused("called_back", "UPDATE payee_account SET checked_by = person_id WHERE state = 'entered'")
+    assert_sql_rejected(
+        "called_back", "UPDATE payee_account SET checked_by = person_id WHERE state = 'entered'"
+    )
 
 
 ORDERED = (
@@ -30,33 +32,35 @@ ORDERED = (
 )
 
 
-def test_a_payment_is_ordered_once_to_the_fen_and_to_the_firm(bank: Bank) -> None:
+def test_ordered_payment_is_unique_and_immutable(bank: Bank) -> None:
     bank.paid_advance().ordered(1)
-    refused("uq_ordered|UNIQUE", ORDERED, amount=400_000, state="confirmed", number=1)
-    refused("ordered_payment_fixed", "UPDATE ordered_payment SET dropped_at = '2026-04-20 01:00:00'")
-    refused("ordered_payment_no_delete", "DELETE FROM ordered_payment")
-    refused("reason", "UPDATE payment_order SET state = 'called_off'")
+    assert_sql_rejected("uq_ordered|UNIQUE", ORDERED, amount=400_000, state="confirmed", number=1)
+    assert_sql_rejected(
+        "ordered_payment_fixed", "UPDATE ordered_payment SET dropped_at = '2026-04-20 01:00:00'"
+    )
+    assert_sql_rejected("ordered_payment_no_delete", "DELETE FROM ordered_payment")
+    assert_sql_rejected("reason", "UPDATE payment_order SET state = 'called_off'")
 
 
-def test_what_is_not_owed_is_not_ordered(bank: Bank) -> None:
+def test_ordered_payment_requires_owed_amount_and_confirmed_account(bank: Bank) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1)
     bank.ordered(1)
-    refused("ordered_payment_owed", ORDERED, amount=300_000, state="confirmed", number=2)
+    assert_sql_rejected("ordered_payment_owed", ORDERED, amount=300_000, state="confirmed", number=2)
     bank.entered(number="755900000000099999")
-    refused("ordered_payment_owed", ORDERED, amount=291_000, state="entered", number=2)
+    assert_sql_rejected("ordered_payment_owed", ORDERED, amount=291_000, state="entered", number=2)
 
 
-def test_the_banks_lines_stay_as_they_came(bank: Bank) -> None:
+def test_bank_lines_are_immutable(bank: Bank) -> None:
     bank.with_account()
     bank.imported(csv_of([Entry(bank.today(), Money(-5), "甲")], Money.yuan(9)))
-    refused("bank_line_no_update", "UPDATE bank_line SET amount = -6")
-    refused("bank_line_no_delete", "DELETE FROM bank_line")
-    refused("bank_statement_adds_up", "UPDATE bank_statement SET closing = closing + 1")
+    assert_sql_rejected("bank_line_no_update", "UPDATE bank_line SET amount = -6")
+    assert_sql_rejected("bank_line_no_delete", "DELETE FROM bank_line")
+    assert_sql_rejected("bank_statement_adds_up", "UPDATE bank_statement SET closing = closing + 1")
     more = (
         "INSERT INTO bank_line (statement_id, account_id, number, mark, booked_on, amount, sealed, codes) "
         "SELECT statement_id, account_id, 9, :mark, booked_on, -5, sealed, '' FROM bank_line"
     )
-    refused("bank_line_of_open_statement", more, mark=b"m")
+    assert_sql_rejected("bank_line_of_open_statement", more, mark=b"m")
 
 
 MATCH = (
@@ -66,21 +70,21 @@ MATCH = (
 )
 
 
-def test_a_line_is_never_more_than_its_sum(bank: Bank) -> None:
+def test_bank_match_must_equal_line_amount_and_be_unique(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), Money(-399_999), name(1))], Money.yuan(9_000)))
-    refused("bank_match_equal", MATCH, act="pay", ground="", by_hand=False)
-    refused("bank_match_equal", MATCH, act="contract", ground="", by_hand=False)
-    refused("what", MATCH, act="none", ground="", by_hand=False)
-    refused("reason", MATCH, act="none", ground="fee", by_hand=True)
+    assert_sql_rejected("bank_match_equal", MATCH, act="pay", ground="", by_hand=False)
+    assert_sql_rejected("bank_match_equal", MATCH, act="contract", ground="", by_hand=False)
+    assert_sql_rejected("what", MATCH, act="none", ground="", by_hand=False)
+    assert_sql_rejected("reason", MATCH, act="none", ground="fee", by_hand=True)
     sql(MATCH, act="none", ground="fee", by_hand=False)
-    refused("bank_match_alone", MATCH, act="none", ground="fee", by_hand=False)
-    refused("bank_match_fixed", "UPDATE bank_match SET ground = 'interest'")
+    assert_sql_rejected("bank_match_alone", MATCH, act="none", ground="fee", by_hand=False)
+    assert_sql_rejected("bank_match_fixed", "UPDATE bank_match SET ground = 'interest'")
 
 
-def test_no_receipt_before_the_bank_showed_it(bank: Bank) -> None:
+def test_receipt_requires_matched_bank_line(bank: Bank) -> None:
     bank.paid_advance()
-    refused(
+    assert_sql_rejected(
         "payment_receipt_shown",
         "INSERT INTO payment_receipt (payment_id, by_id, at) SELECT id, requested_by, requested_at FROM payment_request",
     )

@@ -21,11 +21,11 @@ def numbers(page: str, kind: str) -> list[int]:
     return [int(number) for number in re.findall(rf'href="{HERE}/{kind}/(\d+)"', page)]
 
 
-def onward(page: str) -> list[str]:
+def find_next_page_links(page: str) -> list[str]:
     return [html.unescape(to).partition("#")[0] for to in re.findall(r'href="([^"]+)" rel="next"', page)]
 
 
-def test_every_order_and_statement_is_reached_from_the_banks_page(bank: Bank) -> None:
+def test_bank_page_paginates_all_orders_and_statements(bank: Bank) -> None:
     bank.paid_advance()
     for n in range(MANY):
         order = bank.ordered(1)
@@ -37,7 +37,7 @@ def test_every_order_and_statement_is_reached_from_the_banks_page(bank: Bank) ->
 
     def read_page(address: str) -> tuple[list[int], list[int], list[str]]:
         page = finance.get(address).text
-        return numbers(page, "orders"), numbers(page, "statements"), onward(page)
+        return numbers(page, "orders"), numbers(page, "statements"), find_next_page_links(page)
 
     *first, next_links = read_page(HERE)
     assert (first, len(next_links)) == ([newest, newest], 2)

@@ -26,10 +26,10 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.founded
 OPENING = Money.yuan(2_000_000)
 LINES = "/c/FT-LH/bank/lines"
-SAID = {"ground": "other_money", "reason": "居委会工资，见工资表"}
+EXPLANATION = {"ground": "other_money", "reason": "居委会工资，见工资表"}
 
 
-def wages(bank: Bank, month: int) -> None:
+def import_wage_statement(bank: Bank, month: int) -> None:
     """Three wages, one bill, and money that may be a project's."""
     today, text = bank.today(), f"2026{month:02d}工资"
     entries = [
@@ -46,11 +46,11 @@ def wages(bank: Bank, month: int) -> None:
     bank.imported(csv_of(lines, OPENING))
 
 
-def open_(bank: Bank) -> list[Money]:
+def list_undecided_amounts(bank: Bank) -> list[Money]:
     return [row.line.amount for row in statement_queries.undecided(bank.account.id)]
 
 
-def ticked(page: str) -> list[str]:
+def find_checked_lines(page: str) -> list[str]:
     return [
         key
         for tag in re.findall(r'<input[^>]*name="lines"[^>]*>', page)
@@ -60,38 +60,40 @@ def ticked(page: str) -> list[str]:
 
 
 @pytest.mark.each_database
-def test_one_reason_for_many_lines_and_for_those_to_come(bank: Bank, client: Client) -> None:
+def test_bulk_explanation_creates_rule_for_future_lines(bank: Bank, client: Client) -> None:
     bank.paid_advance()
-    wages(bank, 3)
+    import_wage_statement(bank, 3)
     finance = People(client).as_("finance")
     explain = f"{LINES}/explain"
-    assert ticked(finance.get(explain)) == []
+    assert find_checked_lines(finance.get(explain)) == []
     page = finance.post(explain, 200, look=1, who="", words="工资")
     assert "张三丰" in page
     assert "王五" not in page
-    both = ticked(page)
+    both = find_checked_lines(page)
     assert len(both) == 2
-    assert "请填写这一项" in finance.post(explain, 422, lines=both, **SAID | {"reason": ""}, words="工资")
-    assert "请写明对方是谁" in finance.post(explain, 422, lines=both, **SAID, remember="y", words="")
-    assert len(open_(bank)) == 5
-    one_left = finance.post(explain, 422, lines=both[:1], **SAID, remember="y", words="工资")
+    assert "请填写这一项" in finance.post(
+        explain, 422, lines=both, **EXPLANATION | {"reason": ""}, words="工资"
+    )
+    assert "请写明对方是谁" in finance.post(explain, 422, lines=both, **EXPLANATION, remember="y", words="")
+    assert len(list_undecided_amounts(bank)) == 5
+    one_left = finance.post(explain, 422, lines=both[:1], **EXPLANATION, remember="y", words="工资")
     assert "有1笔同样的流水没有勾选" in one_left
-    finance.post(explain, lines=both, **SAID, remember="y", words="工资", who="")
+    finance.post(explain, lines=both, **EXPLANATION, remember="y", words="工资", who="")
     bank.confirm_explanations()
-    assert open_(bank) == [Money.yuan(-4_000), Money(-8_800), Money(-45_600)]
-    finance.post(explain, 409, lines=both, **SAID)
+    assert list_undecided_amounts(bank) == [Money.yuan(-4_000), Money(-8_800), Money(-45_600)]
+    finance.post(explain, 409, lines=both, **EXPLANATION)
 
-    wages(bank, 4)
-    assert len(open_(bank)) == 8  # a rule does not replace the second person
+    import_wage_statement(bank, 4)
+    assert len(list_undecided_amounts(bank)) == 8  # a rule does not replace the second person
     bank.confirm_explanations()
-    assert len(open_(bank)) == 6
+    assert len(list_undecided_amounts(bank)) == 6
     assert "照规则说明" in finance.get("/c/FT-LH/bank/statements/2")
     rules = "/c/FT-LH/bank/rules"
     assert "摘要里有“工资”" in finance.get(rules)
     finance.post(f"{rules}/1/end")
     finance.post(f"{rules}/1/end", 409)
-    wages(bank, 5)
-    assert len(open_(bank)) == 11
+    import_wage_statement(bank, 5)
+    assert len(list_undecided_amounts(bank)) == 11
     assert "工资”" not in finance.as_("auditor").get(rules)
     finance.get(explain, 403)
 
@@ -101,36 +103,43 @@ def test_one_reason_for_many_lines_and_for_those_to_come(bank: Bank, client: Cli
         assert private not in public
 
 
-def test_what_somebody_took_back_no_rule_explains_again(bank: Bank, client: Client) -> None:
+def test_rule_skips_line_whose_explanation_was_undone(bank: Bank, client: Client) -> None:
     bank.with_account()
-    wages(bank, 3)
+    import_wage_statement(bank, 3)
     finance = People(client).as_("finance")
     page = finance.get(f"{LINES}/explain?like=1-5")
     assert 'value="电费"' in page
-    finance.post(f"{LINES}/explain", lines=ticked(page), **SAID, remember="y", who="青禾供电局", words="电费")
-    assert Money(-45_600) not in open_(bank)
+    finance.post(
+        f"{LINES}/explain",
+        lines=find_checked_lines(page),
+        **EXPLANATION,
+        remember="y",
+        who="青禾供电局",
+        words="电费",
+    )
+    assert Money(-45_600) not in list_undecided_amounts(bank)
     finance.post("/c/FT-LH/bank/statements/1/5/undo", reason="是活动室的电费，要另算")
     finance.post("/c/FT-LH/bank/match")
-    assert Money(-45_600) in open_(bank)
+    assert Money(-45_600) in list_undecided_amounts(bank)
 
 
 @pytest.mark.each_database
-def test_a_rule_sees_the_lines_that_came_while_its_form_was_read(bank: Bank) -> None:
+def test_new_rule_accounts_for_lines_imported_after_form_was_loaded(bank: Bank) -> None:
     bank.with_account()
-    wages(bank, 3)
-    read = explain_queries.foreign(bank.place)
+    import_wage_statement(bank, 3)
+    read = explain_queries.list_unrelated_lines(bank.place)
     like = [line for line in read if line.words.text == "电费"]
-    keys, only = [line.key for line in like], explain_queries.among(like, read)
-    wages(bank, 4)
+    keys, only = [line.key for line in like], explain_queries.build_line_filter(like, read)
+    import_wage_statement(bank, 4)
     finance, rule_args = bank.as_("finance"), (("青禾 供电局", ""), "other_money", "电费")
     with pytest.raises(Refused) as refused, begin_write() as now:
-        explain_actions.remember(finance, bank.place, keys, *rule_args, now, only)
+        explain_actions.save_rule(finance, bank.place, keys, *rule_args, now, only)
     assert refused.value.refusal is refusals.RULE_TAKES_MORE
     with begin_write() as now:
-        explain_actions.remember(finance, bank.place, [*keys, "2-5"], *rule_args, now, only)
-    wages(bank, 5)
+        explain_actions.save_rule(finance, bank.place, [*keys, "2-5"], *rule_args, now, only)
+    import_wage_statement(bank, 5)
     bank.confirm_explanations()
-    assert (len(open_(bank)), Money(-45_600) in open_(bank)) == (12, False)
+    assert (len(list_undecided_amounts(bank)), Money(-45_600) in list_undecided_amounts(bank)) == (12, False)
     matches = db.session.execute(
         select(BankMatch.by_hand, BankMatch.sent_back, BankMatch.reason, BankMatch.at)
     ).all()

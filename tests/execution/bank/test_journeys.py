@@ -20,7 +20,7 @@ HERE = "/c/FT-LH/bank"
 OPENING = 90_000
 
 
-def statement(people: People, bank: Bank, opening: int, **paid: int) -> None:
+def upload_statement(people: People, bank: Bank, opening: int, **paid: int) -> None:
     """What the bank says it paid, in yuan, by the payment's number."""
     lines = [
         Entry(bank.today(), Money.yuan(-yuan), text=f"{bank.code}-{number}", serial=f"S{opening}{number}")
@@ -31,7 +31,7 @@ def statement(people: People, bank: Bank, opening: int, **paid: int) -> None:
     assert answer.status_code == 303, answer.text
 
 
-def test_an_order_is_refused_in_part_made_again_and_paid(bank: Bank, client: Client) -> None:
+def test_partly_rejected_order_is_reordered_and_paid(bank: Bank, client: Client) -> None:
     """¥1,000 + ¥2,000 + ¥500 = ¥3,500 go out; ¥1,000 come back and go out once more; ¥86,500 are left of ¥90,000."""
     bank.to_execution()
     bank.advanced(1_000, 2_000, 500).with_account().confirmed()
@@ -49,7 +49,7 @@ def test_an_order_is_refused_in_part_made_again_and_paid(bank: Bank, client: Cli
     again = people.client.post(f"{first}/file", data={"form": "csv"})
     assert all(code in again.get_data().decode("gb18030") for code in codes)
 
-    statement(people, bank, OPENING, P3=500)
+    upload_statement(people, bank, OPENING, P3=500)
     refused = people.post(f"{first}/not-paid", 422, payments=[codes[0]], reason="")
     assert codes[0] in refused
     people.post(f"{first}/not-paid", payments=[codes[0]], reason="户名不符")
@@ -62,7 +62,7 @@ def test_an_order_is_refused_in_part_made_again_and_paid(bank: Bank, client: Cli
     people.post(f"{HERE}/orders/new", payments=[codes[0]])
     assert "共¥1,000.00，1笔" in people.get(f"{HERE}/orders/2")
     people.post(f"{HERE}/orders/2/sent")
-    statement(people, bank, OPENING - 500, P1=1_000, P2=2_000)
+    upload_statement(people, bank, OPENING - 500, P1=1_000, P2=2_000)
     for order in (1, 2):
         assert "没有出现" not in people.get(f"{HERE}/orders/{order}")
     page = people.get(HERE)
@@ -70,11 +70,11 @@ def test_an_order_is_refused_in_part_made_again_and_paid(bank: Bank, client: Cli
     assert "¥86,500.00" in page
 
 
-def test_what_finance_took_back_with_a_reason_stays_taken_back(bank: Bank, client: Client) -> None:
+def test_undone_match_is_not_rematched_automatically(bank: Bank, client: Client) -> None:
     """The program takes ¥4,000 for the advance; finance knows that it is another sum, and one press more changes nothing."""
     bank.paid_advance()
     people = People(client).as_("finance")
-    statement(people, bank, OPENING, P1=4_000)
+    upload_statement(people, bank, OPENING, P1=4_000)
     assert "流水都已核对" in people.get(HERE)
     people.post(f"{HERE}/statements/1/1/undo", reason="是另一笔同额的款")
     people.post(f"{HERE}/match")

@@ -43,7 +43,7 @@ ORDER = Order(
 )
 
 
-def test_the_table_for_online_banking() -> None:
+def test_csv_order_has_bank_columns_and_no_formulas() -> None:
     heading, first, second = csv.reader(io.StringIO(as_csv(ORDER).decode("gb18030")))
     assert dict(zip(heading, first, strict=True)) == {
         "序号": "1",
@@ -58,7 +58,7 @@ def test_the_table_for_online_banking() -> None:
     assert not any(cell[:1] in "=+-@" for cell in second if cell), "a spreadsheet would run it"
 
 
-def test_a_spreadsheet_keeps_every_digit() -> None:
+def test_xlsx_order_stores_all_cells_as_text() -> None:
     sheet = openpyxl.load_workbook(io.BytesIO(as_xlsx(ORDER))).active
     heading, first, second = sheet.iter_rows()
     assert [cell.value for cell in heading][1] == "收款账号"
@@ -67,7 +67,7 @@ def test_a_spreadsheet_keeps_every_digit() -> None:
     assert second[2].value == "=HYPERLINK(1)"
 
 
-def test_the_banks_own_form_is_filled_in() -> None:
+def test_bank_template_is_filled_with_order_rows() -> None:
     book = openpyxl.Workbook()
     sheet = book.active
     sheet.append(["批量转账（请勿改动表头）"])
@@ -85,7 +85,7 @@ def test_the_banks_own_form_is_filled_in() -> None:
             layout.read(other)
 
 
-def test_the_message_for_programs() -> None:
+def test_xml_order_follows_pain_schema() -> None:
     """As pain.001.001.09 wants it: what stands where, and in which order."""
     root = ET.fromstring(as_xml(ORDER))
     assert root.tag == f"{{{NAMESPACE}}}Document"
@@ -129,7 +129,7 @@ def test_the_message_for_programs() -> None:
     ]
 
 
-def test_a_form_with_merged_cells_is_filled_in_below_its_headings() -> None:
+def test_bank_template_with_merged_cells_is_filled_below_headings() -> None:
     book, empty = openpyxl.Workbook(), io.BytesIO()
     for row in (["序号", "收款账号", "金额"], [], ["说明：金额保留两位小数"]):
         book.active.append(row)
@@ -143,7 +143,7 @@ def test_a_form_with_merged_cells_is_filled_in_below_its_headings() -> None:
     ]
 
 
-def test_a_banks_form_is_filled_in_only_where_it_counts_in_yuan() -> None:
+def test_bank_template_with_non_yuan_unit_is_rejected() -> None:
     def form(title: str, amount: str) -> bytes:
         book, empty = openpyxl.Workbook(), io.BytesIO()
         book.active.append([title])

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from execution.funds.test_freezes import frozen, thawed
-from execution.projects.test_not_late import checked, waited
+from execution.funds.test_freezes import freeze_funds, lift_freeze
+from execution.projects.test_not_late import get_pending_step, verify_payment
 from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, refused
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.execution.bank import checks, desk_queries, queries
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.statements import match_actions
@@ -19,12 +19,12 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.errors import translate_refusal
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def test_an_order_holds_what_left_the_ledger(bank: Bank) -> None:
+def test_order_total_equals_released_payments_less_retention(bank: Bank) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1)
     order = bank.ordered(1, 2)
     retention = Money.yuan(90)
@@ -38,7 +38,7 @@ def test_an_order_holds_what_left_the_ledger(bank: Bank) -> None:
 
 
 @pytest.mark.each_database
-def test_two_finance_officers_at_once_order_a_payment_once(bank: Bank) -> None:
+def test_concurrent_orders_include_payment_only_once(bank: Bank) -> None:
     bank.paid_advance()
 
     def press() -> str:
@@ -48,11 +48,11 @@ def test_two_finance_officers_at_once_order_a_payment_once(bank: Bank) -> None:
             return refusal.refusal.code
         return "ordered"
 
-    answers = at_once(bank.app, [press] * 6)
+    answers = run_concurrently(bank.app, [press] * 6)
     assert sorted(answers) == ["not_to_order"] * 5 + ["ordered"]
 
 
-def test_without_a_confirmed_account_nothing_is_ordered(bank: Bank) -> None:
+def test_order_requires_paying_account_and_confirmed_payee_account(bank: Bank) -> None:
     bank.to_execution().paid("advance", 4_000)
     with refused("no_paying_account"):
         bank.ordered(1)
@@ -65,7 +65,7 @@ def test_without_a_confirmed_account_nothing_is_ordered(bank: Bank) -> None:
         bank.ordered()
 
 
-def test_called_off_before_it_was_sent_its_payments_are_free(bank: Bank) -> None:
+def test_cancelling_unsent_order_frees_its_payments(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
     with refused("bank_reason_needed"), begin_write() as now:
         order_actions.call_off(finance, bank.place, order, " ", now)
@@ -80,7 +80,7 @@ def test_called_off_before_it_was_sent_its_payments_are_free(bank: Bank) -> None
         assert order_actions.take_file(finance, bank.place, again, "csv", now).total == Money.yuan(4_000)
 
 
-def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
+def test_payment_marked_unpaid_can_be_reordered(bank: Bank) -> None:
     """One of two is refused by the bank, then the other as well; what it paid cannot be said to be unpaid."""
     bank.to_execution()
     bank.advanced(1_000, 2_000, 500).with_account().confirmed()
@@ -103,7 +103,7 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
     assert order.state == "sent"
     officer = bank.as_("officer").id
     notifications = db.session.scalars(
-        select(Letter).where(Letter.person_id == officer).order_by(Letter.id.desc())
+        select(Notification).where(Notification.person_id == officer).order_by(Notification.id.desc())
     )
     assert "户名不符" in (newest := notifications.first()).facts  # type: ignore[union-attr]
     assert newest.url == f"/projects/{bank.code}/payments/1"  # type: ignore[union-attr]
@@ -114,7 +114,7 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
     assert list(checks.orders()) == []
 
 
-def test_an_order_refused_whole_is_over(bank: Bank) -> None:
+def test_fully_rejected_order_is_closed(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
     with refused("wrong_state"), begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "文件格式不对", now)
@@ -128,7 +128,7 @@ def test_an_order_refused_whole_is_over(bank: Bank) -> None:
     assert bank.ordered(1).number == 2
 
 
-def test_nothing_is_ordered_from_an_account_that_was_replaced(bank: Bank) -> None:
+def test_order_file_is_refused_after_paying_account_is_replaced(bank: Bank) -> None:
     order, finance = bank.paid_advance().ordered(1), bank.as_("finance")
     bank.with_account()
     with refused("order_account_closed"), begin_write() as now:
@@ -138,14 +138,14 @@ def test_nothing_is_ordered_from_an_account_that_was_replaced(bank: Bank) -> Non
     assert bank.ordered(1).account_id == bank.account.id
 
 
-def test_an_order_whose_account_changed_cannot_be_used(bank: Bank) -> None:
+def test_order_file_is_refused_after_payee_account_changes(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     bank.confirmed(number="755900000000099999")
     with refused("not_as_ordered"), begin_write() as now:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "xml", now)
 
 
-def test_a_reversed_payment_is_not_sent(bank: Bank) -> None:
+def test_order_with_reversed_payment_cannot_be_sent(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     bank.taken_back()
     with refused("not_as_ordered"), begin_write() as now:
@@ -155,7 +155,7 @@ def test_a_reversed_payment_is_not_sent(bank: Bank) -> None:
     assert queries.to_order(bank.place.path) == []
 
 
-def test_frozen_money_does_not_go_to_the_bank(bank: Bank) -> None:
+def test_freeze_blocks_existing_and_new_orders(bank: Bank) -> None:
     """Released before a court stopped it, it is still here: neither an order made already nor a new one takes it."""
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
@@ -170,7 +170,7 @@ def test_frozen_money_does_not_go_to_the_bank(bank: Bank) -> None:
         bank.ordered(2)
 
 
-def test_an_order_that_the_bank_has_is_refused_by_its_own_row_and_with_a_way_that_is_open(bank: Bank) -> None:
+def test_sent_order_with_changed_account_error_names_row_and_remedy(bank: Bank) -> None:
     """It cannot be called off any more; the row is that of its page, where what was not paid still stands."""
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
@@ -189,7 +189,7 @@ def test_an_order_that_the_bank_has_is_refused_by_its_own_row_and_with_a_way_tha
     assert bank.ordered(1, 2).total == Money.yuan(3_000)
 
 
-def test_what_the_bank_has_paid_is_not_sent_again(bank: Bank) -> None:
+def test_order_file_is_refused_once_bank_has_paid(bank: Bank) -> None:
     order = bank.paid_advance().ordered(1)
     entry = Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")
     bank.imported(csv_of([entry], Money.yuan(9_000)))
@@ -197,7 +197,7 @@ def test_what_the_bank_has_paid_is_not_sent_again(bank: Bank) -> None:
         order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
 
 
-def test_the_number_is_nowhere_in_clear(bank: Bank) -> None:
+def test_account_numbers_are_never_stored_in_plaintext(bank: Bank) -> None:
     """Not in any table: only sealed, and as a keyed hash."""
     bank.paid_advance().ordered(1)
     db.session.rollback()
@@ -210,41 +210,41 @@ def test_the_number_is_nowhere_in_clear(bank: Bank) -> None:
 
 
 @pytest.mark.each_database
-def test_the_desk_asks_for_an_order_by_the_limit_that_its_release_had(bank: Bank) -> None:
+def test_order_task_inherits_release_deadline(bank: Bank) -> None:
     bank.to_execution().requested("advance", 4_000)
-    checked(bank)
-    number = frozen(bank)
+    verify_payment(bank)
+    number = freeze_funds(bank)
     bank.pass_days(40)
-    thawed(bank, number)
-    due = waited(bank, "release_payment").due_at
+    lift_freeze(bank, number)
+    due = get_pending_step(bank, "release_payment").due_at
     Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
     assert [task.due_at for task in desk_queries.to_order(bank.as_("finance"))] == [due]
 
 
 @pytest.mark.each_database
-def test_the_desk_asks_for_no_order_of_frozen_money(bank: Bank) -> None:
-    number = frozen(bank.paid_advance())
+def test_frozen_payment_has_no_order_task(bank: Bank) -> None:
+    number = freeze_funds(bank.paid_advance())
     assert desk_queries.to_order(bank.as_("finance")) == []
-    thawed(bank, number)
+    lift_freeze(bank, number)
     assert [task.size for task in desk_queries.to_order(bank.as_("finance"))] == [1]
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("before", "during", "kept"), [(0, 40, False), (0, 1, True), (40, 1, True)])
-def test_a_limit_that_ran_out_while_the_money_was_frozen_is_none(
+def test_order_deadline_expiring_during_freeze_is_dropped(
     bank: Bank, before: int, during: int, kept: bool
 ) -> None:
     (first,) = desk_queries.to_order(bank.paid_advance().as_("finance"))
     bank.pass_days(before)
-    number = frozen(bank)
+    number = freeze_funds(bank)
     bank.pass_days(during)
-    thawed(bank, number)
+    lift_freeze(bank, number)
     (again,) = desk_queries.to_order(bank.as_("finance"))
     assert first.due_at is not None
     assert again.due_at == (first.due_at if kept else None)
 
 
-def test_an_order_goes_to_the_accounts_that_its_form_showed(bank: Bank) -> None:
+def test_order_form_is_rejected_if_payee_account_changed(bank: Bank) -> None:
     visits = Visits(bank.paid_advance().app, bank.clock)
     tab = visits.opens("finance", "/c/FT-LH/bank/orders/new")
     bank.confirmed(1, NUMBERS[3])
@@ -256,7 +256,7 @@ def test_an_order_goes_to_the_accounts_that_its_form_showed(bank: Bank) -> None:
     assert [payment.number for payment in queries.to_order(bank.place.path)] == [2]
 
 
-def test_what_a_statement_showed_before_it_was_released_is_not_ordered_again(bank: Bank) -> None:
+def test_payment_on_statement_before_release_cannot_be_ordered(bank: Bank) -> None:
     """As after a restore: the bank has paid it, and the ledger learns of it a second time."""
     bank.paid_advance().verified(1)
     gone = Entry(bank.today(), -Money.yuan(2_910), text=f"{bank.code}-P2")

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import pytest
-from execution.projects.test_advance_back import ended
-from execution.projects.test_own_firm import owns
+from execution.projects.test_advance_back import end_contract_after_advance
+from execution.projects.test_own_firm import make_shareholder
 
 from makers.bank import NUMBERS, Bank, Entry, csv_of, name, refused
 from makers.project_pages import ProjectPages
-from makers.projects import tied
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.execution.bank import queries
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -29,8 +29,8 @@ def paid(bank: Bank) -> Bank:
 
 
 @pytest.mark.each_database
-@pytest.mark.parametrize("tie", [tied, owns])
-def test_another_says_that_the_bank_did_not_pay(paid: Bank, tie) -> None:
+@pytest.mark.parametrize("tie", [link_to_bidder, make_shareholder])
+def test_conflicted_officer_cannot_mark_payment_unpaid(paid: Bank, tie) -> None:
     tie(paid, "worker2")
     order, visits = paid.ordered(1), Visits(paid.app, paid.clock)
     with begin_write() as now:
@@ -41,8 +41,8 @@ def test_another_says_that_the_bank_did_not_pay(paid: Bank, tie) -> None:
     visits.sends("finance", at, **fields)
 
 
-def test_another_calls_an_order_off_once_its_file_was_taken(paid: Bank) -> None:
-    tied(paid, "worker2")
+def test_conflicted_officer_cannot_cancel_downloaded_order(paid: Bank) -> None:
+    link_to_bidder(paid, "worker2")
     order, by = paid.ordered(1), paid.as_("worker2")
     with begin_write() as now:
         order_actions.call_off(by, paid.place, order, "选错了", now)
@@ -56,8 +56,8 @@ def test_another_calls_an_order_off_once_its_file_was_taken(paid: Bank) -> None:
 
 
 @pytest.mark.each_database
-def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
-    tied(paid, "worker2")
+def test_conflicted_officer_cannot_match_or_unmatch_payment(paid: Bank) -> None:
+    link_to_bidder(paid, "worker2")
     lines = [
         Entry(paid.today(), Money.yuan(-4_000), text=f"{paid.code}-P1"),
         Entry(paid.today(), Money.yuan(-5), text="手续费"),
@@ -81,10 +81,10 @@ def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
 
 
 @pytest.mark.each_database
-@pytest.mark.parametrize(("how", "tie"), [("replaced", tied), ("terminated", owns)])
-def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> None:
+@pytest.mark.parametrize(("how", "tie"), [("replaced", link_to_bidder), ("terminated", make_shareholder)])
+def test_conflicted_officer_cannot_match_repayment(bank: Bank, how: str, tie) -> None:
     pages, visits = ProjectPages(bank), Visits(bank.app, bank.clock)
-    ended(bank, pages, how, 4_000)
+    end_contract_after_advance(bank, pages, how, 4_000)
     takes_office(bank.with_account().founded, "worker2", "finance", "FT-LH")
     tie(bank, "worker2")
     pages.press("finance", "/reclaim")
@@ -101,8 +101,8 @@ def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> 
 
 
 @pytest.mark.each_database
-@pytest.mark.parametrize("tie", [tied, owns])
-def test_another_explains_a_line_that_names_it_or_its_payment(paid: Bank, tie) -> None:
+@pytest.mark.parametrize("tie", [link_to_bidder, make_shareholder])
+def test_conflicted_officer_cannot_explain_contractor_line(paid: Bank, tie) -> None:
     tie(paid, "worker2")
     theirs = [{"who": name(1)}, {"number": NUMBERS[1]}, {"text": f"{paid.code}-P1"}]
     lines = [

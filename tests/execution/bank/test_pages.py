@@ -10,14 +10,14 @@ import pytest
 from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name
-from makers.pressing import Pressing
+from makers.pressing import PageNavigator
 from makers.projects import credit
 from makers.visits import Visits
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -44,7 +44,7 @@ def upload(client: Client, data: bytes, **more: str):  # type: ignore[no-untyped
     return client.post(f"{HERE}/statements/new", data={"file": file, **more})
 
 
-def test_from_the_account_to_the_receipt(bank: Bank, client: Client) -> None:
+def test_payment_flow_from_account_entry_to_receipt(bank: Bank, client: Client) -> None:
     bank.to_execution().paid("advance", 4_000)
     payment = f"/projects/{bank.code}/payments/1"
     contractor = signed_in(client, "contractor1")
@@ -90,7 +90,7 @@ def test_from_the_account_to_the_receipt(bank: Bank, client: Client) -> None:
     assert receipt.get_data()[:5] == b"%PDF-"
 
 
-def test_a_bad_statement_names_its_lines_and_brings_in_nothing(bank: Bank, client: Client) -> None:
+def test_invalid_statement_reports_lines_and_imports_nothing(bank: Bank, client: Client) -> None:
     bank.with_account()
     finance = signed_in(client, "finance")
     answer = upload(finance, "日期,支出,收入,余额\n2026-03-05,x,,1\n昨天,1,,1\n".encode())
@@ -102,7 +102,7 @@ def test_a_bad_statement_names_its_lines_and_brings_in_nothing(bank: Bank, clien
     assert "还没有导入对账单" in text(finance, HERE)
 
 
-def test_the_page_shows_what_it_understood_before_a_press_takes_it_over(bank: Bank, client: Client) -> None:
+def test_statement_is_previewed_before_import(bank: Bank, client: Client) -> None:
     bank.with_account()
     finance = signed_in(client, "finance")
     entry = Entry(bank.today(), Money.yuan(-4_000), "青禾一号工程有限公司", text="预付款")
@@ -119,7 +119,7 @@ def test_the_page_shows_what_it_understood_before_a_press_takes_it_over(bank: Ba
     assert "交易日期" in finance.get(f"{HERE}/statements/sample.csv").get_data(as_text=True)
 
 
-def test_everybody_sees_what_differs_and_nobody_sees_who(bank: Bank, client: Client) -> None:
+def test_public_reconciliation_shows_differences_without_payees(bank: Bank, client: Client) -> None:
     public = "/c/FT-LH/2026/bank"
     assert "现在没法核对" in text(client, public)
     bank.paid_advance()
@@ -135,7 +135,7 @@ def test_everybody_sees_what_differs_and_nobody_sees_who(bank: Bank, client: Cli
     assert "张三丰" not in text(signed_in(client, "auditor"), f"{HERE}/lines")
 
 
-def test_other_communities_finance_and_other_roles_are_refused(bank: Bank, client: Client) -> None:
+def test_bank_pages_refuse_other_roles_and_communities(bank: Bank, client: Client) -> None:
     bank.paid_advance().ordered(1)
     for login in ("worker1", "contractor1", "resident01", "worker9"):
         other = signed_in(client, login)
@@ -147,7 +147,7 @@ def test_other_communities_finance_and_other_roles_are_refused(bank: Bank, clien
     assert auditor.post(f"{HERE}/orders/1/file", data={"form": "csv"}).status_code == 403
 
 
-def test_statements_of_a_page_do_not_grow_with_its_lines(bank: Bank, client: Client) -> None:
+def test_query_count_does_not_grow_with_bank_lines(bank: Bank, client: Client) -> None:
     bank.paid_advance()
     finance = signed_in(client, "finance")
     query_counts = []
@@ -156,14 +156,14 @@ def test_statements_of_a_page_do_not_grow_with_its_lines(bank: Bank, client: Cli
         bank.imported(csv_of(entries, OPENING))
         for path in (f"{HERE}/lines", "/c/FT-LH/2026/bank"):
             finance.get(path)
-            with counted() as statements:
+            with record_statements() as statements:
                 text(finance, path)
             query_counts.append(len(statements))
     assert query_counts[:2] == query_counts[2:]
     assert max(query_counts) <= 12
 
 
-def test_each_month_is_disclosed_with_its_differences(bank: Bank) -> None:
+def test_monthly_reconciliation_is_disclosed_once_with_difference_count(bank: Bank) -> None:
     bank.paid_advance()
     bank.pass_days(45)
     query = select(LogEntry.sentence_facts).where(LogEntry.kind == "bank.reconciled").order_by(LogEntry.index)
@@ -174,7 +174,7 @@ def test_each_month_is_disclosed_with_its_differences(bank: Bank) -> None:
     assert len(db.session.scalars(query).all()) == len(facts)
 
 
-def test_a_column_that_the_bank_calls_otherwise_is_told_by_hand(bank: Bank, client: Client) -> None:
+def test_unknown_columns_can_be_mapped_manually(bank: Bank, client: Client) -> None:
     bank.with_account()
     finance, day = signed_in(client, "finance"), bank.today().isoformat()
     lines = f"哪天,付了,收了,余额,对方户名,摘要,网点\n{day},4000.00,,96000.00,青禾一号工程有限公司,预付款,莲花支行\n"
@@ -189,9 +189,9 @@ def test_a_column_that_the_bank_calls_otherwise_is_told_by_hand(bank: Bank, clie
     assert done.headers["Location"].endswith("/statements/1")
 
 
-def test_the_account_that_did_not_pass_is_the_one_that_was_shown(bank: Bank, client: Client) -> None:
+def test_stale_form_cannot_reject_newer_account(bank: Bank, client: Client) -> None:
     bank.to_execution().entered()
-    people = Pressing(client).as_("finance")
+    people = PageNavigator(client).as_("finance")
     stale = people.follow("/desk", "回拨电话", "没有通过")
     assert "尾号1111" in stale.heading
     bank.entered(1, NUMBERS[2])
@@ -204,9 +204,9 @@ def test_the_account_that_did_not_pass_is_the_one_that_was_shown(bank: Bank, cli
     assert "没有通过核实" not in people.get("/contractor/account")
 
 
-def test_an_order_called_off_or_turned_down_frees_its_payments(bank: Bank, client: Client) -> None:
+def test_cancelled_or_rejected_order_frees_its_payments(bank: Bank, client: Client) -> None:
     bank.paid_advance().ordered(1)
-    people = Pressing(client).as_("finance")
+    people = PageNavigator(client).as_("finance")
     assert "作废理由列错了" in people.send(people.follow(f"{HERE}/orders/1", "作废"), reason="列错了").text
     bank.ordered(1)
     form = people.follow(people.send(people.follow(f"{HERE}/orders/2", "已交给银行")), "银行没有付")
@@ -214,10 +214,10 @@ def test_an_order_called_off_or_turned_down_frees_its_payments(bank: Bank, clien
     assert "1笔款等您交给银行" in people.get("/desk")
 
 
-def test_matching_once_more_says_what_it_found(bank: Bank, client: Client) -> None:
+def test_rematching_reports_new_match_count(bank: Bank, client: Client) -> None:
     bank.to_execution().with_account()
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], OPENING))
-    people = Pressing(client).as_("finance")
+    people = PageNavigator(client).as_("finance")
     page = people.send(people.open(f"{HERE}/lines"), "/match")
     assert "没有新对上的" in page.text
     bank.paid("advance", 4_000)
@@ -226,7 +226,7 @@ def test_matching_once_more_says_what_it_found(bank: Bank, client: Client) -> No
     assert "流水都已核对" in page.text
 
 
-def test_there_is_a_receipt_only_while_the_bank_shows_the_payment(bank: Bank, client: Client) -> None:
+def test_receipt_is_unavailable_after_bank_match_is_undone(bank: Bank, client: Client) -> None:
     out = Entry(bank.paid_advance().today(), Money.yuan(-4_000), text=f"{bank.code}-P1")
     bank.imported(csv_of([out], Money.yuan(90_000)))
     people, page = Visits(bank.app, bank.clock), f"/projects/{bank.code}/payments/1"

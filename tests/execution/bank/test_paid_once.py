@@ -7,15 +7,21 @@ from datetime import timedelta
 
 import pytest
 from execution.bank import test_refunds, test_repayments
-from execution.bank.test_repayments import ordered, paid_back, refunds_to_order, says, seen
+from execution.bank.test_repayments import (
+    create_and_send_order,
+    prepare_repaid_advance,
+    reconciliation_totals,
+    refunds_to_order,
+    submit_line_decision,
+)
 
 from makers.bank import OWN, Bank, Entry, csv_of, name, refused
 from makers.project_pages import ProjectPages
-from makers.projects import tied
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.rules import SHOWN_WITHIN
@@ -29,137 +35,133 @@ from support.terms import takes_office
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
-def bring(bank: Bank, *lines: tuple[int, str]) -> None:
+def import_lines_separately(bank: Bank, *lines: tuple[int, str]) -> None:
     """Each in a statement of its own."""
     for line in lines:
-        test_repayments.bring(bank, line)
+        test_repayments.import_lines(bank, line)
 
 
-def refunds(bank: Bank) -> list[str]:
+def prepare_two_refunds(bank: Bank) -> list[str]:
     """Of ¥400 and of ¥280."""
-    test_refunds.enter(paid_back(bank))
-    test_refunds.confirm(bank)
+    test_refunds.enter_refund_account(prepare_repaid_advance(bank))
+    test_refunds.confirm_refund_account(bank)
     return refunds_to_order(bank)
 
 
-def not_paid(bank: Bank, number: int, *codes: str) -> None:
+def mark_unpaid(bank: Bank, number: int, *codes: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
     with begin_write() as now:
         order = queries.order(bank.place.id, number)
         order_actions.not_paid(bank.as_("finance"), bank.place, order, codes, "网银里看到退回", now)
 
 
-def came_back(bank: Bank, where: str, code: str) -> bool:
+def record_refund_return(bank: Bank, where: str, code: str) -> bool:
     """Whether it is to be ordered after that."""
-    says(bank, where, what=f"{match_actions.CAME_BACK}{code}")
+    submit_line_decision(bank, where, what=f"{match_actions.CAME_BACK}{code}")
     return code in refunds_to_order(bank)
 
 
-def key(bank: Bank, code: str) -> str:
+def get_movement_key(bank: Bank, code: str) -> str:
     return next(
         movement.key for movement in match_actions.open_movements(bank.account) if movement.code == code
     )
 
 
-def test_a_return_said_twice_leaves_the_later_order_alone_and_a_second_return_does_not(bank: Bank) -> None:
-    _, code = refunds(bank)
-    ordered(bank, [code])
-    bring(bank, (-280, code), (280, code))
-    assert came_back(bank, "2/1", code)
-    ordered(bank, [code])
-    says(bank, "2/1/undo")
-    says(bank, "1/1", what=key(bank, code))
-    assert not came_back(bank, "2/1", code)
-    bring(bank, (-280, f"再付 {code}"), (280, f"再退 {code}"))
-    assert came_back(bank, "4/1", code)
+def test_only_a_new_return_makes_reordered_refund_payable_again(bank: Bank) -> None:
+    _, code = prepare_two_refunds(bank)
+    create_and_send_order(bank, [code])
+    import_lines_separately(bank, (-280, code), (280, code))
+    assert record_refund_return(bank, "2/1", code)
+    create_and_send_order(bank, [code])
+    submit_line_decision(bank, "2/1/undo")
+    submit_line_decision(bank, "1/1", what=get_movement_key(bank, code))
+    assert not record_refund_return(bank, "2/1", code)
+    import_lines_separately(bank, (-280, f"再付 {code}"), (280, f"再退 {code}"))
+    assert record_refund_return(bank, "4/1", code)
 
 
 @pytest.mark.parametrize("whole", [False, True])
-def test_a_return_that_was_known_before_its_statement_leaves_it_alone_too(bank: Bank, whole: bool) -> None:
-    other, code = refunds(bank)
-    ordered(bank, [other, code] if whole else [code])
-    not_paid(bank, 1, code)
-    ordered(bank, [code])
-    bring(bank, (-680, "FT-LH-F1") if whole else (-280, code), (280, code))
-    assert not came_back(bank, "2/1", code)
-    bring(bank, (-280, f"再付 {code}"))
-    assert seen(bank) == (680 if whole else 280, 280, 0)
+def test_return_known_before_statement_does_not_affect_later_order(bank: Bank, whole: bool) -> None:
+    other, code = prepare_two_refunds(bank)
+    create_and_send_order(bank, [other, code] if whole else [code])
+    mark_unpaid(bank, 1, code)
+    create_and_send_order(bank, [code])
+    import_lines_separately(bank, (-680, "FT-LH-F1") if whole else (-280, code), (280, code))
+    assert not record_refund_return(bank, "2/1", code)
+    import_lines_separately(bank, (-280, f"再付 {code}"))
+    assert reconciliation_totals(bank) == (680 if whole else 280, 280, 0)
 
 
-def test_what_was_refused_and_returns_from_a_later_day_s_order_is_ordered_again(bank: Bank) -> None:
-    _, code = refunds(bank)
-    ordered(bank, [code])
-    not_paid(bank, 1, code)
-    ordered(bank, [code])
+def test_refund_returned_from_later_order_can_be_reordered(bank: Bank) -> None:
+    _, code = prepare_two_refunds(bank)
+    create_and_send_order(bank, [code])
+    mark_unpaid(bank, 1, code)
+    create_and_send_order(bank, [code])
     bank.pass_days(1)
-    bring(bank, (-280, code), (280, code))
-    assert came_back(bank, "2/1", code)
+    import_lines_separately(bank, (-280, code), (280, code))
+    assert record_refund_return(bank, "2/1", code)
 
 
 @pytest.mark.parametrize("whole", [False, True])
-def test_a_refund_whose_return_was_undone_waits_for_the_line_it_went_out_with(
-    bank: Bank, whole: bool
-) -> None:
-    other, code = refunds(bank)
-    ordered(bank, [other, code] if whole else [code])
-    bring(bank, (-680 if whole else -280, "某店"), (280, "某人"))
-    says(bank, "1/1", what="FT-LH-F1" if whole else key(bank, code))
-    came_back(bank, "2/1", code)
-    says(bank, "2/1/undo")
+def test_refund_cannot_be_reordered_while_outgoing_line_is_undecided(bank: Bank, whole: bool) -> None:
+    other, code = prepare_two_refunds(bank)
+    create_and_send_order(bank, [other, code] if whole else [code])
+    import_lines_separately(bank, (-680 if whole else -280, "某店"), (280, "某人"))
+    submit_line_decision(bank, "1/1", what="FT-LH-F1" if whole else get_movement_key(bank, code))
+    record_refund_return(bank, "2/1", code)
+    submit_line_decision(bank, "2/1/undo")
     with refused("paid_by_bank"):
-        ordered(bank, [code])
-    offered, _, held = reads(bank, "orders/new").partition("还不能付")
+        create_and_send_order(bank, [code])
+    offered, _, held = read_bank_page(bank, "orders/new").partition("还不能付")
     assert ("¥280.00" in offered, "¥280.00" in held, "可能已经付出" in held) == (False, True, True)
-    says(bank, "1/1", what="bank_error")
-    ordered(bank, [code])
+    submit_line_decision(bank, "1/1", what="bank_error")
+    create_and_send_order(bank, [code])
 
 
 @pytest.mark.parametrize(("unpaid", "line"), [((3,), -3_000), ((3,), -3_500), ((1, 2, 3), -3_500)])
-def test_an_order_is_one_sum_with_or_without_what_was_not_paid(bank: Bank, unpaid, line: int) -> None:
+def test_batch_line_matches_order_with_or_without_unpaid_items(bank: Bank, unpaid, line: int) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000, 500).with_account().confirmed()
-    ordered(bank, [f"{bank.code}-P{n}" for n in (1, 2, 3)])
-    not_paid(bank, 1, *(f"{bank.code}-P{n}" for n in unpaid))
-    bring(bank, (line, "FT-LH-F1"))
+    create_and_send_order(bank, [f"{bank.code}-P{n}" for n in (1, 2, 3)])
+    mark_unpaid(bank, 1, *(f"{bank.code}-P{n}" for n in unpaid))
+    import_lines_separately(bank, (line, "FT-LH-F1"))
     if len(unpaid) < 3:
-        says(bank, "1/1/undo")
-    says(bank, "1/1", what="FT-LH-F1")
+        submit_line_decision(bank, "1/1/undo")
+    submit_line_decision(bank, "1/1", what="FT-LH-F1")
     assert statement_queries.undecided(bank.account.id) == []
     assert [payment.number for payment in queries.to_order(bank.place.path)] == (
         [3] if line == -3_000 else []
     )
 
 
-def test_an_order_that_came_back_whole_is_not_taken_for_paid_by_itself(bank: Bank) -> None:
+def test_fully_returned_order_is_not_auto_matched_as_paid(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
     codes = [f"{bank.code}-P{n}" for n in (1, 2)]
-    ordered(bank, codes)
-    not_paid(bank, 1, *codes)
-    bring(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))
+    create_and_send_order(bank, codes)
+    mark_unpaid(bank, 1, *codes)
+    import_lines_separately(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))
     assert [payment.code for payment in queries.to_order(bank.place.path)] == codes
-    ordered(bank, codes)
-    bring(bank, (-3_000, "FT-LH-F2"))
+    create_and_send_order(bank, codes)
+    import_lines_separately(bank, (-3_000, "FT-LH-F2"))
     assert [row.statement for row in statement_queries.undecided(bank.account.id)] == [1, 2]
 
 
-def ordered_anew(bank: Bank) -> str:
+def reorder_unpaid_advance(bank: Bank) -> str:
     code = f"{bank.paid_advance().code}-P1"
-    ordered(bank, [code])
-    not_paid(bank, 1, code)
-    ordered(bank, [code])
+    create_and_send_order(bank, [code])
+    mark_unpaid(bank, 1, code)
+    create_and_send_order(bank, [code])
     return code
 
 
-def reads(bank: Bank, where: str) -> str:
+def read_bank_page(bank: Bank, where: str) -> str:
     return Visits(bank.app, bank.clock).opens("finance", f"/c/FT-LH/bank/{where}").text
 
 
 @pytest.mark.parametrize(("days", "words"), [(0, "退汇 {code}"), (1, "退汇 {code}"), (0, "某人")])
-def test_a_firm_s_payment_that_was_ordered_anew_is_not_reversed_for_its_first_return(
-    bank: Bank, days: int, words: str
-) -> None:
-    code = ordered_anew(bank)
+def test_reordered_payment_cannot_be_reversed_on_first_return(bank: Bank, days: int, words: str) -> None:
+    code = reorder_unpaid_advance(bank)
 
     def assert_reversal_refused() -> None:
         with refused("ordered_anew"):
@@ -167,90 +169,88 @@ def test_a_firm_s_payment_that_was_ordered_anew_is_not_reversed_for_its_first_re
 
     assert_reversal_refused()
     bank.clock.forward(timedelta(days=days))
-    bring(bank, (-4_000, code), (4_000, words.format(code=code)))
+    import_lines_separately(bank, (-4_000, code), (4_000, words.format(code=code)))
     assert_reversal_refused()
-    says(bank, "2/1", what="bank_error")
+    submit_line_decision(bank, "2/1", what="bank_error")
     assert_reversal_refused()
-    bring(bank, (-4_000, f"再付 {code}"))
+    import_lines_separately(bank, (-4_000, f"再付 {code}"))
     assert_reversal_refused()
-    bring(bank, (4_000, name(1)))
+    import_lines_separately(bank, (4_000, name(1)))
     bank.taken_back()
 
 
-def test_a_return_that_may_be_of_either_order_asks_for_a_reversal_once_no_other_line_can_come(
+def test_ambiguous_return_allows_reversal_only_after_waiting_period(
     bank: Bank,
 ) -> None:
-    code = ordered_anew(bank)
+    code = reorder_unpaid_advance(bank)
     both = [
         Entry(bank.today(), Money.yuan(n), text=f"{prefix} {code}")
         for n, prefix in ((-4_000, ""), (4_000, "退汇"))
     ]
     bank.imported(csv_of(both, Money.yuan(9_000)))
-    page_text = reads(bank, "statements/1/2")
+    page_text = read_bank_page(bank, "statements/1/2")
     assert ("现在不能冲回" in page_text, "冲回这笔付款" in page_text) == (True, False)
     bank.clock.forward(SHOWN_WITHIN)
     bank.imported(csv_of([Entry(bank.today(), Money(-1), text="手续费")], Money.yuan(9_000)))
-    assert "请查明原因并冲回这笔付款" in reads(bank, "statements/1/2")
+    assert "请查明原因并冲回这笔付款" in read_bank_page(bank, "statements/1/2")
     bank.taken_back()
 
 
-def test_what_went_out_in_an_order_s_sum_is_not_ordered_again_until_it_is_back(bank: Bank) -> None:
+def test_payment_in_batch_line_cannot_be_reordered_until_returned(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000).with_account().confirmed()
     first, second = (f"{bank.code}-P{n}" for n in (1, 2))
-    ordered(bank, [first, second])
-    not_paid(bank, 1, first, second)
-    bring(bank, (-3_000, "FT-LH-F1"), (1_000, f"退汇 {first}"))
+    create_and_send_order(bank, [first, second])
+    mark_unpaid(bank, 1, first, second)
+    import_lines_separately(bank, (-3_000, "FT-LH-F1"), (1_000, f"退汇 {first}"))
     with refused("paid_by_bank"):
-        ordered(bank, [second])
-    assert "有1笔款可以付，共¥1,000.00" in reads(bank, "orders/new")
-    ordered(bank, [first])
+        create_and_send_order(bank, [second])
+    assert "有1笔款可以付，共¥1,000.00" in read_bank_page(bank, "orders/new")
+    create_and_send_order(bank, [first])
 
 
-def test_a_payment_that_went_out_in_two_orders_sums_leaves_no_difference(bank: Bank) -> None:
+def test_payment_in_two_batch_lines_reconciles_after_return(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_000, 2_000, 500).with_account().confirmed()
     first, second, third = (f"{bank.code}-P{n}" for n in (1, 2, 3))
-    ordered(bank, [first, second])
-    not_paid(bank, 1, second)
-    bring(bank, (-3_000, "FT-LH-F1"), (2_000, f"退汇 {second}"))
-    says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
-    ordered(bank, [second, third])
-    bring(bank, (-2_500, "FT-LH-F2"))
-    assert seen(bank) == (3_500, 2_000, 0)
+    create_and_send_order(bank, [first, second])
+    mark_unpaid(bank, 1, second)
+    import_lines_separately(bank, (-3_000, "FT-LH-F1"), (2_000, f"退汇 {second}"))
+    submit_line_decision(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
+    create_and_send_order(bank, [second, third])
+    import_lines_separately(bank, (-2_500, "FT-LH-F2"))
+    assert reconciliation_totals(bank) == (3_500, 2_000, 0)
     assert count_notifications("contractor1", "第2号请款的¥2,000.00，银行已经付出") == 2
     assert "确认收到¥2,000.00" in ProjectPages(bank).read("contractor1", "/payments/2")
     with refused("ordered_anew"):
         bank.taken_back(2)
-    says(bank, "2/1/undo")
-    assert seen(bank) == (5_500, 0, 2)
+    submit_line_decision(bank, "2/1/undo")
+    assert reconciliation_totals(bank) == (5_500, 0, 2)
 
 
-def test_only_what_was_called_not_paid_is_set_against_its_return_and_not_by_who_is_tied(bank: Bank) -> None:
+def test_offsetting_return_requires_unpaid_mark_and_unconflicted_officer(bank: Bank) -> None:
     code, fields = (
         f"{bank.paid_advance().code}-P1",
         {"what": match_actions.EARLIER_ATTEMPT, "reason": "见回单"},
     )
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
-    tied(bank, "worker2")
-    ordered(bank, [code])
-    bring(bank, (-4_000, code), (4_000, f"退汇 {code}"))
+    link_to_bidder(bank, "worker2")
+    create_and_send_order(bank, [code])
+    import_lines_separately(bank, (-4_000, code), (4_000, f"退汇 {code}"))
     visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
     visits.sends("finance", f"{at}/2/1", 422, **fields)
-    says(bank, "1/1/undo")
-    not_paid(bank, 1, code)
-    says(bank, "1/1", what=key(bank, code))
+    submit_line_decision(bank, "1/1/undo")
+    mark_unpaid(bank, 1, code)
+    submit_line_decision(bank, "1/1", what=get_movement_key(bank, code))
     visits.sends("worker2", f"{at}/2/1", 403, **fields)
-    says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
-    assert seen(bank) == (0, 4_000, 0)
+    submit_line_decision(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
+    assert reconciliation_totals(bank) == (0, 4_000, 0)
     visits.sends("worker2", f"{at}/1/1/undo", 403, reason="对错了")
-    ordered(bank, [code])
+    create_and_send_order(bank, [code])
 
 
 @pytest.mark.parametrize("missing", ["before", "account", "across"])
-def test_only_lines_missing_since_its_first_order_keep_a_payment_from_being_reversed(
-    bank: Bank, missing: str
-) -> None:
+def test_only_statement_gap_after_first_order_blocks_reversal(bank: Bank, missing: str) -> None:
     def fee(opening: int) -> None:
         bank.imported(csv_of([Entry(bank.today(), Money.yuan(-1), text="手续费")], Money.yuan(opening)))
         bank.pass_days(1)
@@ -261,12 +261,12 @@ def test_only_lines_missing_since_its_first_order_keep_a_payment_from_being_reve
         fee(9_001)
     elif missing == "account":
         with begin_write() as now:
-            details = Details(f"{OWN}5", "工商银行深圳莲花支行")
+            details = AccountDetails(f"{OWN}5", "工商银行深圳莲花支行")
             account_actions.open_account(bank.as_("finance"), bank.place, "莲花社区居委会", details, now)
         bank.pass_days(1)
-    ordered(bank, [code])
-    not_paid(bank, 1, code)
-    ordered(bank, [code])
+    create_and_send_order(bank, [code])
+    mark_unpaid(bank, 1, code)
+    create_and_send_order(bank, [code])
     lines = [Entry(bank.today(), Money.yuan(n), text=f"退汇 {code}") for n in (-4_000, 4_000)]
     bank.clock.forward(SHOWN_WITHIN)
     lines.append(Entry(bank.today(), Money.yuan(-1), text="手续费"))
@@ -275,101 +275,101 @@ def test_only_lines_missing_since_its_first_order_keep_a_payment_from_being_reve
         bank.taken_back()
 
 
-def test_the_return_of_an_equal_payment_does_not_stand_for_a_later_order_s(bank: Bank) -> None:
+def test_earlier_return_of_equal_amount_does_not_allow_reversal(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(2_000, 2_000).with_account().confirmed()
     codes = [f"{bank.code}-P{n}" for n in (1, 2)]
-    ordered(bank, codes)
-    not_paid(bank, 1, *codes)
-    bring(bank, (-4_000, "FT-LH-F1"))
+    create_and_send_order(bank, codes)
+    mark_unpaid(bank, 1, *codes)
+    import_lines_separately(bank, (-4_000, "FT-LH-F1"))
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(2_000), name(1))] * 2, Money.yuan(86_000)))
     bank.pass_days(1)
-    ordered(bank, codes)
-    bring(bank, (-4_000, "FT-LH-F2"))
+    create_and_send_order(bank, codes)
+    import_lines_separately(bank, (-4_000, "FT-LH-F2"))
     with refused("ordered_anew"):
         bank.taken_back()
-    bring(bank, (2_000, f"退汇 {codes[0]}"))
+    import_lines_separately(bank, (2_000, f"退汇 {codes[0]}"))
     bank.taken_back()
 
 
-def test_the_payment_s_page_promises_no_reversal_that_is_refused(bank: Bank) -> None:
+def test_payment_page_mentions_reversal_only_when_allowed(bank: Bank) -> None:
     def read_hints() -> tuple[bool, bool]:
         page_text = ProjectPages(bank).read("contractor1", "/payments/1")
         return "退回的可能是上一次" in page_text, "财务查明原因后冲回" in page_text
 
-    code = ordered_anew(bank)
-    bring(bank, (-4_000, code), (4_000, f"退汇 {code}"))
+    code = reorder_unpaid_advance(bank)
+    import_lines_separately(bank, (-4_000, code), (4_000, f"退汇 {code}"))
     assert read_hints() == (True, False)
-    bring(bank, (-4_000, f"再付 {code}"), (4_000, f"再退汇 {code}"))
+    import_lines_separately(bank, (-4_000, f"再付 {code}"), (4_000, f"再退汇 {code}"))
     assert read_hints() == (False, True)
 
 
-def test_the_refusal_names_the_ways_out_for_equal_sums_and_without_statements(bank: Bank) -> None:
-    code = ordered_anew(bank)
+def test_reversal_error_lists_remedies(bank: Bank) -> None:
+    code = reorder_unpaid_advance(bank)
     with refused("ordered_anew") as error:
         bank.taken_back()
     assert all(remedy in str(error.value.refusal) for remedy in ("银行没有付", "同额的流水"))
-    not_paid(bank, 2, code)
-    bring(bank, (-4_000, "房租"))
+    mark_unpaid(bank, 2, code)
+    import_lines_separately(bank, (-4_000, "房租"))
     with refused("ordered_anew"):
         bank.taken_back()
-    says(bank, "1/1", what="other_money")
+    submit_line_decision(bank, "1/1", what="other_money")
     bank.taken_back()
 
 
 @pytest.mark.parametrize("is_return", [False, True])
-def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so(
-    bank: Bank, is_return: bool
-) -> None:
-    code = ordered_anew(bank)
-    bring(bank, (-4_000, code), (4_000, f"退汇 {code}"), (-4_000, f"再付 {code}"), (4_000, "某租户"))
+def test_unrelated_equal_credit_is_a_return_only_if_finance_marks_it(bank: Bank, is_return: bool) -> None:
+    code = reorder_unpaid_advance(bank)
+    import_lines_separately(
+        bank, (-4_000, code), (4_000, f"退汇 {code}"), (-4_000, f"再付 {code}"), (4_000, "某租户")
+    )
     with refused("ordered_anew") as error:
         bank.taken_back()
     assert "银行记错" not in str(error.value.refusal)
-    says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
-    says(bank, "3/1", what=key(bank, code))
-    assert f"付出的款（{code}）已退回" in reads(bank, "statements/4/1")
-    says(bank, "4/1", what=f"{match_actions.RETURN_OF}{code}" if is_return else "other_money")
+    submit_line_decision(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
+    submit_line_decision(bank, "3/1", what=get_movement_key(bank, code))
+    assert f"付出的款（{code}）已退回" in read_bank_page(bank, "statements/4/1")
+    submit_line_decision(bank, "4/1", what=f"{match_actions.RETURN_OF}{code}" if is_return else "other_money")
     with nullcontext() if is_return else refused("ordered_anew"):
         bank.taken_back()
     if is_return:
-        assert "付出的钱已退回，一出一进" in reads(bank, "statements/4")
-        assert seen(bank) == (0, 8_000, 0)
+        assert "付出的钱已退回，一出一进" in read_bank_page(bank, "statements/4")
+        assert reconciliation_totals(bank) == (0, 8_000, 0)
         assert [movement for movement in comparison(bank.cycle).not_in_bank if movement.payment_id] == []
         assert [*checks.matches(), *checks.orders()] == []
 
 
 @pytest.mark.parametrize("whole", [False, True])
-def test_a_receipt_is_called_the_return_only_of_what_was_not_paid_and_not_by_who_is_tied(
-    bank: Bank, whole: bool
-) -> None:
+def test_marking_return_requires_unpaid_mark_and_unconflicted_officer(bank: Bank, whole: bool) -> None:
     bank.to_execution()
     bank.advanced(2_000, 1_000).with_account().confirmed()
     code, other = (f"{bank.code}-P{n}" for n in (1, 2))
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
-    tied(bank, "worker2")
-    ordered(bank, [code, other] if whole else [code])
-    bring(bank, (-3_000, "FT-LH-F1") if whole else (-2_000, code), (2_000, "某人"), (1_999, "某人"))
-    bring(bank, (2_000, other))
+    link_to_bidder(bank, "worker2")
+    create_and_send_order(bank, [code, other] if whole else [code])
+    import_lines_separately(
+        bank, (-3_000, "FT-LH-F1") if whole else (-2_000, code), (2_000, "某人"), (1_999, "某人")
+    )
+    import_lines_separately(bank, (2_000, other))
     visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
     fields = {"what": f"{match_actions.RETURN_OF}{code}", "reason": "见回单"}
     visits.sends("finance", f"{at}/2/1", 422, **fields)
-    says(bank, "1/1/undo")
-    not_paid(bank, 1, code)
-    says(bank, "1/1", what="FT-LH-F1" if whole else key(bank, code))
+    submit_line_decision(bank, "1/1/undo")
+    mark_unpaid(bank, 1, code)
+    submit_line_decision(bank, "1/1", what="FT-LH-F1" if whole else get_movement_key(bank, code))
     for who, line, status in (("finance", 3, 422), ("finance", 4, 422), ("worker2", 2, 403)):
         visits.sends(who, f"{at}/{line}/1", status, **fields)
-    says(bank, "2/1", what=fields["what"])
+    submit_line_decision(bank, "2/1", what=fields["what"])
     visits.sends("worker2", f"{at}/2/1/undo", 403, reason="对错了")
-    ordered(bank, [code])
+    create_and_send_order(bank, [code])
 
 
-def test_nor_does_it_let_what_may_have_gone_out_be_ordered_again(bank: Bank) -> None:
+def test_unrelated_receipt_does_not_allow_reordering(bank: Bank) -> None:
     code = f"{bank.paid_advance().code}-P1"
-    ordered(bank, [code])
-    not_paid(bank, 1, code)
-    bring(bank, (-4_000, "转账"), (4_000, "某租户"))
+    create_and_send_order(bank, [code])
+    mark_unpaid(bank, 1, code)
+    import_lines_separately(bank, (-4_000, "转账"), (4_000, "某租户"))
     with refused("paid_by_bank"):
-        ordered(bank, [code])
-    says(bank, "1/1", what="other_money")
-    ordered(bank, [code])
+        create_and_send_order(bank, [code])
+    submit_line_decision(bank, "1/1", what="other_money")
+    create_and_send_order(bank, [code])

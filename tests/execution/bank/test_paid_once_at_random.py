@@ -8,8 +8,8 @@ from datetime import date, timedelta
 from random import Random
 
 import pytest
-from execution.bank.test_paid_once import not_paid
-from execution.bank.test_repayments import ordered
+from execution.bank.test_paid_once import mark_unpaid
+from execution.bank.test_repayments import create_and_send_order
 
 from makers.bank import Bank, Entry, csv_of, name
 from micro_projects.execution.bank import checks, queries
@@ -36,8 +36,8 @@ class Attempt:
 
 
 @dataclass
-class Play:
-    """One payment. Finance takes any return for a reason to reverse it; `careless`, also to say `not_paid`."""
+class PaymentSimulation:
+    """One payment. Finance takes any return for a reason to reverse it; `careless`, also to say `mark_unpaid`."""
 
     bank: Bank
     dice: Random
@@ -57,7 +57,7 @@ class Play:
 
     def order(self) -> None:
         beside = ZERO if self.attempts else self.beside
-        ordered(self.bank, [self.code, f"{self.bank.code}-P2"] if beside else [self.code])
+        create_and_send_order(self.bank, [self.code, f"{self.bank.code}-P2"] if beside else [self.code])
         fates = [[], [-SUM, SUM], [-SUM, SUM], *([[-SUM]] * 3 * len(self.attempts))]
         fate = self.dice.choice(fates)
         lines = [(amount, ZERO) for amount in fate]
@@ -70,7 +70,7 @@ class Play:
     def not_paid(self) -> None:
         """Finance may hear of a return before the bank books it."""
         if self.attempts and (self.attempts[-1].fails or self.careless):
-            not_paid(self.bank, self.attempts[-1].number, self.code)
+            mark_unpaid(self.bank, self.attempts[-1].number, self.code)
             self.misled |= not self.attempts[-1].fails
 
     def book(self, one: Attempt | None = None) -> None:
@@ -123,10 +123,12 @@ class Play:
 
 @pytest.mark.parametrize("seed", range(12))
 @pytest.mark.parametrize("yuan", [(2_000,), (2_000, 1_500), (2_000, 2_000)])
-def test_the_firm_has_no_more_than_was_approved_or_everybody_sees_it(bank: Bank, yuan, seed: int) -> None:
+def test_overpayment_is_prevented_or_shown_in_reconciliation(bank: Bank, yuan, seed: int) -> None:
     bank.to_execution()
     bank.advanced(*yuan).with_account().confirmed()
-    simulation = Play(bank, Random(seed), careless=seed % 4 == 3, beside=Money.yuan(sum(yuan[1:])))
+    simulation = PaymentSimulation(
+        bank, Random(seed), careless=seed % 4 == 3, beside=Money.yuan(sum(yuan[1:]))
+    )
     steps = ["order"]
     for _ in range(4):
         steps += simulation.dice.sample(["not_paid", "order", "book", "book", "wait", "bring", "explain"], 7)

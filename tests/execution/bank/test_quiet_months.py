@@ -13,10 +13,10 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_each_quiet_month_is_brought_in_once(bank: Bank) -> None:
+def test_empty_statement_can_be_imported_once_per_month(bank: Bank) -> None:
     def import_empty_statement() -> int:
         data, balance = columns.SAMPLE.encode(), Money.yuan(100)
-        ready = file.ready(bank.account, data, file.read(data, bank.today(), balance, balance).statements)
+        ready = file.prepare(bank.account, data, file.read(data, bank.today(), balance, balance).statements)
         with begin_write() as now:
             return actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now).number
 

@@ -3,10 +3,10 @@
 from datetime import timedelta
 
 import pytest
-from execution.bank.test_repayments import bring, expected
-from execution.funds.test_pledges import agreed, arrived
-from execution.funds.test_strikes import struck
-from execution.projects.test_advance_back import verifies
+from execution.bank.test_repayments import import_lines, list_amounts_not_in_bank
+from execution.funds.test_pledges import record_contribution, record_pledge
+from execution.funds.test_strikes import reverse_latest_income
+from execution.projects.test_advance_back import assert_bundle_verifies
 
 from makers.bank import name
 from makers.project_pages import ProjectPages
@@ -20,16 +20,16 @@ from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
 from support.examined import findings
-from support.kept import kept
+from support.kept import cached_state
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-@kept
+@cached_state
 def pay_part(bank):
     """Pay ¥7,000, of which ¥2,800 is an unearned advance. A tenth of the project's money is a contributor's."""
     bank.born().registered()
-    arrived(bank, agreed(bank, 2_000, "莲花药店"), 2_000)
+    record_contribution(bank, record_pledge(bank, 2_000, "莲花药店"), 2_000)
     bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
     return bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).with_account()
 
@@ -44,7 +44,7 @@ def get_paid(bank):
     return ledger.balance(bank.project.id, "paid")
 
 
-def test_the_contractors_answer_leaves_finances_task(bank):
+def test_finance_keeps_finding_task_after_contractor_answers(bank):
     visits, url = raise_finding(pay_part(bank), "")
     visits.presses("contractor1", url, "/answer", text="同意退回")
     assert f'href="{url}"' in visits.opens("finance", "/desk").html
@@ -52,7 +52,7 @@ def test_the_contractors_answer_leaves_finances_task(bank):
 
 
 @pytest.mark.each_database
-def test_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
+def test_recovery_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
     visits, url = raise_finding(pay_part(bank), "1500")
     paid = get_paid(bank)
     visits.presses("finance", url, "/recovery", amount="1000", reference="HD-1")
@@ -64,23 +64,23 @@ def test_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
     assert (
         "登记追回款" not in visits.presses("finance", url, "/recovery", amount="500", reference="HD-2").text
     )
-    struck(bank)
+    reverse_latest_income(bank)
     assert "已冲销" in visits.presses("finance", url, "/recovery", amount="50", reference="HD-2").text
 
     assert paid - get_paid(bank) == Money.yuan(1_050)
     assert "涉及金额¥1,500.00，已追回¥1,050.00" in visits.sees("", "/reports/FT/findings")
-    assert expected(bank)[-4:] == [1_000, -100, 50, -5]
-    bring(bank, (1_000, name(1)))
-    assert 1_000 not in expected(bank)
+    assert list_amounts_not_in_bank(bank)[-4:] == [1_000, -100, 50, -5]
+    import_lines(bank, (1_000, name(1)))
+    assert 1_000 not in list_amounts_not_in_bank(bank)
     now, year = bank.clock.now(), timedelta(days=365)
     assert Money.sum(
         voucher.paid for voucher in vouchers.paid(bank.place.path, now - year, now + year)
     ) == get_paid(bank)
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_no_money_comes_back_twice(bank, tmp_path):
+def test_recovered_money_cannot_also_be_reversed_or_reclaimed(bank, tmp_path):
     visits, url = raise_finding(pay_part(bank), "")
     most = get_paid(bank) - Money.yuan(2_800)
     visits.presses("finance", url, "/recovery", 422, amount=(most + Money(1)).plain(), reference="HD-1")
@@ -94,10 +94,10 @@ def test_no_money_comes_back_twice(bank, tmp_path):
     ProjectPages(bank).press("finance", "/reclaim")
     assert get_paid(bank) == ZERO
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_a_project_is_settled_between_two_recoveries(bank, tmp_path):
+def test_recovery_can_continue_after_project_settlement(bank, tmp_path):
     visits, url = raise_finding(pay_part(bank), "300")
     visits.presses("finance", url, "/recovery", amount="100.01", reference="HD-1")
     bank.verified(2).accepted().paid("milestone", 7_000, 2).settled()
@@ -105,4 +105,4 @@ def test_a_project_is_settled_between_two_recoveries(bank, tmp_path):
     Visits(bank.app, bank.clock).presses("finance", url, "/recovery", amount="199.99", reference="HD-2")
     assert paid - get_paid(bank) == Money(19_999)
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.bank import Bank, Entry, csv_of, refused
-from makers.pressing import Pressing
+from makers.pressing import PageNavigator
 from makers.visits import Visits
 from micro_projects.community.people.models import PersonKey
 from micro_projects.cycles import queries as cycles
 from micro_projects.execution.bank import desk_queries, queries
 from micro_projects.execution.bank.accounts import actions as account_actions
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -28,8 +28,8 @@ from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.transactions import begin_write
 from support import examined
-from support.desks import desk_lines
-from support.kept import kept
+from support.desks import find_task_lines
+from support.kept import cached_state
 from support.notifications import count_notifications
 from support.people import People
 from support.terms import takes_office
@@ -42,7 +42,7 @@ NUMBER, PHARMACY = "6222000000001234567", "莲花药店"
 
 
 @pytest.fixture
-@kept
+@cached_state
 def owing(bank: Bank) -> Bank:
     """A pharmacy gave ¥2,000 for a project of ¥18,000; its contract costs ¥16,000."""
     bank.born().registered().procuring().quoted(contractor1=16_000)
@@ -56,15 +56,15 @@ def owing(bank: Bank) -> Bank:
     return bank
 
 
-def enter(bank: Bank, holder: str = PHARMACY, number: str = NUMBER) -> None:
-    pledge = pledge_queries.one(bank.project.id, 1).pledge
-    details = Details(number, "建设银行莲花支行", holder=holder)
+def enter_refund_account(bank: Bank, holder: str = PHARMACY, number: str = NUMBER) -> None:
+    pledge = pledge_queries.by_number(bank.project.id, 1).pledge
+    details = AccountDetails(number, "建设银行莲花支行", holder=holder)
     with begin_write() as now:
         account_actions.enter_refund_account(bank.as_("worker1"), bank.project.subject, pledge, details, now)
 
 
-def confirm(bank: Bank, heard: str = NUMBER) -> None:
-    pledge = pledge_queries.one(bank.project.id, 1).pledge
+def confirm_refund_account(bank: Bank, heard: str = NUMBER) -> None:
+    pledge = pledge_queries.by_number(bank.project.id, 1).pledge
     account = queries.live_accounts(pledge=pledge.id)["entered"]
     with begin_write() as now:
         account_actions.confirm_account(
@@ -72,15 +72,15 @@ def confirm(bank: Bank, heard: str = NUMBER) -> None:
         )
 
 
-def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statement(owing: Bank) -> None:
+def test_refund_is_ordered_to_confirmed_account_and_matched(owing: Bank) -> None:
     (line,) = queries.to_order(owing.place.path)
     assert (line.payee, line.amount, line.is_ready) == (PHARMACY, Money.yuan(400), False)
     with refused("account_not_the_contributors"):
-        enter(owing, "张三")
-    enter(owing)
+        enter_refund_account(owing, "张三")
+    enter_refund_account(owing)
     with refused("heard_other_refund"):
-        confirm(owing, "6222000000001234568")
-    confirm(owing)
+        confirm_refund_account(owing, "6222000000001234568")
+    confirm_refund_account(owing)
     finance = owing.as_("finance")
     with begin_write() as now:
         order = order_actions.make_order(finance, owing.place, [line.code], now)
@@ -93,7 +93,7 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     cycle = cycles.by_id(owing.cycle_id)
     assert "refund" in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
     owing.imported(csv_of([Entry(owing.today(), Money.yuan(-400), text=line.code)], Money.yuan(9_000)))
-    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on == owing.today()
     assert "refund" not in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
 
@@ -104,17 +104,17 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     assert count_notifications("worker1", "银行已经退给") == 1
 
 
-def test_doctor_finds_nothing_in_a_mistyped_account_that_the_worker_entered_anew(owing: Bank) -> None:
-    enter(owing, number="6222000000001234568")
-    enter(owing)
-    confirm(owing)
+def test_reentered_refund_account_passes_integrity_checks(owing: Bank) -> None:
+    enter_refund_account(owing, number="6222000000001234568")
+    enter_refund_account(owing)
+    confirm_refund_account(owing)
     assert examined.findings() == []
 
 
-def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
+def test_returned_refund_can_be_reordered(owing: Bank) -> None:
     """¥400 went out, came back, and go out again: the ledger knows one movement of ¥400, the bank shows three."""
-    enter(owing)
-    confirm(owing)
+    enter_refund_account(owing)
+    confirm_refund_account(owing)
     finance, cycle = owing.as_("finance"), cycles.by_id(owing.cycle_id)
     (line,) = queries.to_order(owing.place.path)
 
@@ -132,7 +132,7 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     send_order()
     import_line(-400, 9_000, "1")
     back = import_line(400, 8_600, "2", f"退汇{line.code}")
-    (description,) = line_words.told(
+    (description,) = line_words.prepare_lines(
         owing.place.path, statement_queries.undecided(owing.account.id), clear=False
     )
     assert (description.state, description.what) == (
@@ -149,15 +149,15 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     assert {difference.ground for difference in compared.explained} == {"sent_back"}
     send_order()
     import_line(-400, 9_000, "3")
-    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on == owing.today()
     assert "refund" not in {difference.act for difference in difference_queries.comparison(cycle).not_in_bank}
 
 
-def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, client: Client) -> None:
+def test_returned_refund_is_repaid_over_http(owing: Bank, client: Client) -> None:
     """¥9,000 − ¥400 + ¥400 − ¥400 = ¥8,600 in the bank; the pharmacy has its ¥400."""
-    enter(owing)
-    confirm(owing)
+    enter_refund_account(owing)
+    confirm_refund_account(owing)
     (line,) = queries.to_order(owing.place.path)
     people, here = People(client).as_("finance"), "/c/FT-LH/bank"
 
@@ -181,20 +181,22 @@ def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, 
     assert "¥8,600.00" in page
 
 
-def test_another_sum_is_not_taken_for_it(owing: Bank) -> None:
+def test_line_with_different_amount_does_not_match_refund(owing: Bank) -> None:
     (line,) = queries.to_order(owing.place.path)
     came = owing.imported(csv_of([Entry(owing.today(), Money.yuan(-399), text=line.code)], Money.yuan(9_000)))
-    (description,) = line_words.told(owing.place.path, statement_queries.lines_of(came.id), clear=False)
+    (description,) = line_words.prepare_lines(
+        owing.place.path, statement_queries.lines_of(came.id), clear=False
+    )
     assert "账上记的是¥400.00，银行是¥399.00" in description.what
-    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    (refund_status,) = order_payments.refund_bank_statuses(owing.project.id)
     assert refund_status.booked_on is None
     compared = difference_queries.comparison(cycles.by_id(owing.cycle_id))
     assert [difference.amount for difference in compared.not_in_ledger] == [Money.yuan(-399)]
 
 
-def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, client: Client) -> None:
-    enter(owing)
-    people, sources = Pressing(client), f"/projects/{owing.code}/sources"
+def test_account_rejection_reason_is_shown_to_submitter(owing: Bank, client: Client) -> None:
+    enter_refund_account(owing)
+    people, sources = PageNavigator(client), f"/projects/{owing.code}/sources"
     form = people.as_("finance").follow(sources, "打电话核实收款账户", "没有通过")
     message = "尾号4567的账户没有通过核实报的是另一个账号"
     assert message in people.send(form, reason="报的是另一个账号").text
@@ -202,18 +204,18 @@ def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, cli
     assert message in people.follow(sources, "登记收款账户").text
 
 
-def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(owing: Bank) -> None:
-    enter(owing)
-    confirm(owing)
+def test_refund_account_is_requested_again_after_submitter_is_erased(owing: Bank) -> None:
+    enter_refund_account(owing)
+    confirm_refund_account(owing)
     with begin_write():
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
     assert [refund.is_ready for refund in queries.to_order(owing.place.path)] == [False]
     assert [task.name for task in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
 
 
-def test_it_comes_back_though_nobody_said_that_the_bank_had_the_order(owing: Bank, client: Client) -> None:
-    enter(owing)
-    confirm(owing)
+def test_refund_return_is_accepted_for_order_not_marked_sent(owing: Bank, client: Client) -> None:
+    enter_refund_account(owing)
+    confirm_refund_account(owing)
     (line,) = queries.to_order(owing.place.path)
     people, here = People(client).as_("finance"), "/c/FT-LH/bank"
     people.post(f"{here}/orders/new", payments=[line.code])
@@ -225,23 +227,23 @@ def test_it_comes_back_though_nobody_said_that_the_bank_had_the_order(owing: Ban
 
 
 @pytest.mark.each_database
-def test_what_went_out_and_came_back_is_no_red_flag(owing: Bank, client: Client) -> None:
+def test_returned_refund_raises_no_audit_flag(owing: Bank, client: Client) -> None:
     (line,) = queries.to_order(owing.place.path)
     both = [Entry(owing.today(), Money.yuan(yuan), text=line.code) for yuan in (-400, 400)]
     owing.imported(csv_of(both, Money.yuan(9_000)))
     fields = {"what": f"{match_actions.CAME_BACK}{line.code}", "reason": "账号有误"}
     People(client).as_("finance").post("/c/FT-LH/bank/statements/1/2", **fields)
-    assert money_queries.money([owing.place.path], owing.now).lines == []
+    assert money_queries.load_financial_rows([owing.place.path], owing.now).lines == []
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("who", "text"), [("", "转账退汇"), (PHARMACY, "转账")])
-def test_no_rule_explains_what_came_back_without_its_code(owing: Bank, who: str, text: str) -> None:
+def test_explanation_rule_skips_returned_refund_without_code(owing: Bank, who: str, text: str) -> None:
     (line,) = queries.to_order(owing.place.path)
     today, sum_ = owing.today(), Money.yuan(400)
     owing.imported(csv_of([Entry(today, Money.yuan(7), "租户", text="转账")], Money.yuan(8_993)))
     with begin_write() as now:
-        explain_actions.remember(
+        explain_actions.save_rule(
             owing.as_("finance"), owing.place, ["1-1"], ("", "转账"), "other_money", "房租", now
         )
     entries = [
@@ -253,18 +255,20 @@ def test_no_rule_explains_what_came_back_without_its_code(owing: Bank, who: str,
     assert [row.line.number for row in statement_queries.undecided(owing.account.id)] == [2]
 
 
-def test_who_entered_the_account_waits_for_another_to_call_back(owing: Bank) -> None:
-    enter(owing)
+def test_account_submitter_cannot_confirm_it(owing: Bank) -> None:
+    enter_refund_account(owing)
     takes_office(owing.founded, "worker1", "finance", "FT")
-    lines = [desk_lines(owing.as_(login), owing.now, f"核实{PHARMACY}") for login in ("worker1", "finance")]
+    lines = [
+        find_task_lines(owing.as_(login), owing.now, f"核实{PHARMACY}") for login in ("worker1", "finance")
+    ]
     assert [(task["waits"], task["blocked"]) for (task,) in lines] == [
         (True, ["由另一位财务核实"]),
         (False, []),
     ]
 
 
-def test_so_does_an_administrator(owing: Bank) -> None:
-    enter(owing)
+def test_administrator_cannot_confirm_refund_account(owing: Bank) -> None:
+    enter_refund_account(owing)
     takes_office(owing.founded, "finance", "admin", "FT")
-    (line,) = desk_lines(owing.as_("finance"), owing.now, f"核实{PHARMACY}")
+    (line,) = find_task_lines(owing.as_("finance"), owing.now, f"核实{PHARMACY}")
     assert (line["waits"], line["blocked"]) == (True, ["由另一位财务核实"])

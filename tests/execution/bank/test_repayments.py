@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING
 
 import pytest
 from execution.bank import test_refunds
-from execution.funds.test_pledges import agreed, arrived
-from execution.funds.test_strikes import press, struck
-from execution.projects.test_advance_back import findings, verifies
+from execution.funds.test_pledges import record_contribution, record_pledge
+from execution.funds.test_strikes import reverse_latest_income, submit_reversal_step
+from execution.projects.test_advance_back import assert_bundle_verifies, findings
 
 from makers.bank import Bank, Entry, csv_of, name
 from makers.project_pages import ProjectPages
-from makers.projects import tied
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.execution.bank import checks, queries
 from micro_projects.execution.bank.differences.queries import comparison
-from micro_projects.execution.bank.differences.rules import Side, sums
+from micro_projects.execution.bank.differences.rules import SideTotals, sums
 from micro_projects.execution.bank.orders import actions as order_actions
-from micro_projects.execution.bank.orders.payment_queries import refund_ways
+from micro_projects.execution.bank.orders.payment_queries import refund_bank_statuses
 from micro_projects.execution.bank.rules import OUTSIDE, SENT_BACK
 from micro_projects.execution.bank.statements import match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -28,9 +28,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.ops import migrations
 from micro_projects.web.transactions import begin_write
-from support.ballot import stamp
-from support.kept import kept
-from support.plain_sql import refused, sql
+from support.ballot import stamp_newest_migration
+from support.kept import cached_state
+from support.plain_sql import assert_sql_rejected, sql
 from support.terms import takes_office
 
 if TYPE_CHECKING:
@@ -45,13 +45,15 @@ MATCH = (
 )
 
 
-@kept
-def paid_back(bank: Bank, how: str = "replaced", given: tuple[int, ...] = (2_000,)) -> Bank:
+@cached_state
+def prepare_repaid_advance(bank: Bank, how: str = "replaced", given: tuple[int, ...] = (2_000,)) -> Bank:
     """The firm paid ¥2,800 back, of which a tenth is the contributors'."""
     pages = ProjectPages(bank)
     bank.born().registered()
     for yuan in given:
-        arrived(bank, agreed(bank, yuan, "莲花药店" if yuan == given[0] else "莲花超市"), yuan)
+        record_contribution(
+            bank, record_pledge(bank, yuan, "莲花药店" if yuan == given[0] else "莲花超市"), yuan
+        )
     bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
     bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).with_account()
     if how == "replaced":
@@ -63,42 +65,47 @@ def paid_back(bank: Bank, how: str = "replaced", given: tuple[int, ...] = (2_000
     return bank
 
 
-def bring(bank: Bank, *lines: tuple[int, str]) -> None:
+def import_lines(bank: Bank, *lines: tuple[int, str]) -> None:
     """Each with whom, or what, it names."""
     entries = [Entry(bank.today(), Money.yuan(n), who, text=who, serial=f"{n}{who}") for n, who in lines]
     bank.imported(csv_of(entries, Money.yuan(90_000)))
 
 
-def expected(bank: Bank) -> list[int]:
+def list_amounts_not_in_bank(bank: Bank) -> list[int]:
     db.session.rollback()
     return [movement.amount.fen // 100 for movement in comparison(bank.cycle).not_in_bank]
 
 
-def test_no_other_money_passes_through_the_account_in_one_posting() -> None:
+def test_reclaim_is_only_flow_between_two_external_accounts() -> None:
     through = {flow for flow in FLOWS if OUTSIDE.issuperset(flow[1:]) and flow[0] != "strike"}
     assert through == {("reclaim", "paid", "contributed")}
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("how", "given"), [("replaced", (2_000,)), ("terminated", (1_500, 500))])
-def test_it_comes_in_whole_and_each_share_goes_out(bank: Bank, how: str, given, tmp_path: Path) -> None:
+def test_repayment_matches_one_line_and_contributor_shares_are_refunded(
+    bank: Bank, how: str, given, tmp_path: Path
+) -> None:
     shares = [-yuan * 14 // 100 for yuan in given]
-    assert expected(paid_back(bank, how, given))[-len(given) - 1 :] == [2_800, *shares]
-    bring(bank, (2_800, name(1)))
+    assert list_amounts_not_in_bank(prepare_repaid_advance(bank, how, given))[-len(given) - 1 :] == [
+        2_800,
+        *shares,
+    ]
+    import_lines(bank, (2_800, name(1)))
     assert "收回预付款" in Visits(bank.app, bank.clock).opens("finance", f"{LINES}/1/1").text
-    assert "银行流水里有这笔钱" in press(bank, "finance", "new", 409)
+    assert "银行流水里有这笔钱" in submit_reversal_step(bank, "finance", "new", 409)
     to_order = queries.to_order(bank.place.path)[-len(given) :]
     assert [-refund.amount.fen // 100 for refund in to_order] == shares
-    bring(bank, *((yuan, refund.code) for yuan, refund in zip(shares, to_order, strict=True)))
+    import_lines(bank, *((yuan, refund.code) for yuan, refund in zip(shares, to_order, strict=True)))
     compared = comparison(bank.cycle)
     assert (compared.bank.received, compared.bank.paid) == (Money.yuan(2_800), Money.yuan(280))
-    assert (compared.not_in_ledger, {2_800, *shares} & set(expected(bank))) == ([], set())
-    assert refund_ways(bank.project.id)[-1].booked_on == bank.today()
+    assert (compared.not_in_ledger, {2_800, *shares} & set(list_amounts_not_in_bank(bank))) == ([], set())
+    assert refund_bank_statuses(bank.project.id)[-1].booked_on == bank.today()
     assert (findings(), list(checks.matches())) == ([], [])
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def ordered(bank: Bank, codes: list[str]) -> None:
+def create_and_send_order(bank: Bank, codes: list[str]) -> None:
     with begin_write() as now:
         order = order_actions.make_order(bank.as_("finance"), bank.place, codes, now)
         order_actions.send_order(bank.as_("finance"), bank.place, order, now)
@@ -109,107 +116,115 @@ def refunds_to_order(bank: Bank) -> list[str]:
     return [line.code for line in queries.to_order(bank.place.path) if line.is_refund]
 
 
-def as_one_sum(bank: Bank) -> list[str]:
+def pay_refunds_in_one_line(bank: Bank) -> list[str]:
     """Two refunds, of ¥400 and ¥280, went out with the line of the first statement; their codes."""
-    test_refunds.enter(paid_back(bank))
-    test_refunds.confirm(bank)
+    test_refunds.enter_refund_account(prepare_repaid_advance(bank))
+    test_refunds.confirm_refund_account(bank)
     codes = refunds_to_order(bank)
-    ordered(bank, codes)
-    bring(bank, (-680, "FT-LH-F1"))
+    create_and_send_order(bank, codes)
+    import_lines(bank, (-680, "FT-LH-F1"))
     return codes
 
 
-def says(bank: Bank, where: str, **fields: str) -> None:
+def submit_line_decision(bank: Bank, where: str, **fields: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
     Visits(bank.app, bank.clock).sends("finance", f"{LINES}/{where}", reason="见回单", **fields)
     bank.confirm_explanations()
 
 
-def seen(bank: Bank) -> tuple[int, int, int]:
+def reconciliation_totals(bank: Bank) -> tuple[int, int, int]:
     """What the bank paid, what went out and came back, and how many lines wait. The doctor finds nothing."""
     db.session.rollback()
     compared = comparison(bank.cycle)
-    back = sums(compared.explained).get((SENT_BACK, False), Side(ZERO, ZERO))
+    back = sums(compared.explained).get((SENT_BACK, False), SideTotals(ZERO, ZERO))
     assert (back.paid, [*checks.matches(), *checks.orders()]) == (back.received, [])
     return compared.bank.paid.fen // 100, back.paid.fen // 100, len(compared.not_in_ledger)
 
 
-def test_an_order_with_a_share_in_it_is_found_as_one_sum(bank: Bank) -> None:
-    as_one_sum(bank)
-    assert [refund.booked_on for refund in refund_ways(bank.project.id)] == [bank.today()] * 2
+def test_order_with_contributor_share_matches_batch_line(bank: Bank) -> None:
+    pay_refunds_in_one_line(bank)
+    assert [refund.booked_on for refund in refund_bank_statuses(bank.project.id)] == [bank.today()] * 2
     assert list(checks.matches()) == []
 
 
 @pytest.mark.each_database
-def test_a_refund_that_comes_back_out_of_one_sum_is_paid_once_more(bank: Bank) -> None:
-    _, code = as_one_sum(bank)
-    bring(bank, (280, code))
-    says(bank, "2/1", what=f"{match_actions.CAME_BACK}{code}")
-    assert (seen(bank), refunds_to_order(bank)) == ((400, 280, 0), [code])
-    assert [refund.booked_on for refund in refund_ways(bank.project.id)] == [bank.today(), None]
-    ordered(bank, [code])
-    bring(bank, (-280, code))
-    assert (seen(bank), refunds_to_order(bank)) == ((680, 280, 0), [])
+def test_refund_returned_from_batch_line_can_be_paid_again(bank: Bank) -> None:
+    _, code = pay_refunds_in_one_line(bank)
+    import_lines(bank, (280, code))
+    submit_line_decision(bank, "2/1", what=f"{match_actions.CAME_BACK}{code}")
+    assert (reconciliation_totals(bank), refunds_to_order(bank)) == ((400, 280, 0), [code])
+    assert [refund.booked_on for refund in refund_bank_statuses(bank.project.id)] == [bank.today(), None]
+    create_and_send_order(bank, [code])
+    import_lines(bank, (-280, code))
+    assert (reconciliation_totals(bank), refunds_to_order(bank)) == ((680, 280, 0), [])
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("back", "undone"), [(1, "1/1"), (1, "2/1"), (2, "1/1"), (2, "2/1")])
-def test_that_is_undone_with_the_whole_sum_and_can_be_said_again(bank: Bank, back: int, undone: str) -> None:
-    codes = as_one_sum(bank)[:back]
-    bring(bank, *zip((400, 280), codes, strict=False))
+def test_refund_return_is_undone_with_batch_match_and_can_be_redone(
+    bank: Bank, back: int, undone: str
+) -> None:
+    codes = pay_refunds_in_one_line(bank)[:back]
+    import_lines(bank, *zip((400, 280), codes, strict=False))
 
     def come_back() -> tuple[int, int, int]:
         for number, code in enumerate(codes, 1):
-            says(bank, f"2/{number}", what=f"{match_actions.CAME_BACK}{code}")
-        return seen(bank)
+            submit_line_decision(bank, f"2/{number}", what=f"{match_actions.CAME_BACK}{code}")
+        return reconciliation_totals(bank)
 
     before = come_back()
     assert before == ((280, 400, 0), (0, 680, 0))[back - 1]
-    ordered(bank, codes)
-    says(bank, f"{undone}/undo")
-    assert seen(bank) == (680, 0, 1 + back)
-    says(bank, "1/1", what="FT-LH-F1")
+    create_and_send_order(bank, codes)
+    submit_line_decision(bank, f"{undone}/undo")
+    assert reconciliation_totals(bank) == (680, 0, 1 + back)
+    submit_line_decision(bank, "1/1", what="FT-LH-F1")
     assert (come_back(), refunds_to_order(bank)) == (before, [])  # they are in the second order still
 
 
-def test_a_share_that_the_bank_returns_is_to_be_ordered_again(bank: Bank) -> None:
+def test_returned_contributor_share_can_be_reordered(bank: Bank) -> None:
     """Also by who is tied to the firm: it is not the firm's money."""
-    code = queries.to_order(paid_back(bank).place.path)[-1].code
+    code = queries.to_order(prepare_repaid_advance(bank).place.path)[-1].code
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
-    tied(bank, "worker2")
-    bring(bank, (-280, "某店"))
-    bring(bank, (280, code))
+    link_to_bidder(bank, "worker2")
+    import_lines(bank, (-280, "某店"))
+    import_lines(bank, (280, code))
     visits, key = Visits(bank.app, bank.clock), match_actions.open_movements(bank.account)[-1].key
     visits.sends("worker2", f"{LINES}/1/1", what=key, reason="是这一笔")
     visits.sends("worker2", f"{LINES}/2/1", what=f"{match_actions.CAME_BACK}{code}", reason="账号有误")
-    assert (expected(bank)[-2:], queries.to_order(bank.place.path)[-1].code) == ([2_800, -280], code)
+    assert (list_amounts_not_in_bank(bank)[-2:], queries.to_order(bank.place.path)[-1].code) == (
+        [2_800, -280],
+        code,
+    )
 
 
-def test_what_was_struck_is_no_part_of_what_is_recorded_anew(bank: Bank) -> None:
-    before = expected(paid_back(bank))
-    struck(bank)
-    assert expected(bank) == before[:-2]
+def test_reversed_repayment_is_excluded_when_recorded_again(bank: Bank) -> None:
+    before = list_amounts_not_in_bank(prepare_repaid_advance(bank))
+    reverse_latest_income(bank)
+    assert list_amounts_not_in_bank(bank) == before[:-2]
     ProjectPages(bank).press("finance", "/reclaim")
-    assert expected(bank) == before
+    assert list_amounts_not_in_bank(bank) == before
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_takes_neither_a_part_of_it_nor_a_share_coming_in(bank: Bank) -> None:
-    bring(paid_back(bank), *((yuan, "某人") for yuan in (2_520, 2_800, 2_801, 280, -279, -280, -2_800)))
+def test_database_rejects_partial_repayment_or_incoming_share_match(bank: Bank) -> None:
+    import_lines(
+        prepare_repaid_advance(bank),
+        *((yuan, "某人") for yuan in (2_520, 2_800, 2_801, 280, -279, -280, -2_800)),
+    )
     wrong = ((2_520, 2_520), (2_520, 2_801), (2_520, -2_800), (280, 280), (280, 2_800), (280, -279))
     for posted, line in wrong:
-        refused("bank_match_equal", MATCH, act="reclaim", posted=posted, line=line)
+        assert_sql_rejected("bank_match_equal", MATCH, act="reclaim", posted=posted, line=line)
     sql(MATCH, act="reclaim", posted=280, line=-280)
     sql(MATCH, act="reclaim", posted=2_520, line=2_800)
     assert list(checks.matches()) == []
 
 
 @pytest.mark.each_database
-def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, database_url: str) -> None:
-    bring(paid_back(bank), (2_520, "某人"))
+def test_legacy_match_of_public_share_stays_valid_until_undone(bank: Bank, database_url: str) -> None:
+    import_lines(prepare_repaid_advance(bank), (2_520, "某人"))
     db.session.close()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     migrations.downgrade(db.engine, "0044")
     sql(MATCH, act="reclaim", posted=2_520, line=2_520)
     db.session.close()
@@ -218,17 +233,17 @@ def test_a_match_of_the_public_part_alone_stands_until_it_is_undone(bank: Bank, 
     with begin_write() as now:
         line = statement_queries.line(bank.place.id, 1, 1).line
         match_actions.undo_match(bank.as_("finance"), bank.place, line, "少了一份", now)
-    assert expected(bank)[-2:] == [2_800, -280]
+    assert list_amounts_not_in_bank(bank)[-2:] == [2_800, -280]
 
 
 @pytest.mark.each_database
-def test_going_back_is_refused_while_one_is_matched_whole(bank: Bank, database_url: str) -> None:
-    bring(paid_back(bank), (2_800, name(1)))
+def test_downgrade_is_refused_while_full_repayment_is_matched(bank: Bank, database_url: str) -> None:
+    import_lines(prepare_repaid_advance(bank), (2_800, name(1)))
     db.session.close()
-    stamp(database_url)
+    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="line of the bank"):
         migrations.downgrade(db.engine, "0045")
     migrations.upgrade(db.engine)  # the steps before the refused one were taken
-    says(bank, "1/1/undo")
+    submit_line_decision(bank, "1/1/undo")
     db.session.close()
     migrations.downgrade(db.engine, "0045")

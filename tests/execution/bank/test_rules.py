@@ -7,60 +7,80 @@ from datetime import date, timedelta
 import pytest
 
 from micro_projects.execution.bank import rules
-from micro_projects.execution.bank.differences.rules import Foreign, compare
-from micro_projects.execution.bank.rules import Movement, Shown
-from micro_projects.execution.bank.statements.rules import Covered, Line, gap_after, is_of, marks
+from micro_projects.execution.bank.differences.rules import UnpostedLine, compare
+from micro_projects.execution.bank.rules import MatchableLine, Movement
+from micro_projects.execution.bank.statements.rules import (
+    CoveredPeriod,
+    StatementLine,
+    gap_after,
+    line_fingerprints,
+    matches_account_number,
+)
 from micro_projects.kernel.money import Money
 
 DAY = date(2026, 3, 5)
 FIRM = frozenset({b"firm"})
 
 
-def paid(n: int = 1, yuan: int = 4_000, **more: object) -> Movement:
+def build_payment_movement(n: int = 1, yuan: int = 4_000, **more: object) -> Movement:
     fields = {"code": f"FT-LH-2026-901-P{n}", "payment_id": n, "names": FIRM} | more
     return Movement(f"k{n}", (n,), "pay", Money.yuan(-yuan), DAY, **fields)  # type: ignore[arg-type]
 
 
-def shown(n: int = 1, yuan: int = 4_000, **more: object) -> Shown:
-    return Shown(n, Money.yuan(-yuan), **({"on": DAY, "names": FIRM} | more))  # type: ignore[arg-type]
+def build_bank_line(n: int = 1, yuan: int = 4_000, **more: object) -> MatchableLine:
+    return MatchableLine(n, Money.yuan(-yuan), **({"on": DAY, "names": FIRM} | more))  # type: ignore[arg-type]
 
 
-def test_a_code_decides_whatever_the_day() -> None:
-    line = shown(codes=frozenset({"FT-LH-2026-901-P2"}), on=DAY + timedelta(days=200), names=frozenset())
-    ((_, movement),) = rules.pairs([line], [paid(1), paid(2)])
+def test_payment_code_matches_regardless_of_date() -> None:
+    line = build_bank_line(
+        codes=frozenset({"FT-LH-2026-901-P2"}), on=DAY + timedelta(days=200), names=frozenset()
+    )
+    ((_, movement),) = rules.find_unique_matches(
+        [line], [build_payment_movement(1), build_payment_movement(2)]
+    )
     assert movement.key == "k2"
 
 
-def test_amount_name_and_day_decide_only_together_and_only_when_unique() -> None:
-    assert rules.pairs([shown()], [paid()])
-    assert not rules.pairs([shown(yuan=4_001)], [paid()])
-    assert not rules.pairs([shown(names=frozenset({b"other"}))], [paid()])
-    assert not rules.pairs([shown(on=DAY + timedelta(days=31))], [paid()])
-    assert not rules.pairs([shown()], [paid(1), paid(2)])
-    assert not rules.pairs([shown(1), shown(2)], [paid()]), "paid twice by the bank is for a person to see"
+def test_match_without_code_requires_unique_amount_name_and_date() -> None:
+    assert rules.find_unique_matches([build_bank_line()], [build_payment_movement()])
+    assert not rules.find_unique_matches([build_bank_line(yuan=4_001)], [build_payment_movement()])
+    assert not rules.find_unique_matches(
+        [build_bank_line(names=frozenset({b"other"}))], [build_payment_movement()]
+    )
+    assert not rules.find_unique_matches(
+        [build_bank_line(on=DAY + timedelta(days=31))], [build_payment_movement()]
+    )
+    assert not rules.find_unique_matches(
+        [build_bank_line()], [build_payment_movement(1), build_payment_movement(2)]
+    )
+    assert not rules.find_unique_matches(
+        [build_bank_line(1), build_bank_line(2)], [build_payment_movement()]
+    ), "paid twice by the bank is for a person to see"
 
 
-def test_money_that_came_back_is_only_the_reversal_of_its_payment() -> None:
-    line = Shown(1, Money.yuan(4_000), DAY, names=FIRM, returned_id=1)
+def test_returned_line_matches_only_reversal_of_its_payment() -> None:
+    line = MatchableLine(1, Money.yuan(4_000), DAY, names=FIRM, returned_id=1)
     back = Movement("k", (9,), "reverse", Money.yuan(4_000), DAY, payment_id=1, names=FIRM)
     other = Movement("k", (9,), "reverse", Money.yuan(4_000), DAY, payment_id=2, names=FIRM)
     assert rules.fits(line, back)
     assert not rules.fits(line, other)
-    assert rules.fits(Shown(1, Money.yuan(4_000), DAY, names=FIRM), back), "the firm sent it back itself"
+    assert rules.fits(MatchableLine(1, Money.yuan(4_000), DAY, names=FIRM), back), (
+        "the firm sent it back itself"
+    )
 
 
-def test_codes_are_found_however_a_bank_writes_them() -> None:
+def test_payment_codes_are_extracted_despite_case_and_width() -> None:
     text = "转账 ｆｔ-lh-2026-901-P1，FT-LH-F12; FT-LH-2026-901 ABC-P"
     assert rules.codes_in(text) == {"FT-LH-2026-901-P1", "FT-LH-F12"}
 
 
-def test_sums_and_differences_are_one_equation() -> None:
-    late, undone = paid(2, 3_000), paid(3, 50)
+def test_differences_reconcile_ledger_and_bank_totals() -> None:
+    late, undone = build_payment_movement(2, 3_000), build_payment_movement(3, 50)
     back = Movement("k4", (4,), "reverse", Money.yuan(50), DAY, payment_id=3)
     found = compare(
         [Money.yuan(-4_000)],
         [late, undone, back],
-        [Foreign(DAY, Money.yuan(-7)), Foreign(DAY, Money(-5), "fee")],
+        [UnpostedLine(DAY, Money.yuan(-7)), UnpostedLine(DAY, Money(-5), "fee")],
     )
     assert found.ledger.paid == Money.yuan(7_000)
     assert found.bank.paid == Money.yuan(4_007)
@@ -70,9 +90,9 @@ def test_sums_and_differences_are_one_equation() -> None:
     assert found.late(DAY + timedelta(days=7)) == [late]
 
 
-def test_a_missing_statement_is_seen() -> None:
-    def covers(first: int, last: int, opening: int, closing: int) -> Covered:
-        return Covered(date(2026, 3, first), date(2026, 3, last), Money(opening), Money(closing))
+def test_gap_between_statements_is_detected() -> None:
+    def covers(first: int, last: int, opening: int, closing: int) -> CoveredPeriod:
+        return CoveredPeriod(date(2026, 3, first), date(2026, 3, last), Money(opening), Money(closing))
 
     early, middle, late = covers(1, 10, 0, 5), covers(11, 20, 5, 9), covers(21, 30, 9, 1)
     assert gap_after([late, early, middle]) is None
@@ -81,11 +101,11 @@ def test_a_missing_statement_is_seen() -> None:
     assert gap_after([]) is None
 
 
-def test_lines_are_told_apart_the_same_way_in_every_file() -> None:
-    same = Line(2, DAY, Money(-5), Money(1), "甲", "1", "费", "S1")
-    moved = Line(9, DAY, Money(-5), None, "", "", "", "S1")
-    assert marks([same]) == marks([moved])
-    assert len(set(marks([same, same]))) == 2
+def test_line_fingerprints_are_stable_and_distinguish_duplicates() -> None:
+    same = StatementLine(2, DAY, Money(-5), Money(1), "甲", "1", "费", "S1")
+    moved = StatementLine(9, DAY, Money(-5), None, "", "", "", "S1")
+    assert line_fingerprints([same]) == line_fingerprints([moved])
+    assert len(set(line_fingerprints([same, same]))) == 2
 
 
 @pytest.mark.parametrize(
@@ -99,5 +119,5 @@ def test_lines_are_told_apart_the_same_way_in_every_file() -> None:
         ("***99", False),
     ],
 )
-def test_an_account_as_files_write_it(given: str, is_: bool) -> None:
-    assert is_of(given, "4000021234") is is_
+def test_account_number_matches_statement_notations(given: str, is_: bool) -> None:
+    assert matches_account_number(given, "4000021234") is is_

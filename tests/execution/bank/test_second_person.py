@@ -10,7 +10,7 @@ from sqlalchemy.exc import DBAPIError
 
 from makers.bank import Entry, csv_of
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.execution.bank.differences.queries import comparison
 from micro_projects.execution.bank.rules import find_months_above
 from micro_projects.execution.bank.statements import queries as statement_queries
@@ -51,7 +51,7 @@ def unexplained(bank):
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
+def test_explaining_large_line_needs_second_person_and_is_flagged(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)
     assert [difference.amount for difference in comparison(bank.cycle).not_in_ledger] == [Money.yuan(-18_000)]
@@ -75,7 +75,7 @@ def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
     assert (month.total, month.unconfirmed) == (Money.yuan(18_000), ZERO)
 
 
-def test_an_auditor_reads_payee_text_and_reason_on_record(bank):
+def test_auditor_access_to_line_details_is_recorded_in_audit_trail(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)
     bank.confirm_explanations()
@@ -85,14 +85,14 @@ def test_an_auditor_reads_payee_text_and_reason_on_record(bank):
     details = people.presses("auditor", page, "/details").text
     assert all(phrase in details for phrase in ("张三", "劳务费", REASON, "已复核"))
     db.session.rollback()
-    entry = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "bank.read_lines")).first()
+    entry = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "bank.read_lines")).first()
     (line,) = json.loads(entry.facts)["lines"]
     assert (entry.person_id, entry.place_id) == (bank.as_("auditor").id, bank.place.id)
     people.sends("auditor", "/c/FT-XM/bank/lines/details", 404, lines=line)
     people.sends("worker1", f"{HERE}/lines/details", 403, lines=line)
 
 
-def test_small_lines_count_together_within_a_month(bank):
+def test_small_lines_add_up_towards_monthly_review_limit(bank):
     people = import_payments(bank, 300, 200, 1)
     explain(people, 1)
     explain(people, 2)
@@ -103,7 +103,7 @@ def test_small_lines_count_together_within_a_month(bank):
     assert (month.lines, month.total, month.largest) == (3, Money.yuan(501), Money.yuan(300))
 
 
-def test_months_are_counted_apart_and_receipts_offset_nothing():
+def test_review_limit_sums_absolute_amounts_per_month():
     lines = [
         (date(2026, 1, 31), Money(-400)),
         (date(2026, 2, 1), Money(-400)),
@@ -112,7 +112,7 @@ def test_months_are_counted_apart_and_receipts_offset_nothing():
     assert find_months_above(Money(500), lines) == {date(2026, 2, 1)}
 
 
-def test_the_limit_is_a_setting_and_the_flag_covers_what_was_explained_before(bank, monkeypatch):
+def test_lowering_review_limit_flags_earlier_explanations(bank, monkeypatch):
     people, settings = import_payments(bank, 18_000), bank.app.extensions["settings"]
     monkeypatch.setitem(bank.app.extensions, "settings", replace(settings, bank_review_above=20_000))
     explain(people, 1)
@@ -121,7 +121,7 @@ def test_the_limit_is_a_setting_and_the_flag_covers_what_was_explained_before(ba
     assert [month.unconfirmed for month in find_explained_months([bank.place.path])] == [Money.yuan(18_000)]
 
 
-def test_a_rejected_line_goes_back_to_finance_and_no_rule_takes_it_again(bank):
+def test_rejected_explanation_returns_to_finance_and_rules_skip_it(bank):
     people = import_payments(bank, 18_000)
     rule = {"lines": "1-1", "ground": "fee", "reason": REASON, "remember": "y", "words": "劳务费"}
     people.sends("finance", f"{HERE}/lines/explain", **rule)
@@ -133,7 +133,7 @@ def test_a_rejected_line_goes_back_to_finance_and_no_rule_takes_it_again(bank):
     assert "等您核对" in people.sees("finance", "/desk")
 
 
-def test_an_explanation_changed_after_it_was_shown_is_not_confirmed(bank):
+def test_stale_review_form_cannot_confirm_changed_explanation(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)
     shown = pending(bank)
@@ -142,7 +142,7 @@ def test_an_explanation_changed_after_it_was_shown_is_not_confirmed(bank):
     assert (len(pending(bank)), unexplained(bank)) == (1, [18_000])
 
 
-def test_a_pending_explanation_ends_when_the_line_turns_out_to_be_a_payment(bank):
+def test_pending_review_ends_when_line_matches_payment(bank):
     bank.to_execution().with_account()
     bank.imported(
         csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], Money.yuan(90_000))
@@ -154,7 +154,7 @@ def test_a_pending_explanation_ends_when_the_line_turns_out_to_be_a_payment(bank
     assert (pending(bank), unexplained(bank)) == ([], [])
 
 
-def test_the_database_refuses_a_confirmation_by_the_author(bank):
+def test_database_rejects_review_by_explanation_author(bank):
     people = import_payments(bank, 15, 18_000)
     explain(people, 1)
     explain(people, 2)

@@ -11,7 +11,7 @@ from makers.bank import NUMBERS, Bank, Entry, csv_of, name
 from makers.project_pages import ProjectPages
 from makers.projects import credit
 from makers.visits import Visits
-from makers.warranty import under_mending
+from makers.warranty import start_third_party_repair
 from micro_projects.execution.payments import reversal_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
@@ -24,7 +24,7 @@ OPENING, ADVANCE = Money.yuan(90_000), Money.yuan(4_000)
 
 
 @pytest.mark.parametrize("words", ["退汇 户名不符", "退汇 {code}-P1"])
-def test_a_return_that_was_reversed_and_paid_again_is_not_the_new_payments(bank: Bank, words: str) -> None:
+def test_earlier_return_is_not_attributed_to_replacement_payment(bank: Bank, words: str) -> None:
     """Finance saw it in online banking; the month's statement comes when all is done."""
     bank.paid_advance().taken_back().paid("advance", 4_000)
     first, second = (Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P{n}") for n in (1, 2))
@@ -37,7 +37,7 @@ def test_a_return_that_was_reversed_and_paid_again_is_not_the_new_payments(bank:
 
 
 @pytest.mark.parametrize(("cause", "who"), [("bank", "银行"), ("mistake", "收款单位")])
-def test_who_returned_a_payment_is_named_only_once_finance_has_found_out(bank: Bank, cause, who) -> None:
+def test_page_names_who_returned_payment_only_after_reversal(bank: Bank, cause, who) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退款")], OPENING))
     pages = ProjectPages(bank)
@@ -59,7 +59,7 @@ def test_who_returned_a_payment_is_named_only_once_finance_has_found_out(bank: B
     assert read_returner() == [who]
 
 
-def test_an_advance_that_a_replaced_firm_pays_back_is_no_return(bank: Bank) -> None:
+def test_advance_repaid_by_replaced_contractor_is_not_a_bank_return(bank: Bank) -> None:
     bank.paid_advance().replaced()
     out = Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退回预付款")], OPENING))
@@ -69,7 +69,7 @@ def test_an_advance_that_a_replaced_firm_pays_back_is_no_return(bank: Bank) -> N
 
 
 @pytest.mark.each_database
-def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -> None:
+def test_line_explained_as_other_money_is_not_a_return(bank: Bank) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     back = Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退回押金")
     bank.imported(csv_of([out, back, Entry(bank.today(), Money(-500), text="手续费")], OPENING))
@@ -82,9 +82,9 @@ def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -
 
 
 @pytest.mark.each_database
-def test_a_firm_that_mends_is_known_by_its_name(bank: Bank) -> None:
+def test_repair_contractor_lines_are_matched_by_name(bank: Bank) -> None:
     pages, repair_cost = ProjectPages(bank), Money.yuan(100)
-    under_mending(pages)
+    start_third_party_repair(pages)
     what = re.findall(r'value="(mending:[0-9]+)"', pages.opens("contractor2", "/payments/new").html)[0]
     pages.press("contractor2", "/payments/new", what=what, amount="100", issuer=credit(2), number="X2")
     people = Visits(bank.app, bank.clock)
@@ -99,7 +99,7 @@ def test_a_firm_that_mends_is_known_by_its_name(bank: Bank) -> None:
     assert "退回了这笔款" in pages.read("", "/payments/4")
 
 
-def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> None:
+def test_return_does_not_reload_open_movements(bank: Bank) -> None:
     back = Entry(bank.paid_advance().today(), ADVANCE, name(1), NUMBERS[1], "退汇")
     statements: list[str] = []
 
@@ -114,13 +114,13 @@ def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> Non
     assert len([sql for sql in statements if "pledge_move" in sql and "posting.amount IN" not in sql]) == 2
 
 
-def test_the_firm_is_told_the_sum_that_the_bank_sent_back(bank: Bank) -> None:
+def test_return_notification_states_net_amount(bank: Bank) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1).taken_back(2)
     assert "第2号付款¥2,910.00被银行退回" in ProjectPages(bank).letters("contractor1")
 
 
 @pytest.mark.each_database
-def test_nobody_is_asked_to_confirm_what_the_same_statement_shows_coming_back(bank: Bank) -> None:
+def test_no_receipt_request_for_payment_returned_in_same_statement(bank: Bank) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, text=f"退汇 {bank.code}-P1")], OPENING))
     notifications = ProjectPages(bank).letters("contractor1")
@@ -128,14 +128,14 @@ def test_nobody_is_asked_to_confirm_what_the_same_statement_shows_coming_back(ba
     assert "请确认收款" not in notifications
 
 
-def test_nor_what_was_reversed_before_the_statement_came(bank: Bank) -> None:
+def test_no_receipt_request_for_reversed_payment(bank: Bank) -> None:
     out = Entry(bank.paid_advance().taken_back().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out], OPENING))
     assert "请确认收款" not in ProjectPages(bank).letters("contractor1")
 
 
 @pytest.mark.parametrize("is_confirmed", [False, True])
-def test_nor_once_more_when_its_line_is_matched_anew(bank: Bank, is_confirmed: bool) -> None:
+def test_rematching_does_not_repeat_receipt_request(bank: Bank, is_confirmed: bool) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out], OPENING))
     people, line = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements/1/1"
@@ -147,7 +147,7 @@ def test_nor_once_more_when_its_line_is_matched_anew(bank: Bank, is_confirmed: b
     assert count_notifications("contractor1", "请确认收款") == 1
 
 
-def test_a_return_of_more_than_was_asked_back_is_the_bank_s(bank: Bank) -> None:
+def test_receipt_above_reclaimed_amount_is_treated_as_return(bank: Bank) -> None:
     bank.paid_advance().verified(1).replaced()
     out = Entry(bank.today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, name(1), NUMBERS[1], "退汇")], OPENING))

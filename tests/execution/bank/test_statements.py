@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from makers.bank import NUMBERS, OWN, Bank, Entry, csv_of, name, refused
 from makers.visits import Visits
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.execution.bank.differences import queries as difference_queries
 from micro_projects.execution.bank.models import BankLine, PayingAccount
 from micro_projects.execution.bank.orders import actions as order_actions
@@ -23,7 +23,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 from micro_projects.web.transactions import begin_write
 from support.people import People
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -37,31 +37,33 @@ def undecided(bank: Bank) -> list[Money]:
     return [row.line.amount for row in statement_queries.undecided(bank.account.id)]
 
 
-def line(bank: Bank) -> BankLine:
+def get_latest_line(bank: Bank) -> BankLine:
     return db.session.scalars(select(BankLine).order_by(BankLine.id.desc())).first()  # type: ignore[return-value]
 
 
-def settle(bank: Bank, choice: str, reason: str = "看过回单") -> None:
+def decide_latest_line(bank: Bank, choice: str, reason: str = "看过回单") -> None:
     with begin_write() as now:
-        match_actions.settle(bank.as_("finance"), bank.place, bank.account, line(bank), choice, reason, now)
+        match_actions.settle(
+            bank.as_("finance"), bank.place, bank.account, get_latest_line(bank), choice, reason, now
+        )
     bank.confirm_explanations()
 
 
-def test_a_line_with_the_payments_code_is_the_payment(bank: Bank) -> None:
+def test_line_with_payment_code_is_matched_automatically(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text=f"转账 {bank.code}-P1")], OPENING))
     assert undecided(bank) == []
-    notification_url = db.session.scalars(select(Letter.url).order_by(Letter.id.desc())).first()
+    notification_url = db.session.scalars(select(Notification.url).order_by(Notification.id.desc())).first()
     assert notification_url == f"/projects/{bank.code}/payments/1"
 
 
-def test_without_a_code_name_and_sum_decide_when_nothing_else_can_be_meant(bank: Bank) -> None:
+def test_line_without_code_matches_by_unique_name_and_amount(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, name(1))], OPENING))
     assert undecided(bank) == []
 
 
-def test_two_equal_payments_without_a_code_are_for_people(bank: Bank) -> None:
+def test_equal_payments_without_code_need_manual_matching(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(2_000, 2_000).with_account().confirmed()
     sum_ = Money.yuan(-2_000)
@@ -69,49 +71,51 @@ def test_two_equal_payments_without_a_code_are_for_people(bank: Bank) -> None:
     assert undecided(bank) == [sum_, sum_]
     first, second = (m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
     with refused("bank_reason_needed"):
-        settle(bank, first, " ")
-    settle(bank, first)
+        decide_latest_line(bank, first, " ")
+    decide_latest_line(bank, first)
     assert undecided(bank) == [sum_]
     with refused("line_decided"):
-        settle(bank, second)
+        decide_latest_line(bank, second)
 
 
-def test_only_equal_sums_are_matched_by_hand(bank: Bank) -> None:
+def test_manual_match_requires_equal_amount(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), Money(-400_001), name(1))], OPENING))
     (key,) = (m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
     with refused("not_equal"):
-        settle(bank, key)
-    settle(bank, "other_money")
+        decide_latest_line(bank, key)
+    decide_latest_line(bank, "other_money")
     assert undecided(bank) == []
 
 
-def test_a_decision_can_be_undone_with_a_reason(bank: Bank) -> None:
+def test_undoing_match_requires_reason(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, name(1))], OPENING))
     with refused("bank_reason_needed"), begin_write() as now:
-        match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "", now)
+        match_actions.undo_match(bank.as_("finance"), bank.place, get_latest_line(bank), "", now)
     with begin_write() as now:
-        match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "看错了", now)
+        match_actions.undo_match(bank.as_("finance"), bank.place, get_latest_line(bank), "看错了", now)
     assert undecided(bank) == [ADVANCE]
-    settle(bank, "fee")
+    decide_latest_line(bank, "fee")
 
 
-def test_what_was_undone_with_a_reason_does_not_come_back_by_itself(bank: Bank) -> None:
+def test_undone_match_can_only_be_restored_manually(bank: Bank) -> None:
     """The program takes the line for the advance; finance knows better, and the same press says so no more."""
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text=f"{bank.code}-P1")], OPENING))
     with begin_write() as now:
-        match_actions.undo_match(bank.as_("finance"), bank.place, line(bank), "是另一笔同额的款", now)
+        match_actions.undo_match(
+            bank.as_("finance"), bank.place, get_latest_line(bank), "是另一笔同额的款", now
+        )
     with begin_write() as now:
         assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 0
     assert undecided(bank) == [ADVANCE]
     key = next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
-    settle(bank, key, "查清楚了，就是这一笔")
+    decide_latest_line(bank, key, "查清楚了，就是这一笔")
     assert undecided(bank) == []
 
 
-def test_the_old_account_keeps_its_open_work_and_takes_its_last_statement(bank: Bank, client: Client) -> None:
+def test_replaced_account_keeps_open_lines_and_accepts_final_statement(bank: Bank, client: Client) -> None:
     """One line is undecided and the advance on its way when the account changes: both stay, in their own account."""
     bank.paid_advance()
     people, here = People(client), "/c/FT-LH/bank"
@@ -128,7 +132,7 @@ def test_the_old_account_keeps_its_open_work_and_takes_its_last_statement(bank: 
     last = csv_of([Entry(bank.today(), ADVANCE, text=f"{bank.code}-P1")], OPENING - Money(1_234))
     sent = people.client.post(f"{here}/statements/new", data={"file": (io.BytesIO(last), "last.csv")})
     assert sent.status_code == 303
-    assert line(bank).account_id == old.id
+    assert get_latest_line(bank).account_id == old.id
     assert undecided_in(old) == [Money(-1_234)]
     people.post(f"{here}/statements/1/1", what="other_money", reason="看过回单")
     assert "流水都已核对" in people.get(here)
@@ -138,16 +142,16 @@ def undecided_in(account: PayingAccount) -> list[Money]:
     return [row.line.amount for row in statement_queries.undecided(account.id)]
 
 
-def test_the_grant_is_offered_to_choose_from(bank: Bank) -> None:
+def test_grant_can_be_matched_manually(bank: Bank) -> None:
     bank.with_account()
     bank.imported(csv_of([Entry(bank.today(), OPENING, "区财政局")], Money(0)))
     (grant,) = (m for m in match_actions.open_movements(bank.account) if m.amount == OPENING)
     assert grant.act == "open"
-    settle(bank, grant.key)
+    decide_latest_line(bank, grant.key)
     assert undecided(bank) == []
 
 
-def test_an_order_booked_as_one_sum(bank: Bank) -> None:
+def test_batch_line_matches_entire_order(bank: Bank) -> None:
     bank.to_execution()
     bank.advanced(1_500, 2_500).with_account().confirmed()
     order = bank.ordered(1, 2)
@@ -157,7 +161,7 @@ def test_an_order_booked_as_one_sum(bank: Bank) -> None:
     assert undecided(bank) == []
 
 
-def test_the_same_statement_and_the_same_lines_are_known(bank: Bank) -> None:
+def test_duplicate_statements_and_lines_are_not_imported_twice(bank: Bank) -> None:
     bank.with_account()
     days = [bank.today() - timedelta(days=n) for n in (3, 2, 1)]
     entry1, entry2, entry3 = (Entry(day, Money(-n), "甲", serial=f"S{n}") for n, day in enumerate(days, 1))
@@ -173,7 +177,7 @@ def test_the_same_statement_and_the_same_lines_are_known(bank: Bank) -> None:
 
 
 @pytest.mark.each_database
-def test_a_file_whose_balances_were_both_mistyped_is_brought_again(bank: Bank, client: Client) -> None:
+def test_statement_can_be_reimported_with_corrected_balances(bank: Bank, client: Client) -> None:
     bank.with_account()
     bank.imported(csv_of([Entry(bank.today() - timedelta(days=1), Money.yuan(-1))], Money.yuan(101)))
     people, file = People(client).as_("finance"), f"交易日期,金额,摘要\n{bank.today()},-5.00,手续费".encode()
@@ -187,13 +191,13 @@ def test_a_file_whose_balances_were_both_mistyped_is_brought_again(bank: Bank, c
     assert [has_gap(opening) for opening in (1_000, 100, 1_000, 100)] == [True, False, True, False]
     assert undecided(bank) == [Money.yuan(-1), Money.yuan(-5)]
     read = statement_file.read(file, bank.today(), Money.yuan(100), Money.yuan(95))
-    ready = statement_file.ready(bank.account, file, read.statements)
+    ready = statement_file.prepare(bank.account, file, read.statements)
     with refused("known_statement"), begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
 
 
 @pytest.mark.parametrize("afternoon", [-1, -2])
-def test_two_files_of_one_day_are_neither_a_correction_nor_a_gap(bank: Bank, afternoon: int) -> None:
+def test_two_statements_for_same_day_leave_no_gap(bank: Bank, afternoon: int) -> None:
     bank.with_account()
     held = Money.yuan(100)
     for n, (ago, yuan) in enumerate([(2, -1), (1, -1), (1, afternoon), (0, -1)]):
@@ -210,7 +214,7 @@ def test_a_statement_of_another_account_is_refused(bank: Bank) -> None:
         bank.imported(csv_of(entries, OPENING, title="账号：4000021209200009999"))
 
 
-def test_money_sent_back_leads_to_its_reversal(bank: Bank) -> None:
+def test_returned_line_matches_once_payment_is_reversed(bank: Bank) -> None:
     """退汇: named when it comes in, matched once the ledger has taken the payment back."""
     bank.paid_advance()
     out = Entry(bank.today(), ADVANCE, text=f"{bank.code}-P1")
@@ -225,16 +229,16 @@ def test_money_sent_back_leads_to_its_reversal(bank: Bank) -> None:
     assert undecided(bank) == []
 
 
-def test_what_the_bank_writes_is_sealed(bank: Bank) -> None:
+def test_counterparty_name_is_stored_encrypted(bank: Bank) -> None:
     bank.with_account()
     bank.imported(csv_of([Entry(bank.today(), Money(-1), "张三丰", "6222000011112222")], OPENING))
-    stored_line = line(bank)
+    stored_line = get_latest_line(bank)
     assert "张三丰".encode() not in stored_line.sealed
     assert stored_line.name_index is not None
 
 
 @pytest.mark.each_database
-def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
+def test_file_of_daily_statements_imports_each_line_once(bank: Bank) -> None:
     """The last day stands in it twice, with one more line the second time."""
     bank.with_account()
     days = [Entry(bank.today() - timedelta(days=30 - n), Money.yuan(n + 1), "某公司") for n in range(30)]
@@ -246,12 +250,12 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
         for statement in statement_file.read(data, bank.today(), None, None).statements
     ]
     ready, by, place, account = (
-        statement_file.ready(bank.account, b"", read),
+        statement_file.prepare(bank.account, b"", read),
         bank.as_("finance"),
         bank.place,
         bank.account,
     )
-    with counted() as executed, begin_write() as now:
+    with record_statements() as executed, begin_write() as now:
         last = statement_actions.import_statement(by, place, account, ready, now)
     assert (last.number, last.repeated, last.whole) == (31, Money.yuan(30), True)
     assert sorted(undecided(bank)) == [Money.yuan(n) for n in (*range(1, 31), 77)]
@@ -260,14 +264,14 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
         statement_actions.import_statement(by, place, account, ready, now)
 
 
-def test_of_a_file_with_a_statement_for_each_day_the_days_that_are_known_are_passed_over(bank: Bank) -> None:
+def test_file_of_daily_statements_skips_imported_days(bank: Bank) -> None:
     bank.with_account()
     days = [Entry(bank.today() - timedelta(days=3 - n), Money.yuan(n), "某公司") for n in (1, 2, 3)]
     files = [csv_of([entry], OPENING) for entry in days]
     read = [statement_file.read(data, bank.today(), None, None).statements[0] for data in files]
 
     def import_days(file: bytes, since: int, until: int) -> int:
-        ready = statement_file.ready(bank.account, file, read[since:until])
+        ready = statement_file.prepare(bank.account, file, read[since:until])
         with begin_write() as now:
             given = (bank.as_("finance"), bank.place, bank.account, ready, now)
             return statement_actions.import_statement(*given).number
@@ -279,7 +283,7 @@ def test_of_a_file_with_a_statement_for_each_day_the_days_that_are_known_are_pas
         import_days(b"third", 0, 3)
 
 
-def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank, client: Client) -> None:
+def test_reentering_same_paying_account_does_not_duplicate_lines(bank: Bank, client: Client) -> None:
     """Finance corrects the name of the branch: at the bank it is the same account."""
     bank.to_execution().advanced(1_500, 2_500).with_account().confirmed()
     fee, people = Entry(bank.today(), Money(-500), text="手续费"), People(client).as_("finance")
@@ -293,9 +297,7 @@ def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank,
     people.post("/c/FT-LH/bank/statements/2/2", what="FT-LH-F1", reason="看过回单")
 
 
-def test_an_account_entered_again_is_whole_with_the_statement_of_the_day_it_was_last_closed(
-    bank: Bank, client: Client
-) -> None:
+def test_reentered_account_needs_statements_until_last_closing_day(bank: Bank, client: Client) -> None:
     people, here = People(client), "/c/FT-LH/bank"
 
     def enter_account(number: str) -> None:
@@ -326,28 +328,35 @@ def test_an_account_entered_again_is_whole_with_the_statement_of_the_day_it_was_
     ("first", "told"),
     [("账号", {"收(付)方名称": ""}), ("本方账号", {"收(付)方名称": ""}), ("账号", {})],
 )
-def test_a_line_that_came_in_without_its_other_side_is_not_doubled(
+def test_line_first_imported_without_counterparty_is_not_duplicated(
     bank: Bank, first: str, told: dict[str, str]
 ) -> None:
     bank.paid_advance()
     day = bank.today()
     first_csv = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
     read = statement_file.read(first_csv.encode(), day, None, None, {"收(付)方账号": "", **told})
-    ready = statement_file.ready(bank.account, first_csv.encode(), read.statements)
+    ready = statement_file.prepare(bank.account, first_csv.encode(), read.statements)
     with begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
     both = f"{first_csv}{OWN},{day},25,,950,供电局,75590001\n".encode()
-    assert statement_file.known(bank.account, statement_file.read(both, day, None, None).statements) == 1
+    assert (
+        statement_file.count_imported_lines(
+            bank.account, statement_file.read(both, day, None, None).statements
+        )
+        == 1
+    )
     assert bank.imported(both).repeated == Money.yuan(-25)
     assert undecided(bank) == [Money.yuan(-25)] * 2
 
 
-def test_what_a_line_was_taken_for_since_is_not_undone_from_an_older_page(bank: Bank) -> None:
+def test_stale_form_cannot_undo_newer_match(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, name(1))], OPENING))
     at, visits = f"/c/{bank.place.code}/bank/statements/1/1/undo", Visits(bank.app, bank.clock)
     tab = visits.opens("finance", at)
     visits.presses("finance", at, "/undo", reason="对错了")
-    settle(bank, next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay"))
+    decide_latest_line(
+        bank, next(m.key for m in match_actions.open_movements(bank.account) if m.act == "pay")
+    )
     assert "和您看到的不一样" in visits.presses("finance", tab, "/undo", 409, reason="不是这笔").text
     assert undecided(bank) == []

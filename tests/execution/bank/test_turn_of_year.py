@@ -26,23 +26,23 @@ def clock() -> ManualClock:
     return ManualClock(datetime(2026, 11, 2, 9, tzinfo=ZONE))
 
 
-def go(bank: Bank, at: datetime) -> None:
+def advance_clock_to(bank: Bank, at: datetime) -> None:
     bank.pass_days((at - bank.now) / timedelta(days=1))
 
 
-def paid(bank: Bank, released: datetime, booked: date) -> None:
+def pay_and_import_advance(bank: Bank, released: datetime, booked: date) -> None:
     """The advance, and on 4 January the statement that shows it."""
     bank.to_execution().with_account()
-    go(bank, released)
+    advance_clock_to(bank, released)
     bank.paid("advance", 4_000)
-    go(bank, datetime(2027, 1, 4, 9, tzinfo=ZONE))
+    advance_clock_to(bank, datetime(2027, 1, 4, 9, tzinfo=ZONE))
     bank.imported(csv_of([Entry(booked, -ADVANCE, text=f"{bank.code}-P1")], Money.yuan(90_000)))
     assert comparison(bank.cycle).bank.paid == ADVANCE
 
 
 @pytest.mark.each_database
-def test_what_the_bank_booked_in_january_it_had_not_paid_by_the_end_of_december(bank: Bank) -> None:
-    paid(bank, NEW_YEAR - timedelta(hours=8), date(2027, 1, 2))
+def test_december_payment_booked_in_january_is_december_difference(bank: Bank) -> None:
+    pay_and_import_advance(bank, NEW_YEAR - timedelta(hours=8), date(2027, 1, 2))
     december, january = comparison(bank.cycle, NEW_YEAR), comparison(bank.cycle, FEBRUARY)
     assert (december.ledger.paid, december.bank.paid) == (ADVANCE, ZERO)
     assert [movement.amount for movement in december.not_in_bank if movement.payment_id] == [-ADVANCE]
@@ -54,8 +54,8 @@ def test_what_the_bank_booked_in_january_it_had_not_paid_by_the_end_of_december(
     assert (facts["year"], facts["month"], facts["count"]) == (2026, 12, december.count)
 
 
-def test_what_the_bank_booked_in_december_it_had_paid_before_the_ledger_had_it(bank: Bank) -> None:
-    paid(bank, NEW_YEAR + timedelta(hours=1), date(2026, 12, 31))
+def test_january_payment_booked_in_december_is_december_difference(bank: Bank) -> None:
+    pay_and_import_advance(bank, NEW_YEAR + timedelta(hours=1), date(2026, 12, 31))
     december = comparison(bank.cycle, NEW_YEAR)
     assert (december.ledger.paid, december.bank.paid) == (ZERO, ADVANCE)
     assert [(difference.on, difference.amount) for difference in december.not_in_ledger] == [

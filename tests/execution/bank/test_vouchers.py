@@ -13,11 +13,11 @@ import pytest
 
 from makers.bank import Bank, name
 from makers.project_pages import ProjectPages
-from micro_projects.execution.bank.vouchers.register import registered
+from micro_projects.execution.bank.vouchers.register import build_row
 from micro_projects.execution.invoices import queries as invoices
 from micro_projects.kernel.money import Money
 from support.people import People
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -44,7 +44,7 @@ def balances(lines: list[dict[str, Any]]) -> dict[str, tuple[Decimal, Decimal]]:
 
 
 @pytest.mark.each_database
-def test_payments_leave_as_a_voucher_once_the_grant_has_codes(bank: Bank, client: Client) -> None:
+def test_balanced_vouchers_are_exported_once_grant_has_budget_codes(bank: Bank, client: Client) -> None:
     bank.paid_advance().verified(1).paid("milestone", 3_000, 1, invoice="24442000000012345678")
     people = People(client).as_("finance")
     assert "还没有预算科目" in people.get(PAGE)
@@ -79,7 +79,7 @@ def test_payments_leave_as_a_voucher_once_the_grant_has_codes(bank: Bank, client
 
 
 @pytest.mark.each_database
-def test_a_payments_own_codes_stay_and_serve_the_next_of_its_kind(bank: Bank, client: Client) -> None:
+def test_payment_budget_codes_persist_and_default_for_next_of_same_kind(bank: Bank, client: Client) -> None:
     bank.to_execution()
     people = People(client).as_("finance")
     people.post(GRANT, **CODES)
@@ -101,7 +101,7 @@ def test_a_payments_own_codes_stay_and_serve_the_next_of_its_kind(bank: Bank, cl
     ]
 
 
-def test_a_reversal_is_the_same_voucher_with_a_minus(bank: Bank, client: Client) -> None:
+def test_reversal_is_exported_as_negative_voucher(bank: Bank, client: Client) -> None:
     bank.paid_advance().taken_back()
     people = People(client).as_("finance")
     people.post(GRANT, **CODES)
@@ -111,7 +111,7 @@ def test_a_reversal_is_the_same_voucher_with_a_minus(bank: Bank, client: Client)
     assert set(balances(lines).values()) == {(Decimal(0), Decimal(0))}
 
 
-def test_a_payment_released_without_codes_shows_those_of_its_voucher(bank: Bank, client: Client) -> None:
+def test_payment_without_own_budget_codes_shows_voucher_codes(bank: Bank, client: Client) -> None:
     bank.to_execution().advanced(1_000, 2_000)
     people = People(client).as_("finance")
     people.post(GRANT, **CODES)
@@ -120,7 +120,7 @@ def test_a_payment_released_without_codes_shows_those_of_its_voucher(bank: Bank,
     assert "50502" in people.get(f"/projects/{bank.code}/payments/1")
 
 
-def test_the_first_and_the_last_day_there_is_mean_everything(bank: Bank, client: Client) -> None:
+def test_extreme_date_range_includes_all_payments(bank: Bank, client: Client) -> None:
     bank.paid_advance()
     people = People(client).as_("finance")
     people.post(GRANT, **CODES)
@@ -131,7 +131,7 @@ def test_the_first_and_the_last_day_there_is_mean_everything(bank: Bank, client:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("how", ["replaced", "terminating"])
-def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client: Client, how: str) -> None:
+def test_repaid_advance_is_exported_as_negative_expense(bank: Bank, client: Client, how: str) -> None:
     """The firm earned ¥1,200 of its ¥4,000."""
     pages = ProjectPages(getattr(bank.paid_advance().verified(1).paid("milestone", 3_000, 1), how)())
     if how == "terminating":
@@ -147,7 +147,7 @@ def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> None:
+def test_invoice_date_and_tax_can_be_corrected_after_payment(bank: Bank) -> None:
     pages = ProjectPages(bank.paid_advance())
     day, correct = bank.today().isoformat(), "/payments/1/invoice/correct"
     pages.press("finance", correct, 409, issued_on=day, tax="233", reason="多打了一个零")
@@ -160,15 +160,15 @@ def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> 
     )
     assert [phrase for phrase in ("¥233.00", "多打了一个零", "税额¥2,330.00") if phrase not in page] == []
     (invoice,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
-    cells = registered(invoice, "")
+    cells = build_row(invoice, "")
     assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))
     columns = "payment_id, issued_on, reason, by_id, at"
     again = (
         f"INSERT INTO invoice_correction (tax, {columns}) SELECT 400000, {columns} FROM invoice_correction"
     )
-    refused("invoice_correction_typed", again)
+    assert_sql_rejected("invoice_correction_typed", again)
 
 
-def test_what_came_back_is_not_counted_as_a_payment(bank: Bank, client: Client) -> None:
+def test_voucher_page_counts_reversals_separately_from_payments(bank: Bank, client: Client) -> None:
     bank.paid_advance().taken_back()
     assert "1笔付款，1笔冲回、收回或更正，净付出¥0.00" in People(client).as_("finance").get(PAGE)

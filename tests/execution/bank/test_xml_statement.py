@@ -38,14 +38,14 @@ def entry(amount: str = "4000.00", way: str = "DBIT", status: str = OLD, more: s
     return ENTRY.format(amount=amount, way=way, status=status, more=more)
 
 
-def only(data: bytes) -> Statement:
+def parse_single_statement(data: bytes) -> Statement:
     read = xml_statement.read(data)
     assert read.faults == ()
     (statement,) = read.statements
     return statement
 
 
-def refused(data: bytes) -> str:
+def get_refusal_code(data: bytes) -> str:
     with pytest.raises(Refused) as refusal:
         xml_statement.read(data)
     return refusal.value.refusal.code
@@ -54,9 +54,9 @@ def refused(data: bytes) -> str:
 @pytest.mark.parametrize(
     ("version", "status", "name"), [("02", OLD, "<Nm>青禾</Nm>"), ("08", NEW, "<Pty><Nm>青禾</Nm></Pty>")]
 )
-def test_both_versions(version: str, status: str, name: str) -> None:
+def test_old_and_new_camt_versions_are_parsed(version: str, status: str, name: str) -> None:
     more = f"<NtryDtls>{DETAIL.format(n=1, amount='', name=name)}</NtryDtls>"
-    read = only(camt(entry(status=status, more=more), version=version))
+    read = parse_single_statement(camt(entry(status=status, more=more), version=version))
     (line,) = read.lines
     assert (line.amount, line.on, line.name) == (Money.yuan(-4_000), date(2026, 3, 5), "青禾")
     assert (line.number, line.serial) == ("75590000", "S4000.00")
@@ -68,43 +68,43 @@ def test_both_versions(version: str, status: str, name: str) -> None:
     )
 
 
-def test_a_sum_of_several_payments_is_taken_apart() -> None:
+def test_batch_entry_is_split_into_transactions() -> None:
     parts = "".join(
         DETAIL.format(n=n, amount=f'<AmtDtls><TxAmt><Amt Ccy="CNY">{yuan}</Amt></TxAmt></AmtDtls>', name="")
         for n, yuan in ((1, "1000.00"), (2, "3000.00"))
     )
-    read = only(camt(entry(more=f"<NtryDtls>{parts}</NtryDtls>")))
+    read = parse_single_statement(camt(entry(more=f"<NtryDtls>{parts}</NtryDtls>")))
     assert [line.amount for line in read.lines] == [Money.yuan(-1_000), Money.yuan(-3_000)]
 
 
-def test_what_is_not_booked_does_not_count() -> None:
-    assert len(only(camt(entry(), entry("5.00", status="<Sts>PDNG</Sts>"))).lines) == 1
+def test_pending_entries_are_ignored() -> None:
+    assert len(parse_single_statement(camt(entry(), entry("5.00", status="<Sts>PDNG</Sts>"))).lines) == 1
 
 
-def test_money_sent_back_is_known() -> None:
+def test_entry_with_return_info_is_marked_returned() -> None:
     back = "<NtryDtls><TxDtls><RtrInf><Rsn><Cd>AC01</Cd></Rsn></RtrInf></TxDtls></NtryDtls>"
-    out, in_ = only(camt(entry(), entry(way="CRDT", more=back), closing="100000")).lines
+    out, in_ = parse_single_statement(camt(entry(), entry(way="CRDT", more=back), closing="100000")).lines
     assert (out.sent_back, in_.sent_back) == (False, True)
 
 
 @pytest.mark.parametrize("amount", ["4000.001", "NaN", "-4000", "1e99", "1e999999", "", "4,000.00"])
-def test_an_amount_that_is_none_is_named(amount: str) -> None:
+def test_invalid_amount_is_reported_with_line_number(amount: str) -> None:
     (fault,) = xml_statement.read(camt(entry(amount))).faults
     assert fault.why == xml_statement.BAD_AMOUNT
     assert fault.line > 3
 
 
-def test_other_money_is_named() -> None:
+def test_foreign_currency_is_reported_as_error() -> None:
     assert xml_statement.read(camt(entry().replace("CNY", "USD"))).faults
 
 
-def test_it_must_add_up() -> None:
-    assert refused(camt(entry(), closing="96000.01")) == "statement_not_balanced"
+def test_unbalanced_statement_is_rejected() -> None:
+    assert get_refusal_code(camt(entry(), closing="96000.01")) == "statement_not_balanced"
 
 
-def test_a_chinese_code_page() -> None:
+def test_gbk_encoded_statement_is_parsed() -> None:
     text = camt(entry(more="<AddtlNtryInf>转账</AddtlNtryInf>")).decode().replace("UTF-8", "GBK")
-    assert only(text.encode("gbk")).lines[0].text == "转账"
+    assert parse_single_statement(text.encode("gbk")).lines[0].text == "转账"
 
 
 LAUGHS = (
@@ -139,36 +139,36 @@ LAUGHS = (
         (camt("<a/>" * xml_reading.MOST), "file_too_big"),
     ],
 )
-def test_files_made_to_hurt(data: bytes, code: str) -> None:
-    assert refused(data) == code
+def test_malicious_or_malformed_xml_is_rejected(data: bytes, code: str) -> None:
+    assert get_refusal_code(data) == code
 
 
-def test_nothing_is_nested_without_end() -> None:
+def test_deeply_nested_xml_is_rejected() -> None:
     deep = b"<a>" * (xml_reading.DEEPEST + 1) + b"</a>" * (xml_reading.DEEPEST + 1)
     with pytest.raises(Refused, match="not_xml"):
         xml_reading.parse(deep)
 
 
 @pytest.mark.parametrize("day", ["2026-03-31", "2026-03-05"])
-def test_the_last_day_there_is_is_no_day_of_a_statement(day: str) -> None:
+def test_year_9999_date_is_reported_as_invalid(day: str) -> None:
     read = xml_statement.read(camt(entry()).replace(day.encode(), b"9999-12-31"))
     assert xml_statement.BAD_DATE in [fault.why for fault in read.faults]
 
 
-def test_a_statement_begins_no_later_than_its_first_line() -> None:
+def test_statement_period_is_extended_back_to_first_line() -> None:
     late = b"<FrToDt><FrDtTm>2026-04-01T00:00:00</FrDtTm></FrToDt><Acct>"
-    read = only(camt(entry()).replace(b"<Acct>", late))
+    read = parse_single_statement(camt(entry()).replace(b"<Acct>", late))
     assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))
 
 
 @pytest.mark.parametrize("day", ["0001-01-01", "1900-01-01", "1970-01-01"])
-def test_a_placeholder_for_its_first_day_says_nothing(day: str) -> None:
+def test_placeholder_start_date_is_ignored(day: str) -> None:
     none = f"<FrToDt><FrDtTm>{day}T00:00:00</FrDtTm></FrToDt><Acct>".encode()
-    read = only(camt(entry()).replace(b"<Acct>", none))
+    read = parse_single_statement(camt(entry()).replace(b"<Acct>", none))
     assert (read.since, read.until) == (date(2026, 3, 5), date(2026, 3, 31))
 
 
-def test_an_entry_of_nothing_is_left_out_and_named() -> None:
+def test_zero_amount_entry_is_skipped_with_note() -> None:
     read = xml_statement.read(camt(entry(), entry("0.00")))
     assert [line.amount for line in read.statements[0].lines] == [Money.yuan(-4_000)]
     assert [note.facts for note in read.notes] == [{"rows": "5"}]

@@ -13,7 +13,7 @@ from makers import cycles as cycle_makers
 from makers.projects import Works
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log import standing
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -24,7 +24,7 @@ from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.web.transactions import begin_write
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from support.client import Client
 
 pytestmark = pytest.mark.founded
-CARRYING = replace(Pack(), carry_over=2_500)
+CARRYING = replace(Ruleset(), carry_over=2_500)
 
 
 @pytest.fixture
@@ -43,16 +43,16 @@ def carrying(inside: Flask, clock: ManualClock, founded: Founded) -> int:
     return cycle_makers.opened(founded, clock.now(), CARRYING).id
 
 
-def ended(founded: Founded, cycle_id: int, clock: ManualClock) -> None:
+def end_year(founded: Founded, cycle_id: int, clock: ManualClock) -> None:
     with begin_write() as now:
         closing_actions.end_year(cycles.by_id(cycle_id), founded.actor("officer", now), now)
 
 
-def following(founded: Founded, clock: ManualClock, year: int = 2027) -> int:
+def open_later_cycle(founded: Founded, clock: ManualClock, year: int = 2027) -> int:
     return cycle_makers.opened(founded, clock.now(), year=year).id
 
 
-def facts(kind: str) -> dict[str, Any]:
+def load_latest_facts(kind: str) -> dict[str, Any]:
     """What the newest disclosure of a kind says."""
     query = (
         sa.select(ContentPart.body)
@@ -83,28 +83,28 @@ class TestCarryOver:
     def test_it_waits_for_the_next_year_to_open(
         self, founded: Founded, carrying: int, clock: ManualClock
     ) -> None:
-        ended(founded, carrying, clock)
+        end_year(founded, carrying, clock)
         assert queries.balance(carrying, "carried") == self.QUARTER
         assert queries.balance(carrying, "returned") == Money.yuan(1_500_000)
-        after = following(founded, clock)
+        after = open_later_cycle(founded, clock)
         assert queries.balance(after, "brought") == -self.QUARTER
-        assert queries.balance(after, "pool") == Pack().round_budget() + self.QUARTER
-        assert closing_queries.waiting(cycles.by_id(after).place_id, 2030) == []
-        assert facts("money.bring")["carried_from"] == "FT-LH-2026"
+        assert queries.balance(after, "pool") == Ruleset().round_budget() + self.QUARTER
+        assert closing_queries.pending_carry_overs(cycles.by_id(after).place_id, 2030) == []
+        assert load_latest_facts("money.bring")["carried_from"] == "FT-LH-2026"
 
     def test_it_comes_at_once_when_the_next_year_runs(
         self, founded: Founded, carrying: int, clock: ManualClock
     ) -> None:
-        after = following(founded, clock)
-        ended(founded, carrying, clock)
+        after = open_later_cycle(founded, clock)
+        end_year(founded, carrying, clock)
         assert queries.balance(after, "brought") == -self.QUARTER
-        later = following(founded, clock, 2028)
+        later = open_later_cycle(founded, clock, 2028)
         assert queries.balance(later, "brought") == ZERO
 
     @pytest.mark.each_database
     @pytest.mark.database_specific
     def test_never_twice_never_more(self, founded: Founded, carrying: int, clock: ManualClock) -> None:
-        after, later = following(founded, clock), following(founded, clock, 2028)
+        after, later = open_later_cycle(founded, clock), open_later_cycle(founded, clock, 2028)
         db.session.rollback()
         bring = (
             "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) "
@@ -120,11 +120,11 @@ class TestCarryOver:
                 {"c": cycle},
             )
         db.session.commit()
-        refused("posting_brought", bring, fen=5, voucher=carrying, cycle=later)
-        ended(founded, carrying, clock)  # comes into the first of the two that run
-        refused("posting_brought", bring, fen=self.QUARTER.fen, voucher=carrying, cycle=later)
-        refused("posting_brought", bring, fen=self.QUARTER.fen, voucher=carrying, cycle=after)
-        refused("posting_brought", bring, fen=5, voucher=after, cycle=later)
+        assert_sql_rejected("posting_brought", bring, fen=5, voucher=carrying, cycle=later)
+        end_year(founded, carrying, clock)  # comes into the first of the two that run
+        assert_sql_rejected("posting_brought", bring, fen=self.QUARTER.fen, voucher=carrying, cycle=later)
+        assert_sql_rejected("posting_brought", bring, fen=self.QUARTER.fen, voucher=carrying, cycle=after)
+        assert_sql_rejected("posting_brought", bring, fen=5, voucher=after, cycle=later)
 
 
 class TestClosing:
@@ -140,7 +140,7 @@ class TestClosing:
         return works
 
     def test_the_years_statement_is_the_sum_by_hand(self, year: Works, client: Client) -> None:
-        year_facts = facts("money.year")
+        year_facts = load_latest_facts("money.year")
         paid, retention = 10_000_00 - 300_00, 300_00
         assert year_facts["balances"] == {
             "grant": -2_000_000_00,
@@ -191,19 +191,19 @@ class TestClosing:
             "FROM ledger_account d JOIN ledger_account c ON c.cycle_id = d.cycle_id "
             "WHERE d.kind = 'urgent_reserve' AND c.kind = 'pool'"
         )
-        refused("posting_closed", post, at="2026-03-31 15:59:59.000000")
-        refused("closing_no_update", "UPDATE closing SET ends_at = starts_at")
-        refused("closing_no_delete", "DELETE FROM closing")
+        assert_sql_rejected("posting_closed", post, at="2026-03-31 15:59:59.000000")
+        assert_sql_rejected("closing_no_update", "UPDATE closing SET ends_at = starts_at")
+        assert_sql_rejected("closing_no_delete", "DELETE FROM closing")
         closed = closing_queries.closings(works.cycle_id)
         assert [row.closing.kind for row in closed] == ["month"]
 
 
-def test_doctor_finds_money_that_the_ledger_does_not_know(
+def test_doctor_reports_altered_carry_over_posting(
     founded: Founded, carrying: int, clock: ManualClock
 ) -> None:
     """What was carried over came in whole: an account that says otherwise is named."""
-    ended(founded, carrying, clock)
-    following(founded, clock)
+    end_year(founded, carrying, clock)
+    open_later_cycle(founded, clock)
     assert list(checks.vouchers()) == []
     db.session.rollback()
     for name in ("posting_no_update", "ledger_account_sum"):

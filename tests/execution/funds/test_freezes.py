@@ -20,9 +20,9 @@ from micro_projects.execution.project import queries as projects
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 from support.founded import PASSWORD
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -31,56 +31,58 @@ pytestmark = pytest.mark.founded
 ORDER, LIFTED = "（2026）粤0304执保58号", "（2026）粤0304执保58号之一"
 
 
-def asked(works: Works, owner: SubjectRow | None = None, order: str = ORDER) -> int:
+def request_freeze(works: Works, owner: SubjectRow | None = None, order: str = ORDER) -> int:
     with begin_write() as now:
         owner = owner or works.cycle.subject
         return freeze_actions.ask(works.as_("district"), works.cycle, owner, "court", order, now).number
 
 
-def step(works: Works, act_: str, number: int, by: str = "finance") -> None:
+def run_freeze_action(works: Works, act_: str, number: int, by: str = "finance") -> None:
     with begin_write() as now:
-        row: MoneyFreeze = freezes.one(works.cycle_id, number).freeze
+        row: MoneyFreeze = freezes.by_number(works.cycle_id, number).freeze
         getattr(freeze_actions, act_)(works.as_(by), works.cycle, row, now)
 
 
-def frozen(works: Works, owner: SubjectRow | None = None) -> int:
-    number = asked(works, owner)
-    step(works, "confirm", number)
+def freeze_funds(works: Works, owner: SubjectRow | None = None) -> int:
+    number = request_freeze(works, owner)
+    run_freeze_action(works, "confirm", number)
     return number
 
 
-def thawed(works: Works, number: int) -> None:
+def lift_freeze(works: Works, number: int) -> None:
     with begin_write() as now:
-        row = freezes.one(works.cycle_id, number).freeze
+        row = freezes.by_number(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
-    step(works, "thaw", number)
+    run_freeze_action(works, "thaw", number)
 
 
-def refusal(work: object) -> str:
+def get_refusal_code(work: object) -> str:
     with pytest.raises(Refused) as refused_:
         work()  # type: ignore[operator]
     return refused_.value.refusal.code
 
 
-def test_a_projects_money_stays_until_two_offices_let_it_go(works: Works) -> None:
+def test_project_freeze_blocks_payment_until_lifted(works: Works) -> None:
     works.to_execution()
     payment_number = works.requested("advance", 1_000)
 
     def list_unmet_conditions() -> list[str]:
         request = projects.payment(works.project.id, payment_number)
         conditions = payment_conditions.to_release(works.project, request, None, works.now)
-        return [payment_conditions.shown(condition) for condition in conditions if not condition.met]
+        return [
+            payment_conditions.format_condition(condition) for condition in conditions if not condition.met
+        ]
 
-    number = asked(works, works.project.subject)
+    number = request_freeze(works, works.project.subject)
     assert not any(ORDER in message for message in list_unmet_conditions())
-    step(works, "confirm", number)
+    run_freeze_action(works, "confirm", number)
     assert any(ORDER in message for message in list_unmet_conditions())
     with begin_write() as now:
         payment_actions.verify_payment(
             works.as_("worker1"), works.project, projects.payment(works.project.id, payment_number), now
         )
-    assert refusal(lambda: release(works, payment_number)) == "payment_blocked"
-    thawed(works, number)
+    assert get_refusal_code(lambda: release(works, payment_number)) == "payment_blocked"
+    lift_freeze(works, number)
     release(works, payment_number)
     assert queries.balance(works.project.id, "paid") == Money.yuan(1_000)
 
@@ -91,33 +93,33 @@ def release(works: Works, which: int) -> None:
         payment_actions.release_payment(works.as_("finance"), works.project, request, now)
 
 
-def test_a_cycles_freeze_holds_its_projects_and_its_end(works: Works) -> None:
+def test_cycle_freeze_blocks_contracts_and_year_end(works: Works) -> None:
     works.born().registered().procuring().quoted().awarded()
-    number = frozen(works)
-    assert refusal(lambda: works.contracted()) == "money_frozen"
+    number = freeze_funds(works)
+    assert get_refusal_code(lambda: works.contracted()) == "money_frozen"
     assert queries.is_unfinished(works.cycle_id)
-    thawed(works, number)
+    lift_freeze(works, number)
     works.contracted()
 
 
-def test_one_person_and_one_office_stop_nothing(works: Works) -> None:
-    number = asked(works)
-    assert refusal(lambda: step(works, "confirm", number, "district")) == "other_office"
-    assert refusal(lambda: asked(works)) == "freeze_known"
-    step(works, "decline", number)
-    number = frozen(works)
-    assert refusal(lambda: step(works, "thaw", number)) == "wrong_state"
+def test_freeze_requires_confirmation_by_second_office(works: Works) -> None:
+    number = request_freeze(works)
+    assert get_refusal_code(lambda: run_freeze_action(works, "confirm", number, "district")) == "other_office"
+    assert get_refusal_code(lambda: request_freeze(works)) == "freeze_known"
+    run_freeze_action(works, "decline", number)
+    number = freeze_funds(works)
+    assert get_refusal_code(lambda: run_freeze_action(works, "thaw", number)) == "wrong_state"
 
 
-def test_an_order_is_the_same_however_its_number_is_typed(works: Works) -> None:
-    frozen(works)
+def test_duplicate_freeze_order_is_detected_despite_formatting(works: Works) -> None:
+    freeze_funds(works)
     for typed in ("(2026)粤0304执保58号", "〔2026〕粤 0304 执保 第５８号"):
-        assert refusal(partial(asked, works, order=typed)) == "freeze_known"
+        assert get_refusal_code(partial(request_freeze, works, order=typed)) == "freeze_known"
     for other in (LIFTED, "（2026）粤0304执保5号"):
-        asked(works, order=other)
+        request_freeze(works, order=other)
 
 
-def test_pages_say_it_first(works: Works, client: Client) -> None:
+def test_public_pages_show_freeze_from_confirmation_until_lifted(works: Works, client: Client) -> None:
     works.born()
     base = "/c/FT-LH/2026/money"
 
@@ -148,42 +150,47 @@ def test_pages_say_it_first(works: Works, client: Client) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_it(works: Works) -> None:
+def test_database_blocks_frozen_postings_and_freeze_tampering(works: Works) -> None:
     works.born()
-    number = frozen(works)
+    number = freeze_funds(works)
     out = (
         "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, at) "
         "SELECT d.cycle_id, 999, d.id, c.id, 5, 'open', d.cycle_id, '2099-01-01 00:00:00' "
         "FROM ledger_account d JOIN ledger_account c ON c.cycle_id = d.cycle_id "
         "WHERE d.kind = 'urgent_reserve' AND c.kind = 'pool'"
     )
-    refused("posting_frozen", out)
-    refused("money_freeze_steps", "UPDATE money_freeze SET state = 'thawed'")
-    refused("money_freeze_fixed", "UPDATE money_freeze SET document = 'x'")
-    refused("money_freeze_no_delete", "DELETE FROM money_freeze")
+    assert_sql_rejected("posting_frozen", out)
+    assert_sql_rejected("money_freeze_steps", "UPDATE money_freeze SET state = 'thawed'")
+    assert_sql_rejected("money_freeze_fixed", "UPDATE money_freeze SET document = 'x'")
+    assert_sql_rejected("money_freeze_no_delete", "DELETE FROM money_freeze")
     with begin_write() as now:
-        row = freezes.one(works.cycle_id, number).freeze
+        row = freezes.by_number(works.cycle_id, number).freeze
         freeze_actions.ask_thaw(works.as_("district"), works.cycle, row, LIFTED, now)
-    refused("thawed_by_two", "UPDATE money_freeze SET state = 'thawed', thawed_by = thaw_asked_by")
-    refused("posting_frozen", out)
-    answers_ = at_once(works.app, [lambda: step(works, "thaw", number), lambda: step(works, "keep", number)])
+    assert_sql_rejected(
+        "thawed_by_two", "UPDATE money_freeze SET state = 'thawed', thawed_by = thaw_asked_by"
+    )
+    assert_sql_rejected("posting_frozen", out)
+    answers_ = run_concurrently(
+        works.app,
+        [lambda: run_freeze_action(works, "thaw", number), lambda: run_freeze_action(works, "keep", number)],
+    )
     assert sum(isinstance(result, Refused) for result in answers_) == 1
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_it_takes_two_people(works: Works) -> None:
-    asked(works)
-    refused("two_people", "UPDATE money_freeze SET state = 'frozen'")
-    refused("two_people", "UPDATE money_freeze SET state = 'frozen', confirmed_by = asked_by")
+def test_database_requires_two_people_to_freeze(works: Works) -> None:
+    request_freeze(works)
+    assert_sql_rejected("two_people", "UPDATE money_freeze SET state = 'frozen'")
+    assert_sql_rejected("two_people", "UPDATE money_freeze SET state = 'frozen', confirmed_by = asked_by")
 
 
 @pytest.mark.parametrize("end", ["/lift", "/keep"])
-def test_the_paper_that_was_checked_is_the_one_that_is_decided(works: Works, end: str) -> None:
-    at, visits = f"/c/FT-LH/2026/money/freezes/{frozen(works.born())}", Visits(works.app, works.clock)
+def test_stale_form_cannot_decide_newer_unfreeze_request(works: Works, end: str) -> None:
+    at, visits = f"/c/FT-LH/2026/money/freezes/{freeze_funds(works.born())}", Visits(works.app, works.clock)
     visits.presses("district", f"{at}/thaw", "/thaw", document=LIFTED)
     tab = visits.opens("finance", at)
-    step(works, "keep", 1)
+    run_freeze_action(works, "keep", 1)
     visits.presses("district", f"{at}/thaw", "/thaw", document="另一份文书")
     assert "和您看到的不一样" in visits.presses("finance", tab, end, 409).text
     assert "/lift" not in visits.presses("finance", at, end).html

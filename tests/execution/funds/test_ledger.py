@@ -11,12 +11,12 @@ from sqlalchemy.exc import DBAPIError
 
 from makers.projects import Works
 from micro_projects.community.journal import actions as journal
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.notices import actions as notice_actions
 from micro_projects.execution.funds import actions, jobs, queries, rules
 from micro_projects.execution.funds.statement import closing_actions
 from micro_projects.execution.funds.statement.adding_up import add_up
-from micro_projects.execution.funds.statement.closing_queries import moved
+from micro_projects.execution.funds.statement.closing_queries import flow_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.jobs import Due
 from micro_projects.kernel.money import Money
@@ -34,7 +34,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 POOL, VARIATION, URGENT = Money.yuan(2_000_000), Money.yuan(100_000), Money.yuan(100_000)
 
 
-def frozen(works: Works) -> SimpleNamespace:
+def freeze_round(works: Works) -> SimpleNamespace:
     """A round that froze with the pack's whole budget."""
     with begin_write() as now:
         community = works.founded.place()
@@ -45,7 +45,7 @@ def frozen(works: Works) -> SimpleNamespace:
     return round_
 
 
-def test_opening_a_cycle_brings_the_money_and_sets_both_reserves_apart(works: Works) -> None:
+def test_opening_cycle_posts_grant_and_both_reserves(works: Works) -> None:
     held = queries.balances_by_kind(works.cycle_id)
     assert held == {
         "grant": Money(-POOL.fen),
@@ -53,51 +53,51 @@ def test_opening_a_cycle_brings_the_money_and_sets_both_reserves_apart(works: Wo
         "variation_reserve": VARIATION,
         "urgent_reserve": URGENT,
     }
-    assert add_up(moved(works.cycle_id)).balances == dict.fromkeys(rules.ACCOUNTS, 0) | {
+    assert add_up(flow_totals(works.cycle_id)).balances == dict.fromkeys(rules.ACCOUNTS, 0) | {
         kind: money.fen for kind, money in held.items()
     }
 
 
-def test_a_frozen_round_reserves_its_whole_budget_and_a_void_gives_it_back(works: Works) -> None:
-    round_ = frozen(works)
-    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
+def test_freezing_round_reserves_budget_and_voiding_releases_it(works: Works) -> None:
+    round_ = freeze_round(works)
+    assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget()
     assert queries.balance(works.cycle_id, "pool") == Money(0)
     with begin_write() as now:
         voting_hooks.round_voided.emit(round_, works.as_("moderator"), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
-    assert queries.balance(works.cycle_id, "pool") == Pack().round_budget()
+    assert queries.balance(works.cycle_id, "pool") == Ruleset().round_budget()
 
 
-def test_an_approved_cost_is_committed_out_of_the_reserved_budget(works: Works) -> None:
-    frozen(works)
+def test_approval_commits_cost_from_reserved_budget(works: Works) -> None:
+    freeze_round(works)
     works.born(Money.yuan(18_000))
-    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget() - Money.yuan(18_000)
+    assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget() - Money.yuan(18_000)
     assert queries.balance(works.project.id, "committed") == Money.yuan(18_000)
 
 
-def test_the_rest_waits_for_d3(works: Works) -> None:
-    frozen(works)
-    assert queries.rests() == []
-    assert "funds.release_rest" not in [job.name for job in scheduler.awake()]
+def test_unused_budget_stays_reserved_without_result_notice(works: Works) -> None:
+    freeze_round(works)
+    assert queries.unclaimed_budgets() == []
+    assert "funds.release_rest" not in [job.name for job in scheduler.list_candidate_jobs()]
     works.pass_days(3)
-    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
+    assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget()
 
 
-def test_the_rest_goes_back_once_d3_is_over_and_nobody_waits(works: Works) -> None:
-    frozen(works)
+def test_unused_budget_is_released_after_result_notice_ends(works: Works) -> None:
+    freeze_round(works)
     with begin_write() as now:
         cycle = works.cycle
         notice_actions.post_notice(
             works.as_("officer"), "D3", cycle.subject, [cycle.ref], build_message("决议公开"), now, facts={}
         )
     works.pass_days(3)
-    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
+    assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget()
     works.pass_days(12)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
-    assert queries.balance(works.cycle_id, "pool") == Pack().round_budget()
+    assert queries.balance(works.cycle_id, "pool") == Ruleset().round_budget()
 
 
-def test_when_a_cycle_ends_everything_returns(works: Works) -> None:
+def test_year_end_returns_all_unspent_funds(works: Works) -> None:
     with begin_write() as now:
         closing_actions.end_year(works.cycle, works.as_("officer"), now)
     held = queries.balances_by_kind(works.cycle_id)
@@ -105,14 +105,14 @@ def test_when_a_cycle_ends_everything_returns(works: Works) -> None:
     assert sum(money.fen for money in held.values()) == 0
 
 
-def test_nothing_is_spent_that_is_not_there(works: Works) -> None:
+def test_reserving_more_than_available_is_refused(works: Works) -> None:
     with pytest.raises(Refused) as refused, begin_write() as now:
         actions.reserve(works.as_("officer"), works.cycle.subject, POOL, now)
     assert refused.value.refusal.code == "not_enough_money"
     assert queries.balance(works.cycle_id, "reserved") == Money(0)
 
 
-def test_the_statement_is_the_sum_by_hand(works: Works, client: Client) -> None:
+def test_statement_matches_hand_calculated_balances(works: Works, client: Client) -> None:
     works.born(Money.yuan(18_000)).registered().procuring().quoted(contractor1=16_000).awarded()
     works.contracted().executing().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     by_hand = {
@@ -155,7 +155,7 @@ def test_every_posting_is_disclosed(works: Works) -> None:
     assert disclosed_numbers == {line.number for line in queries.postings(works.cycle_id, limit=1000)}
 
 
-def test_each_month_is_disclosed_once(works: Works) -> None:
+def test_monthly_statement_is_disclosed_once(works: Works) -> None:
     from micro_projects.disclosure.log.models import LogEntry
 
     works.pass_days(75)
@@ -193,7 +193,7 @@ def post(works: Works, act_: str, credit: str, debit: str, amount: int, subject:
 
 
 @pytest.mark.each_database
-class TestTheDatabaseItself:
+class TestLedgerTriggers:
     """Each guard refuses a writer who goes round the code."""
 
     def test_takes_a_listed_movement(self, works: Works) -> None:
@@ -247,7 +247,7 @@ class TestTheDatabaseItself:
                 post(works, "commit", "pool", "committed", amount, works.project.id)
 
 
-def test_reconcile_names_what_is_wrong(works: Works) -> None:
+def test_reconcile_reports_account_with_wrong_balance(works: Works) -> None:
     db.session.rollback()
     db.session.execute(sa.text("DROP TRIGGER ledger_account_sum"))
     db.session.execute(sa.text("UPDATE ledger_account SET balance = balance + 1 WHERE kind = 'pool'"))
@@ -257,15 +257,15 @@ def test_reconcile_names_what_is_wrong(works: Works) -> None:
 
 
 @pytest.mark.each_database
-def test_the_clock_takes_no_budget_that_was_reserved_since_it_looked(works: Works) -> None:
+def test_stale_release_job_keeps_newly_reserved_budget(works: Works) -> None:
     due = Due(f"{works.cycle_id}:0", works.now)
-    frozen(works)
+    freeze_round(works)
     with pytest.raises(Refused, match="wrong_state"), begin_write() as now:
         jobs.release_rest(due, now)
-    assert queries.balance(works.cycle_id, "reserved") == Pack().round_budget()
+    assert queries.balance(works.cycle_id, "reserved") == Ruleset().round_budget()
 
 
-def test_with_nothing_reserved_giving_the_rest_back_does_nothing(works: Works) -> None:
+def test_release_job_is_noop_when_nothing_is_reserved(works: Works) -> None:
     with begin_write() as now:
         jobs.release_rest(Due(f"{works.cycle_id}:0", works.now), now)
     assert queries.balance(works.cycle_id, "reserved") == Money(0)

@@ -20,9 +20,9 @@ from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 from support.founded import PASSWORD
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -54,24 +54,24 @@ class TestSplit:
         assert rules.split(Money(5), [ZERO, ZERO]) == [Money(5), ZERO]
 
 
-def agreed(works: Works, yuan: int, name: str = "莲花药店", party: str = "organisation") -> int:
+def record_pledge(works: Works, yuan: int, name: str = "莲花药店", party: str = "organisation") -> int:
     with begin_write() as now:
         terms = Terms(party, name, Money.yuan(yuan), "", f"莲社出资{name}")
         return pledge_actions.agree(works.as_("worker1"), works.project.subject, terms, now).number
 
 
-def arrived(works: Works, number: int, yuan: int) -> None:
+def record_contribution(works: Works, number: int, yuan: int) -> None:
     with begin_write() as now:
         money = Money.yuan(yuan)
         pledge_actions.contribute(works.as_("finance"), works.project.subject, number, money, "回单1", now)
 
 
-def held(works: Works) -> dict[int, int]:
+def get_pledge_balances(works: Works) -> dict[int, int]:
     """What of each pledge is in the project, in fen."""
     return {p.pledge.number: p.balance.fen for p in pledges.of_project(works.project.id)}
 
 
-def refusal(work: object) -> str:
+def get_refusal_code(work: object) -> str:
     with pytest.raises(Refused) as refused_:
         work()  # type: ignore[operator]
     return refused_.value.refusal.code
@@ -84,19 +84,19 @@ class TestPledges:
     def test_what_is_not_needed_goes_back_to_the_fen(self, works: Works) -> None:
         works.born().registered().procuring().quoted(contractor1=16_000)
         pool = queries.balance(works.cycle_id, "pool")
-        first, second = agreed(works, 6_000), agreed(works, 3_000, "3号楼住户", "residents")
-        arrived(works, first, 4_000)
-        arrived(works, first, 2_000)
-        arrived(works, second, 3_000)
+        first, second = record_pledge(works, 6_000), record_pledge(works, 3_000, "3号楼住户", "residents")
+        record_contribution(works, first, 4_000)
+        record_contribution(works, first, 2_000)
+        record_contribution(works, second, 3_000)
         assert queries.balance(works.project.id, "committed") == Money.yuan(27_000)
         works.awarded().contracted(advance=0)
         # ¥11,000 of 27,000 are not needed: 18/27, 6/27 and 3/27 of it; the odd fen has the largest remainder
-        assert held(works) == {first: 600_000 - 244_445, second: 300_000 - 122_222}
+        assert get_pledge_balances(works) == {first: 600_000 - 244_445, second: 300_000 - 122_222}
         assert queries.balance(works.cycle_id, "pool") - pool == Money(733_333)
         works.executing().verified(1, 2).paid("milestone", 3_000, 1).accepted()
         works.paid("milestone", 7_000, 2).settled()
         # ¥6,000 of the contract are nobody's by the plan: 400,000.125 and 133,333.125 and 66,666.75 fen
-        assert held(works) == {first: 355_555 - 133_333, second: 177_778 - 66_667}
+        assert get_pledge_balances(works) == {first: 355_555 - 133_333, second: 177_778 - 66_667}
         assert queries.balance(works.cycle_id, "pool") - pool == Money(733_333 + 400_000)
         assert queries.reconcile() == []
         found = [f.what for f in (*(f for check in checks.CHECKS for f in check()), *project_checks.money())]
@@ -104,46 +104,46 @@ class TestPledges:
 
     def test_a_contract_may_cost_more_than_the_public_pays(self, works: Works) -> None:
         works.born().registered().procuring().quoted(contractor1=20_000)
-        arrived(works, agreed(works, 3_000), 3_000)
+        record_contribution(works, record_pledge(works, 3_000), 3_000)
         works.awarded().contracted(amount=20_000, advance=4_000)
         assert queries.balance(works.project.id, "contracted") == Money.yuan(20_000)
         assert [f.what for f in project_checks.money()] == []
 
     def test_terminated_before_the_contract_all_of_it_goes_back(self, works: Works) -> None:
         works.born().registered().procuring()
-        number = agreed(works, 500)
-        arrived(works, number, 500)
+        number = record_pledge(works, 500)
+        record_contribution(works, number, 500)
         works.terminating()
         with begin_write() as now:
             termination_actions.terminate(works.as_("officer"), works.project, now)
-        assert held(works) == {number: 0}
+        assert get_pledge_balances(works) == {number: 0}
         assert queries.balance(works.project.id, "committed") == ZERO
 
     def test_refusals(self, works: Works) -> None:
         works.born().registered().procuring().quoted()
-        number = agreed(works, 500)
-        assert refusal(lambda: arrived(works, number, 501)) == "over_pledged"
+        number = record_pledge(works, 500)
+        assert get_refusal_code(lambda: record_contribution(works, number, 501)) == "over_pledged"
         with begin_write() as now:
             pledge_actions.end(works.as_("worker1"), works.project.subject, number, "不出了", now)
-        assert refusal(lambda: arrived(works, number, 1)) == "pledge_ended"
-        other = agreed(works, 500)
-        arrived(works, other, 1)
+        assert get_refusal_code(lambda: record_contribution(works, number, 1)) == "pledge_ended"
+        other = record_pledge(works, 500)
+        record_contribution(works, other, 1)
         with pytest.raises(Refused) as late, begin_write() as now:
             pledge_actions.end(works.as_("worker1"), works.project.subject, other, "不出了", now)
         assert late.value.refusal.code == "money_arrived"
         works.awarded().contracted()
-        assert refusal(lambda: arrived(works, other, 1)) == "contract_signed"
-        assert refusal(lambda: agreed(works, 5)) == "contract_signed"
+        assert get_refusal_code(lambda: record_contribution(works, other, 1)) == "contract_signed"
+        assert get_refusal_code(lambda: record_pledge(works, 5)) == "contract_signed"
 
     def test_one_arrival_is_recorded_once(self, works: Works) -> None:
-        number = agreed(works.born(), 6_000)
-        arrived(works, number, 2_000)
-        assert refusal(lambda: arrived(works, number, 2_000)) == "arrived_already"
-        arrived(works, agreed(works, 2_000, "莲花商会"), 2_000)
+        number = record_pledge(works.born(), 6_000)
+        record_contribution(works, number, 2_000)
+        assert get_refusal_code(lambda: record_contribution(works, number, 2_000)) == "arrived_already"
+        record_contribution(works, record_pledge(works, 2_000, "莲花商会"), 2_000)
         assert queries.balance(works.project.id, "contributed") == Money.yuan(-4_000)
 
     def test_also_when_its_reference_is_typed_otherwise(self, works: Works) -> None:
-        number = agreed(works.born(), 6_000)
+        number = record_pledge(works.born(), 6_000)
 
         def record(reference: str) -> None:
             with begin_write() as now:
@@ -185,7 +185,7 @@ class TestPledges:
 
 @pytest.mark.founded
 @pytest.mark.each_database
-class TestTheDatabase:
+class TestPledgeTriggers:
     """Guards of what is not the public's."""
 
     POST = (
@@ -197,25 +197,25 @@ class TestTheDatabase:
 
     def test_whose_money_it_is_is_known_of_every_fen(self, works: Works) -> None:
         works.born().registered().procuring().quoted()
-        arrived(works, agreed(works, 500), 400)
+        record_contribution(works, record_pledge(works, 500), 400)
         project = works.project.id
         into = {"act": "contribute", "debit": "committed", "credit": "contributed", "project": project}
         out = {"act": "contract", "debit": "contributed", "credit": "committed", "project": project}
-        refused("posting_pledged", self.POST, fen=5, voucher=None, **into)
-        refused("posting_pledged", self.POST, fen=5, voucher=1, **into)
-        refused("uq_posting|UNIQUE", self.POST, fen=40_000, voucher=1, **into)
-        refused("posting_pledged", self.POST, fen=5, voucher=None, **out)
+        assert_sql_rejected("posting_pledged", self.POST, fen=5, voucher=None, **into)
+        assert_sql_rejected("posting_pledged", self.POST, fen=5, voucher=1, **into)
+        assert_sql_rejected("uq_posting|UNIQUE", self.POST, fen=40_000, voucher=1, **into)
+        assert_sql_rejected("posting_pledged", self.POST, fen=5, voucher=None, **out)
         move = "INSERT INTO pledge_move (pledge_id, act, amount, reference, at) VALUES (1, :act, :fen, '', '2099-01-01')"
-        refused("pledge_move_in", move, act="contribute", fen=10_001)
-        refused("pledge_move_back", move, act="settle", fen=40_001)
-        refused("pledge_move_no_update", "UPDATE pledge_move SET amount = 1")
-        refused("pledge_move_no_delete", "DELETE FROM pledge_move")
-        refused("pledge_fixed", "UPDATE pledge SET amount = amount + 1")
-        refused("pledge_no_delete", "DELETE FROM pledge")
+        assert_sql_rejected("pledge_move_in", move, act="contribute", fen=10_001)
+        assert_sql_rejected("pledge_move_back", move, act="settle", fen=40_001)
+        assert_sql_rejected("pledge_move_no_update", "UPDATE pledge_move SET amount = 1")
+        assert_sql_rejected("pledge_move_no_delete", "DELETE FROM pledge_move")
+        assert_sql_rejected("pledge_fixed", "UPDATE pledge SET amount = amount + 1")
+        assert_sql_rejected("pledge_no_delete", "DELETE FROM pledge")
 
     def test_nothing_comes_in_once_the_contract_is_signed(self, works: Works) -> None:
         works.born().registered().procuring().quoted()
-        arrived(works, agreed(works, 500), 400)
+        record_contribution(works, record_pledge(works, 500), 400)
         works.awarded().contracted()
         db.session.rollback()
         db.session.execute(
@@ -227,11 +227,13 @@ class TestTheDatabase:
         db.session.commit()
         last = db.session.scalar(sa.text("SELECT MAX(id) FROM pledge_move"))
         into = {"act": "contribute", "debit": "committed", "credit": "contributed"}
-        refused("posting_before_contract", self.POST, fen=7, voucher=last, project=works.project.id, **into)
+        assert_sql_rejected(
+            "posting_before_contract", self.POST, fen=7, voucher=last, project=works.project.id, **into
+        )
 
     def test_two_record_the_same_arrival_at_once(self, works: Works) -> None:
         works.born()
-        number = agreed(works, 500)
-        answers = at_once(works.app, [lambda: arrived(works, number, 300)] * 2)
+        number = record_pledge(works, 500)
+        answers = run_concurrently(works.app, [lambda: record_contribution(works, number, 300)] * 2)
         assert [type(result) for result in answers if result is not None] == [Refused]
         assert queries.balance(works.project.id, "contributed") == Money(-30_000)

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.pressing import Pressing, published
+from makers.pressing import PageNavigator, published_facts
 from makers.projects import Works
 from micro_projects.execution.funds import queries
-from support.terms import leaves, takes_office
+from support.terms import end_staff_role, takes_office
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -18,10 +18,8 @@ pytestmark = pytest.mark.founded
 MONEY = "/c/FT-LH/2026/money"
 
 
-def test_whoever_recorded_it_sees_it_wait_and_hears_that_it_was_sent_back(
-    works: Works, client: Client
-) -> None:
-    people, pool = Pressing(client), queries.balance(works.cycle_id, "pool")
+def test_submitter_is_notified_of_declined_top_up_freeze_and_unfreeze(works: Works, client: Client) -> None:
+    people, pool = PageNavigator(client), queries.balance(works.cycle_id, "pool")
     form = people.as_("district").follow(MONEY, "登记追加拨款")
     assert "您已经登记" in people.send(form, amount="3000", document="青财1号", reason="汛期").text
     for document in ("执保57号", "执保58号"):
@@ -43,24 +41,24 @@ def test_whoever_recorded_it_sees_it_wait_and_hears_that_it_was_sent_back(
     ):
         assert phrase in notifications
     assert queries.balance(works.cycle_id, "pool") == pool
-    assert [len(published(f"money.{kind}")) for kind in ("top_up", "frozen", "thawed")] == [0, 1, 0]
+    assert [len(published_facts(f"money.{kind}")) for kind in ("top_up", "frozen", "thawed")] == [0, 1, 0]
 
 
-def test_a_pledge_falls_in_public_with_its_reason(works: Works, client: Client) -> None:
+def test_cancelled_pledge_is_published_with_reason(works: Works, client: Client) -> None:
     works.born()
-    people = Pressing(client).as_("worker1")
+    people = PageNavigator(client).as_("worker1")
     form = people.follow(f"/projects/{works.code}", "资金来源", "登记出资约定")
     page = people.send(form, party="organisation", name="莲花药店", amount="2000", document="莲社出资1号")
     page = people.send(people.follow(page, "撤销约定"), reason="药店搬走了")
     assert "撤销的理由药店搬走了" in page.text
     assert "撤销约定" not in page.text
-    assert "药店搬走了" in published("money.pledge_ended")[0]
+    assert "药店搬走了" in published_facts("money.pledge_ended")[0]
 
 
-def test_the_successor_hears_that_an_order_was_sent_back(works: Works, client: Client) -> None:
-    people = Pressing(client).as_("district")
+def test_submitters_successor_is_notified_of_declined_freeze(works: Works, client: Client) -> None:
+    people = PageNavigator(client).as_("district")
     people.send(people.follow(MONEY, "登记冻结资金"), ground="court", document="执保57号")
-    leaves(works.founded, "district", "district")
+    end_staff_role(works.founded, "district", "district")
     takes_office(works.founded, "officer2", "district", "QH")
     people.send(people.as_("finance").follow("/desk", "执保57号"), "/decline")
     assert "（执保57号）被退回" in people.as_("officer2").open("/letters").text

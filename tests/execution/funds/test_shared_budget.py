@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 from sqlalchemy.exc import DBAPIError
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers import conditions, cycles, resolving
 from makers.batches import open_batch, propose
@@ -15,7 +15,7 @@ from makers.projects import Works
 from makers.proposals import TEXT
 from makers.visits import Visits
 from micro_projects.cycles import queries as cycle_queries
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.signing.signer import sign_due
 from micro_projects.execution.funds import actions, hooks, project_actions
 from micro_projects.execution.funds.freezes import actions as freezes
@@ -32,17 +32,17 @@ from micro_projects.proposals.screening.decision_actions import Ruling, decide
 from micro_projects.verification.evidence import bundle
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 from support.examined import findings
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-PACK = Pack(pool=100_000_00, caps=dict.fromkeys(Pack().caps, 90_000_00), resolve_by="council")
+RULESET = Ruleset(pool=100_000_00, caps=dict.fromkeys(Ruleset().caps, 90_000_00), resolve_by="council")
 """¥90,000 for projects, and two reserves of ¥5,000."""
 
 
 @pytest.fixture
 def first(inside, clock, founded):
-    return Works(inside, clock, founded).begin(PACK)
+    return Works(inside, clock, founded).begin(RULESET)
 
 
 def costing(yuan):
@@ -69,11 +69,11 @@ def verify(story, scope, folder):
     db.session.rollback()
     sign_due(story.app)
     (folder / "bundle.zip").write_bytes(b"".join(bundle.make(scope)))
-    return asked(folder / "bundle.zip")[1]
+    return run_verifier(folder / "bundle.zip")[1]
 
 
 @pytest.mark.each_database
-def test_batches_race_for_the_last_of_the_budget(first):
+def test_concurrent_batch_approvals_cannot_overspend_budget(first):
     first.born(Money.yuan(60_000))
     batches = [first, open_batch(first), open_batch(first)]
     officer, ids = first.as_("officer"), []
@@ -88,7 +88,7 @@ def test_batches_race_for_the_last_of_the_budget(first):
             proposal_hooks.proposal_approved.emit(proposals.by_id(proposal_id), officer, now)
 
     db.session.rollback()
-    results = at_once(first.app, [partial(fund, draft_id) for draft_id in reversed(ids)])
+    results = run_concurrently(first.app, [partial(fund, draft_id) for draft_id in reversed(ids)])
     assert results.count(None) == 1
     assert [result.refusal.code for result in results if isinstance(result, Refused)] == [
         "not_enough_money"
@@ -99,7 +99,7 @@ def test_batches_race_for_the_last_of_the_budget(first):
 
 
 @pytest.mark.each_database
-def test_database_refuses_money_that_no_batch_gave_up(first):
+def test_database_rejects_batch_transfer_in_without_matching_transfer_out(first):
     second, third = open_batch(first).cycle_id, open_batch(first).cycle_id
     next_year = cycles.opened(first.founded, first.now, year=2027).id
     sent = post(first.cycle_id, "transfer_out", "pool", "batch_out", 10, other_batch="FT-LH-2026B2").id
@@ -128,7 +128,7 @@ def test_verify_finds_a_transfer_that_cites_the_wrong_posting(first, tmp_path, b
     assert "the transfer differs" in str(verify(first, "FT-LH/2026B2", tmp_path)["findings"])
 
 
-def test_reserves_belong_to_the_year(first):
+def test_reserves_are_shared_by_all_batches_of_year(first):
     second = open_batch(first)
     assert hooks.urgent_available(second.cycle_id) == Money.yuan(5_000)
     project = second.born().project
@@ -141,7 +141,7 @@ def test_reserves_belong_to_the_year(first):
 
 
 @pytest.mark.parametrize("frozen", ["giver", "taker"])
-def test_no_money_passes_between_batches_while_one_is_frozen(first, frozen):
+def test_freeze_blocks_transfers_between_batches(first, frozen):
     second = open_batch(first)
     cycle = first.cycle if frozen == "giver" else second.cycle
     with begin_write() as now:
@@ -154,7 +154,7 @@ def test_no_money_passes_between_batches_while_one_is_frozen(first, frozen):
     assert get_last_posting(first.cycle_id).id == before
 
 
-def test_a_freeze_of_the_first_batch_is_not_shown_as_the_whole_years(first, client):
+def test_first_batch_freeze_is_labelled_as_batch_not_year(first, client):
     open_batch(first)
     with begin_write() as now:
         order = freezes.ask(first.as_("district"), first.cycle, first.cycle.subject, "court", "裁定1号", now)
@@ -163,7 +163,7 @@ def test_a_freeze_of_the_first_batch_is_not_shown_as_the_whole_years(first, clie
     assert "这一批的钱被冻结" in client.get("/c/FT-LH/2026/money").text
 
 
-def carry_everything(story):
+def pass_all_council_motions(story):
     council = Council(story.app, story.clock, story.founded)
     council.convene()
     council.open()
@@ -172,7 +172,7 @@ def carry_everything(story):
         council.call(number)
         council.vote(motion=number, yes=range(1, 17))
         council.declare(number)
-    resolving.minuted(council)
+    resolving.close_and_sign_minutes(council)
 
 
 def bring_to_ballot(first, *costs):
@@ -189,15 +189,15 @@ def bring_to_ballot(first, *costs):
         first.pass_days(18)
     with begin_write() as now:
         for proposal in both:
-            conditions.opine(first.as_("officer"), proposal, proposal.estimate, now)
+            conditions.give_opinions(first.as_("officer"), proposal, proposal.estimate, now)
             conditions.meet(first.as_("officer"), proposal, now)
-    carry_everything(first)
+    pass_all_council_motions(first)
     first.pass_days(18)
     return both
 
 
 def approve(story, *selected):
-    carry_everything(story)
+    pass_all_council_motions(story)
     story.pass_days(1)
     story.pass_days(18)
     with begin_write() as now:
@@ -207,7 +207,7 @@ def approve(story, *selected):
 
 
 @pytest.mark.each_database
-def test_second_ballot_waits_for_the_first_and_is_deferred_when_the_money_is_gone(first):
+def test_second_batch_waits_for_first_and_is_deferred_if_budget_runs_out(first):
     winner, loser = bring_to_ballot(first, 60_000, 40_000)
     assert (winner.state, loser.state) == ("on_ballot", "advanced")
     approve(first, winner)
@@ -216,14 +216,16 @@ def test_second_ballot_waits_for_the_first_and_is_deferred_when_the_money_is_gon
     assert findings() == []
 
 
-def test_two_batches_spend_the_whole_budget_and_every_record_agrees(first, tmp_path):
+def test_reports_bundles_and_pages_agree_when_two_batches_spend_budget(first, tmp_path):
     both = bring_to_ballot(first, 60_000, 30_000)
     assert [proposal.state for proposal in both] == ["on_ballot"] * 2
     approve(first, *both)
     assert load_year_totals(first.cycle.place_id, 2026).committed == Money.yuan(90_000)
     (year,) = indicators.of_year(2026)
     assert [year.figures.counts[name] for name in ("total", "approved")] == [100_000_00, 2]
-    assert [row["code"] for row in resolving.table("projects.csv", "2026B2")] == ["FT-LH-2026B2-001"]
+    assert [row["code"] for row in resolving.read_open_data_table("projects.csv", "2026B2")] == [
+        "FT-LH-2026B2-001"
+    ]
     assert findings() == []
     for scope in ("FT-LH/2026", "FT-LH/2026B2", both[1].code):
         report = verify(first, scope, tmp_path)

@@ -4,111 +4,111 @@ from __future__ import annotations
 
 import pytest
 from execution.funds import test_strikes
-from execution.funds.test_pledges import agreed, arrived
-from execution.funds.test_strikes import MONEY, newest, press, read
-from execution.funds.test_top_up import confirm, recorded
-from execution.projects.test_advance_back import ended
-from execution.projects.test_own_firm import owns
+from execution.funds.test_pledges import record_contribution, record_pledge
+from execution.funds.test_strikes import MONEY, get_latest_income_number, read, submit_reversal_step
+from execution.funds.test_top_up import confirm, record_top_up
+from execution.projects.test_advance_back import end_contract_after_advance
+from execution.projects.test_own_firm import make_shareholder
 
 from makers.bank import Bank
 from makers.project_pages import ProjectPages
-from makers.projects import tied
+from makers.projects import link_to_bidder
 from makers.visits import Visits
-from support.terms import leaves, takes_office
+from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 bank = test_strikes.bank
 
 
-def on_desks(bank: Bank) -> list[str]:
+def list_task_holders(bank: Bank) -> list[str]:
     """Whose desk leads to the newest entry."""
-    link, visits = f'{MONEY}/strikes/{newest(bank)}"', Visits(bank.app, bank.clock)
+    link, visits = f'{MONEY}/strikes/{get_latest_income_number(bank)}"', Visits(bank.app, bank.clock)
     everybody = ("finance", "officer", "officer2", "district", "worker1", "worker2")
     return [who for who in everybody if link in visits.browser(who).get("/desk").text]
 
 
 @pytest.mark.parametrize("how", ["replaced", "terminated"])
-def test_nobody_tied_to_the_firm_decides_whether_it_owes_again(bank: Bank, how: str) -> None:
+def test_officer_tied_to_contractor_cannot_decide_repayment_reversal(bank: Bank, how: str) -> None:
     pages = ProjectPages(bank)
-    ended(bank, pages, how, 4_000)
-    tied(bank, "officer")
+    end_contract_after_advance(bank, pages, how, 4_000)
+    link_to_bidder(bank, "officer")
     pages.press("finance", "/reclaim")
-    press(bank, "finance", "new")
-    assert "退回，不冲销" not in read(bank, "officer", f"{MONEY}/strikes/{newest(bank)}")
+    submit_reversal_step(bank, "finance", "new")
+    assert "退回，不冲销" not in read(bank, "officer", f"{MONEY}/strikes/{get_latest_income_number(bank)}")
     for step in ("confirm", "decline"):
-        assert "利害关系" in press(bank, "officer", step, 403)
+        assert "利害关系" in submit_reversal_step(bank, "officer", step, 403)
     assert "提出冲销" not in read(bank, "officer", "/letters")
-    assert on_desks(bank) == ["officer2"]
-    assert "已冲销" in press(bank, "officer2", "confirm")
+    assert list_task_holders(bank) == ["officer2"]
+    assert "已冲销" in submit_reversal_step(bank, "officer2", "confirm")
 
 
-def test_who_may_not_record_a_repayment_for_a_newer_tie_does_not_let_it_stand_either(bank: Bank) -> None:
+def test_newly_conflicted_finance_cannot_decide_repayment_reversal(bank: Bank) -> None:
     pages = ProjectPages(bank)
-    ended(bank, pages, "replaced", 4_000)
+    end_contract_after_advance(bank, pages, "replaced", 4_000)
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
-    owns(bank, "worker2")
+    make_shareholder(bank, "worker2")
     pages.press("worker2", "/reclaim", 403)
     pages.press("finance", "/reclaim")
-    press(bank, "finance", "new")
-    assert "退回，不冲销" not in read(bank, "worker2", f"{MONEY}/strikes/{newest(bank)}")
+    submit_reversal_step(bank, "finance", "new")
+    assert "退回，不冲销" not in read(bank, "worker2", f"{MONEY}/strikes/{get_latest_income_number(bank)}")
     for step in ("decline", "confirm"):
-        assert "利害关系" in press(bank, "worker2", step, 403)
+        assert "利害关系" in submit_reversal_step(bank, "worker2", step, 403)
     assert "提出冲销" not in read(bank, "worker2", "/letters")
-    assert on_desks(bank) == ["officer", "officer2"]
-    assert "已冲销" in press(bank, "officer", "confirm")
+    assert list_task_holders(bank) == ["officer", "officer2"]
+    assert "已冲销" in submit_reversal_step(bank, "officer", "confirm")
 
 
-def test_the_district_is_asked_where_only_administrators_are_left_to_confirm(bank: Bank) -> None:
+def test_district_confirms_income_reversal_if_all_officers_are_admins(bank: Bank) -> None:
     bank.born()
-    arrived(bank, agreed(bank, 500), 500)
+    record_contribution(bank, record_pledge(bank, 500), 500)
     for login in ("officer", "officer2"):
         takes_office(bank.founded, login, "admin", "FT")
-    press(bank, "finance", "new")
-    page = f"{MONEY}/strikes/{newest(bank)}"
+    submit_reversal_step(bank, "finance", "new")
+    page = f"{MONEY}/strikes/{get_latest_income_number(bank)}"
     for login, asked in (("officer", False), ("district", True)):
         assert ("提出冲销" in read(bank, login, "/letters")) is asked
         assert ("核对后确认冲销" in read(bank, login, page)) is asked
-    assert on_desks(bank) == ["district"]
-    assert "已冲销" in press(bank, "district", "confirm")
+    assert list_task_holders(bank) == ["district"]
+    assert "已冲销" in submit_reversal_step(bank, "district", "confirm")
 
 
 @pytest.mark.each_database
-def test_it_falls_to_the_districts_desk_when_the_officers_leave(bank: Bank) -> None:
+def test_income_reversal_task_moves_to_district_when_officers_leave(bank: Bank) -> None:
     bank.born()
-    arrived(bank, agreed(bank, 500), 500)
-    press(bank, "finance", "new")
+    record_contribution(bank, record_pledge(bank, 500), 500)
+    submit_reversal_step(bank, "finance", "new")
     for login in ("officer", "officer2"):
-        leaves(bank.founded, login, "officer")
-    assert on_desks(bank) == ["district"]
+        end_staff_role(bank.founded, login, "officer")
+    assert list_task_holders(bank) == ["district"]
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
-    assert on_desks(bank) == ["worker2"]
+    assert list_task_holders(bank) == ["worker2"]
 
 
-def test_where_nobody_may_confirm_it_another_is_asked_for(bank: Bank) -> None:
-    confirm(bank, recorded(bank))
-    leaves(bank.founded, "district", "district")
-    press(bank, "finance", "new")
+def test_admin_is_notified_when_nobody_can_confirm_income_reversal(bank: Bank) -> None:
+    confirm(bank, record_top_up(bank))
+    end_staff_role(bank.founded, "district", "district")
+    submit_reversal_step(bank, "finance", "new")
     assert ["再登记一位" in read(bank, who, "/letters") for who in ("admin", "finance")] == [True, True]
 
 
-def test_another_is_asked_for_where_nobody_may_record_what_is_owed_again(bank: Bank) -> None:
+def test_admin_is_notified_when_nobody_can_rerecord_reversed_repayment(bank: Bank) -> None:
     pages = ProjectPages(bank)
-    ended(bank, pages, "replaced", 4_000)
+    end_contract_after_advance(bank, pages, "replaced", 4_000)
     pages.press("finance", "/reclaim")
-    owns(bank, "finance")
-    press(bank, "finance", "new")
-    press(bank, "officer", "confirm")
+    make_shareholder(bank, "finance")
+    submit_reversal_step(bank, "finance", "new")
+    submit_reversal_step(bank, "officer", "confirm")
     assert "现任的财务都要回避" in read(bank, "admin", "/letters")
 
 
 @pytest.mark.each_database
-def test_a_counter_entry_that_waits_is_on_the_desks_of_those_who_decide_it(bank: Bank) -> None:
+def test_pending_income_reversal_is_a_task_for_its_approvers(bank: Bank) -> None:
     bank.born()
-    arrived(bank, agreed(bank, 500), 500)
-    press(bank, "finance", "new")
-    assert on_desks(bank) == ["officer", "officer2"]
-    press(bank, "officer", "decline")
-    assert on_desks(bank) == []
-    confirm(bank, recorded(bank))
-    press(bank, "finance", "new")
-    assert on_desks(bank) == ["district"]
+    record_contribution(bank, record_pledge(bank, 500), 500)
+    submit_reversal_step(bank, "finance", "new")
+    assert list_task_holders(bank) == ["officer", "officer2"]
+    submit_reversal_step(bank, "officer", "decline")
+    assert list_task_holders(bank) == []
+    confirm(bank, record_top_up(bank))
+    submit_reversal_step(bank, "finance", "new")
+    assert list_task_holders(bank) == ["district"]

@@ -9,9 +9,16 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from execution.bank import test_refunds
-from execution.funds.test_pledges import agreed, arrived
-from execution.funds.test_top_up import DOCUMENT, confirm, pool, recorded
-from execution.projects.test_advance_back import back, ended, findings, finished, spent, verifies
+from execution.funds.test_pledges import record_contribution, record_pledge
+from execution.funds.test_top_up import DOCUMENT, confirm, pool, record_top_up
+from execution.projects.test_advance_back import (
+    assert_bundle_verifies,
+    end_contract_after_advance,
+    findings,
+    get_library_cost,
+    reverse_payment,
+    settle_next_contract,
+)
 
 from makers.bank import Bank, Entry, csv_of
 from makers.project_pages import ProjectPages
@@ -37,7 +44,7 @@ from micro_projects.ops import migrations
 from micro_projects.supervision.audits.flags import money_queries
 from micro_projects.web.transactions import begin_write
 from support import published_schemas as schemas
-from support.ballot import stamp
+from support.ballot import stamp_newest_migration
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -57,17 +64,17 @@ def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     return builder
 
 
-def newest(bank: Bank) -> int:
+def get_latest_income_number(bank: Bank) -> int:
     db.session.rollback()
     return queries.of_cycle(bank.cycle_id)[-1].first.posting.number
 
 
-def press(bank: Bank, who: str, step: str, status: int = 200) -> str:
+def submit_reversal_step(bank: Bank, who: str, step: str, status: int = 200) -> str:
     """On the newest entry."""
     typed = {} if step == "confirm" else {"reason": WHY}
     return (
         Visits(bank.app, bank.clock)
-        .presses(who, f"{MONEY}/strikes/{newest(bank)}/{step}", step, status, **typed)
+        .presses(who, f"{MONEY}/strikes/{get_latest_income_number(bank)}/{step}", step, status, **typed)
         .text
     )
 
@@ -76,17 +83,17 @@ def read(bank: Bank, who: str, path: str) -> str:
     return Visits(bank.app, bank.clock).opens(who, path).text
 
 
-def struck(bank: Bank, second: str = "officer") -> None:
-    press(bank, "finance", "new")
-    assert "已冲销" in press(bank, second, "confirm")
+def reverse_latest_income(bank: Bank, second: str = "officer") -> None:
+    submit_reversal_step(bank, "finance", "new")
+    assert "已冲销" in submit_reversal_step(bank, second, "confirm")
     db.session.rollback()
 
 
 def statement(bank: Bank) -> Statement:
-    return add_up(closing_queries.moved(bank.cycle_id))
+    return add_up(closing_queries.flow_totals(bank.cycle_id))
 
 
-def unshown(bank: Bank) -> list[tuple[str, Money]]:
+def list_movements_not_in_bank(bank: Bank) -> list[tuple[str, Money]]:
     return [(movement.act, movement.amount) for movement in comparison(bank.cycle).not_in_bank]
 
 
@@ -98,20 +105,20 @@ def open_data(bank: Bank) -> dict[str, Any]:
 
 
 @pytest.mark.each_database
-def test_a_contribution_with_a_zero_too_many_is_struck_and_recorded_anew(bank: Bank, tmp_path: Path) -> None:
+def test_mistyped_contribution_can_be_reversed_and_reentered(bank: Bank, tmp_path: Path) -> None:
     bank.born().registered().procuring().quoted(contractor1=16_000)
-    arrived(bank, agreed(bank, 20_000), 20_000)
+    record_contribution(bank, record_pledge(bank, 20_000), 20_000)
     bank.pass_days(35)
-    press(bank, "finance", "new")
+    submit_reversal_step(bank, "finance", "new")
     assert "提出冲销" in read(bank, "officer", "/letters")
-    assert "另一个人确认" in press(bank, "finance", "confirm", 409)
-    assert WHY in press(bank, "officer", "confirm")
-    assert "已经冲销" in press(bank, "finance", "new", 409)
+    assert "另一个人确认" in submit_reversal_step(bank, "finance", "confirm", 409)
+    assert WHY in submit_reversal_step(bank, "officer", "confirm")
+    assert "已经冲销" in submit_reversal_step(bank, "finance", "new", 409)
     assert "已冲销" in read(bank, "", f"{MONEY}/strikes?project={bank.code}")
     assert bank_queries.to_order(bank.place.path) == []
-    assert [act for act, _ in unshown(bank)] == ["open"]
+    assert [act for act, _ in list_movements_not_in_bank(bank)] == ["open"]
 
-    arrived(bank, 1, 2_000)
+    record_contribution(bank, 1, 2_000)
     bank.awarded().contracted()
     assert [refund.amount for refund in bank_queries.to_order(bank.place.path)] == [Money.yuan(400)]
     totals = statement(bank)
@@ -124,58 +131,58 @@ def test_a_contribution_with_a_zero_too_many_is_struck_and_recorded_anew(bank: B
         20_000,
     )
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_going_back_to_a_version_that_knows_none_is_refused(bank: Bank, database_url: str) -> None:
-    arrived(bank.born(), agreed(bank, 500), 500)
-    struck(bank)
-    stamp(database_url)
+def test_downgrade_is_refused_once_income_was_reversed(bank: Bank, database_url: str) -> None:
+    record_contribution(bank.born(), record_pledge(bank, 500), 500)
+    reverse_latest_income(bank)
+    stamp_newest_migration(database_url)
     with pytest.raises(ValueError, match="was struck"):
         migrations.downgrade(db.engine, "0041")
     migrations.upgrade(db.engine)  # the steps before the refused one were taken
     assert "已冲销" in read(bank, "", f"{MONEY}/strikes")
 
 
-def test_an_agreement_of_which_nothing_stands_can_fall_or_have_the_same_sum_again(bank: Bank) -> None:
+def test_pledge_with_reversed_contribution_can_be_cancelled_or_paid_again(bank: Bank) -> None:
     bank.born()
-    first, second = agreed(bank, 500), agreed(bank, 500, "莲花商会")
+    first, second = record_pledge(bank, 500), record_pledge(bank, 500, "莲花商会")
     for number in (first, second):
-        arrived(bank, number, 500)
-        struck(bank)
-    arrived(bank, second, 500)
+        record_contribution(bank, number, 500)
+        reverse_latest_income(bank)
+    record_contribution(bank, second, 500)
     assert "已撤销" in ProjectPages(bank).press("worker1", f"/sources/{first}/end", reason="记到别人名下了")
     assert ledger.balance(bank.project.id, "contributed") == Money.yuan(-500)
 
 
-def test_no_contract_is_signed_on_doubted_money_and_none_is_struck_from_under_one(bank: Bank) -> None:
+def test_pending_income_reversal_blocks_signing_and_signing_blocks_reversal(bank: Bank) -> None:
     bank.born().registered().procuring().quoted().awarded()
-    arrived(bank, agreed(bank, 500), 500)
-    press(bank, "finance", "new")
+    record_contribution(bank, record_pledge(bank, 500), 500)
+    submit_reversal_step(bank, "finance", "new")
     with pytest.raises(Refused, match="strike_open"):
         bank.contracted()
-    assert "没有冲销的理由" in press(bank, "officer", "decline")
+    assert "没有冲销的理由" in submit_reversal_step(bank, "officer", "decline")
     bank.contracted()
-    page = read(bank, "finance", f"{MONEY}/strikes/{newest(bank)}")
+    page = read(bank, "finance", f"{MONEY}/strikes/{get_latest_income_number(bank)}")
     assert ("已经用于签合同" in page, "记错了，提出冲销" in page) == (True, False)
-    press(bank, "finance", "new", 409)
+    submit_reversal_step(bank, "finance", "new", 409)
 
 
 @pytest.mark.parametrize("how", ["paid_in", "cheaper", "ended"])
-def test_a_project_whose_award_rested_on_struck_money_goes_on_or_ends(
+def test_awarded_project_can_continue_or_end_after_contribution_reversal(
     bank: Bank, how: str, tmp_path: Path
 ) -> None:
     """¥18,000 are public money."""
     pages = ProjectPages(bank)
     bank.born().registered()
-    arrived(bank, agreed(bank, 2_000), 2_000)
+    record_contribution(bank, record_pledge(bank, 2_000), 2_000)
     bank.procuring().quoted(contractor1=20_000).awarded()
-    struck(bank)
+    reverse_latest_income(bank)
     assert "签订合同" in pages.read("officer", "/contract")
     with pytest.raises(Refused, match="over_approved"):
         bank.contracted(amount=20_000)
     if how == "paid_in":
-        arrived(bank, agreed(bank, 2_000, "莲花商会"), 2_000)
+        record_contribution(bank, record_pledge(bank, 2_000, "莲花商会"), 2_000)
         bank.contracted(amount=20_000)
     elif how == "cheaper":
         bank.contracted(amount=18_000)
@@ -185,28 +192,28 @@ def test_a_project_whose_award_rested_on_struck_money_goes_on_or_ends(
     db.session.rollback()
     assert bank.project.state == ("terminated" if how == "ended" else "contracted")
     assert (bank_queries.to_order(bank.place.path), findings()) == ([], [])
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_what_the_bank_shows_is_not_struck(bank: Bank) -> None:
+def test_income_matched_to_bank_line_cannot_be_reversed(bank: Bank) -> None:
     bank.born().with_account()
-    arrived(bank, agreed(bank, 500), 500)
-    press(bank, "finance", "new")
+    record_contribution(bank, record_pledge(bank, 500), 500)
+    submit_reversal_step(bank, "finance", "new")
     bank.imported(csv_of([Entry(bank.today(), Money.yuan(500), "莲花药店")], Money.yuan(9_000)))
     with begin_write() as now:
         (row,) = statement_queries.undecided_of([bank.account.id])
         key = f"{bank.cycle.code}:{queries.of_cycle(bank.cycle_id)[0].first.posting.number}"
         match_actions.settle(bank.as_("finance"), bank.place, bank.account, row.line, key, "出资", now)
-    assert "银行流水里有这笔钱" in press(bank, "officer", "confirm", 409)
+    assert "银行流水里有这笔钱" in submit_reversal_step(bank, "officer", "confirm", 409)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("how", ["replaced", "terminated"])
-def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, tmp_path: Path) -> None:
+def test_reversing_repayment_makes_advance_owed_again(bank: Bank, how: str, tmp_path: Path) -> None:
     """The firm owes ¥2,800, of which a tenth is a pharmacy's."""
     pages = ProjectPages(bank)
     bank.born().registered()
-    arrived(bank, agreed(bank, 2_000), 2_000)
+    record_contribution(bank, record_pledge(bank, 2_000), 2_000)
     bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
     bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     if how == "replaced":
@@ -219,7 +226,7 @@ def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, t
         db.session.rollback()
         totals, waits = (
             statement(bank),
-            [(wait.what, wait.due_at) for wait in projects.waits(bank.project.id)],
+            [(wait.what, wait.due_at) for wait in projects.list_open_tasks(bank.project.id)],
         )
         ordered = [line.amount for line in bank_queries.to_order(bank.place.path)]
         sums = [
@@ -229,12 +236,12 @@ def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, t
             totals.given_back(),
             open_data(bank)["paid_cny"],
         ]
-        return [*sums, waits, ordered, unshown(bank)]
+        return [*sums, waits, ordered, list_movements_not_in_bank(bank)]
 
     before, since = snapshot_books(), bank.now
     pages.press("finance", "/reclaim")
     bank.clock.forward(timedelta(hours=1))
-    struck(bank)
+    reverse_latest_income(bank)
     assert snapshot_books() == before
     assert "仍要退回" in pages.letters("contractor1")
     bank.pass_days(1)
@@ -246,97 +253,99 @@ def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, t
     assert booked == [Money.yuan(yuan) for yuan in (-2_800, 2_800, -2_800)]
     assert open_data(bank)["paid_cny"] == "4110.00"
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_a_repayment_is_not_struck_while_a_contributors_share_of_it_is_ordered(bank: Bank) -> None:
+def test_repayment_cannot_be_reversed_while_contributor_share_is_ordered(bank: Bank) -> None:
     bank.born().registered()
-    arrived(bank, agreed(bank, 2_000), 2_000)
+    record_contribution(bank, record_pledge(bank, 2_000), 2_000)
     bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
     bank.paid("advance", 4_000).replaced().with_account()
     ProjectPages(bank).press("finance", "/reclaim")
-    test_refunds.enter(bank)
-    test_refunds.confirm(bank)
+    test_refunds.enter_refund_account(bank)
+    test_refunds.confirm_refund_account(bank)
     with begin_write() as now:
         share = bank_queries.to_order(bank.place.path)[-1]
         order_actions.make_order(bank.as_("finance"), bank.place, [share.code], now)
-    assert "已经列入付款单" in press(bank, "finance", "new", 409)
+    assert "已经列入付款单" in submit_reversal_step(bank, "finance", "new", 409)
 
 
-def test_a_repayment_struck_after_the_final_account_is_not_taken_off_its_cost_twice(
-    bank: Bank, tmp_path: Path
-) -> None:
+def test_reversing_repayment_after_settlement_keeps_project_cost(bank: Bank, tmp_path: Path) -> None:
     pages = ProjectPages(bank)
-    ended(bank, pages, "replaced", 4_000)
+    end_contract_after_advance(bank, pages, "replaced", 4_000)
     pages.press("finance", "/reclaim")
     pages.next_firm("contractor1", 9_000)
-    finished(bank)
-    before = spent(bank)
-    struck(bank)
-    assert (spent(bank), "reclaim" in pages.waits(), findings()) == (before, True, [])
-    verifies(bank, tmp_path)
+    settle_next_contract(bank)
+    before = get_library_cost(bank)
+    reverse_latest_income(bank)
+    assert (get_library_cost(bank), "reclaim" in pages.waits(), findings()) == (before, True, [])
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_a_final_account_after_counter_entries_verifies(bank: Bank, tmp_path: Path) -> None:
+def test_final_account_verifies_after_income_reversals(bank: Bank, tmp_path: Path) -> None:
     pages = ProjectPages(bank)
     bank.born().registered()
-    arrived(bank, agreed(bank, 5_000), 5_000)
-    struck(bank)
-    arrived(bank, 1, 2_000)
+    record_contribution(bank, record_pledge(bank, 5_000), 5_000)
+    reverse_latest_income(bank)
+    record_contribution(bank, 1, 2_000)
     bank.procuring().quoted(contractor1=16_000).awarded().contracted().executing()
     bank.paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).replaced()
     pages.press("finance", "/reclaim")
-    struck(bank)
+    reverse_latest_income(bank)
     pages.next_firm("contractor1", 9_000)
-    finished(bank)
+    settle_next_contract(bank)
     pages.press("finance", "/reclaim")
-    assert (spent(bank), open_data(bank)["paid_cny"], findings()) == (Money.yuan(13_200), "12840.00", [])
-    verifies(bank, tmp_path)
+    assert (get_library_cost(bank), open_data(bank)["paid_cny"], findings()) == (
+        Money.yuan(13_200),
+        "12840.00",
+        [],
+    )
+    assert_bundle_verifies(bank, tmp_path)
 
 
 @pytest.mark.parametrize("late", [True, False])
-def test_after_the_years_end_only_what_was_recorded_since_is_struck(
+def test_only_income_recorded_after_year_end_is_reversible_in_closed_year(
     bank: Bank, late: bool, tmp_path: Path
 ) -> None:
     pages = ProjectPages(bank)
-    ended(bank, pages, "terminated", 4_000)
+    end_contract_after_advance(bank, pages, "terminated", 4_000)
     if not late:
         pages.press("finance", "/reclaim")
     for _ in range(3):
         bank.pass_days(150)
     assert bank.cycle.state == "ended"
     if not late:
-        assert "年度决算" in press(bank, "finance", "new", 409)
+        assert "年度决算" in submit_reversal_step(bank, "finance", "new", 409)
         return
     before = statement(bank).balances
     pages.press("finance", "/reclaim")
-    struck(bank)
+    reverse_latest_income(bank)
     assert (statement(bank).balances, findings()) == (before, [])
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
-def test_a_further_grant_is_struck_by_both_offices(bank: Bank, tmp_path: Path) -> None:
+def test_top_up_reversal_requires_finance_and_district(bank: Bank, tmp_path: Path) -> None:
     before = pool(bank)
-    confirm(bank, recorded(bank))
-    press(bank, "finance", "new")
-    assert "区专员确认" in press(bank, "officer", "confirm", 409)
-    press(bank, "district", "confirm")
+    confirm(bank, record_top_up(bank))
+    submit_reversal_step(bank, "finance", "new")
+    assert "区专员确认" in submit_reversal_step(bank, "officer", "confirm", 409)
+    submit_reversal_step(bank, "district", "confirm")
     assert (pool(bank), [income[0] for income in statement(bank).came_in()]) == (before, ["open"])
     assert DOCUMENT not in read(bank, "", MONEY)
     assert "已经冲销" in read(bank, "", f"{MONEY}/top-ups/1")
-    confirm(bank, recorded(bank, document=f"{DOCUMENT}（更正）"))
+    confirm(bank, record_top_up(bank, document=f"{DOCUMENT}（更正）"))
     assert findings() == []
-    verifies(bank, tmp_path)
+    assert_bundle_verifies(bank, tmp_path)
 
 
 @pytest.mark.each_database
-def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(bank: Bank) -> None:
+def test_credit_equal_to_reversed_income_warns_even_when_explained(bank: Bank) -> None:
     bank.born().with_account()
-    arrived(bank, agreed(bank, 500), 500)
-    struck(bank)
+    record_contribution(bank, record_pledge(bank, 500), 500)
+    reverse_latest_income(bank)
     lines = [Entry(bank.today(), Money.yuan(yuan), "某人") for yuan in (500, 70)]
     bank.imported(csv_of(lines, Money.yuan(9_000)))
-    assert [row.line.amount for row in explain_queries.foreign(bank.place)] == [Money.yuan(70)]
+    assert [row.line.amount for row in explain_queries.list_unrelated_lines(bank.place)] == [Money.yuan(70)]
 
     def read_warnings_after(choice: str) -> list[bool]:
         with begin_write() as now:
@@ -349,19 +358,19 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
             match_actions.undo_match(bank.as_("finance"), bank.place, line, "再看看", now)
         return found
 
-    number = newest(bank)
+    number = get_latest_income_number(bank)
     assert read_warnings_after("other_money") == [True, True]
-    arrived(bank, 1, 500)
-    assert read_warnings_after(f"{bank.cycle.code}:{newest(bank)}") == [False, False]
+    record_contribution(bank, 1, 500)
+    assert read_warnings_after(f"{bank.cycle.code}:{get_latest_income_number(bank)}") == [False, False]
 
 
 @pytest.mark.each_database
-def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
+def test_credit_equal_to_reversed_income_stays_difference_and_audit_flag(bank: Bank) -> None:
     bank.born().with_account()
-    pledge = agreed(bank, 500)
+    pledge = record_pledge(bank, 500)
     for _twice in range(2):
-        arrived(bank, pledge, 500)
-        struck(bank)
+        record_contribution(bank, pledge, 500)
+        reverse_latest_income(bank)
     days = (bank.today(), bank.today() + timedelta(days=61))
     bank.pass_days(62)
     bank.imported(csv_of([Entry(day, Money.yuan(500), "某人") for day in days], Money.yuan(9_000)))
@@ -374,18 +383,20 @@ def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
     assert [line.on for line in compared.explained] == [days[1]]
     assert [line.on for line in compared.not_in_ledger] == [days[0]]
     assert "与冲销的登记同额" in read(bank, "", "/c/FT-LH/2026/bank")
-    assert [line.booked_on for line in money_queries.money([bank.place.path], bank.now).lines] == [days[0]]
+    assert [
+        line.booked_on for line in money_queries.load_financial_rows([bank.place.path], bank.now).lines
+    ] == [days[0]]
 
 
 @pytest.mark.each_database
-def test_a_reason_that_is_withheld_in_the_log_is_not_on_its_own_page_either(bank: Bank) -> None:
+def test_reversal_reason_redacted_in_log_is_hidden_on_its_page(bank: Bank) -> None:
     bank.paid_advance()
-    back(ProjectPages(bank), 1)
-    confirm(bank, recorded(bank))
-    struck(bank, "district")
+    reverse_payment(ProjectPages(bank), 1)
+    confirm(bank, record_top_up(bank))
+    reverse_latest_income(bank, "district")
     for kind, page, why in (
         ("money.reverse", f"/projects/{bank.code}/payments/1", "户名不符"),
-        ("money.strike", f"{MONEY}/strikes/{newest(bank)}", WHY),
+        ("money.strike", f"{MONEY}/strikes/{get_latest_income_number(bank)}", WHY),
     ):
         assert why in read(bank, "", page)
         with begin_write() as now:

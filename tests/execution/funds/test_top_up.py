@@ -16,7 +16,7 @@ from micro_projects.community.places.queries import place
 from micro_projects.cycles.rules import MACHINE
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.execution.funds import queries
-from micro_projects.execution.funds.desk import desk
+from micro_projects.execution.funds.desk import list_tasks
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
 from micro_projects.execution.funds.top_ups import queries as top_ups
 from micro_projects.execution.funds.top_ups.models import TopUp
@@ -25,9 +25,9 @@ from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.transactions import begin_write
-from support.crowd import at_once
+from support.crowd import run_concurrently
 from support.founded import PASSWORD
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -36,7 +36,7 @@ pytestmark = pytest.mark.founded
 AMOUNT, DOCUMENT = Money.yuan(30_000), "青财预〔2026〕12号"
 
 
-def recorded(works: Works, by: str = "district", document: str = DOCUMENT) -> int:
+def record_top_up(works: Works, by: str = "district", document: str = DOCUMENT) -> int:
     with begin_write() as now:
         row = top_up_actions.record(works.as_(by), works.cycle, AMOUNT, document, "汛期抢修较多", now)
         return row.number
@@ -44,61 +44,63 @@ def recorded(works: Works, by: str = "district", document: str = DOCUMENT) -> in
 
 def confirm(works: Works, number: int, by: str = "finance") -> None:
     with begin_write() as now:
-        top_up_actions.confirm(works.as_(by), works.cycle, top_ups.one(works.cycle_id, number), now)
+        top_up_actions.confirm(works.as_(by), works.cycle, top_ups.by_number(works.cycle_id, number), now)
 
 
 def pool(works: Works) -> Money:
     return queries.balance(works.cycle_id, "pool")
 
 
-def test_it_is_in_the_pool_once_the_other_office_confirmed(works: Works) -> None:
+def test_top_up_increases_budget_after_other_office_confirms(works: Works) -> None:
     before = pool(works)
-    number = recorded(works)
+    number = record_top_up(works)
     assert pool(works) == before
-    assert [item.args["number"] for item in desk(works.as_("finance"), works.now)] == [number]
-    assert desk(works.as_("district"), works.now) == []
+    assert [item.args["number"] for item in list_tasks(works.as_("finance"), works.now)] == [number]
+    assert list_tasks(works.as_("district"), works.now) == []
     confirm(works, number)
     assert pool(works) == before + AMOUNT
-    assert desk(works.as_("finance"), works.now) == []
+    assert list_tasks(works.as_("finance"), works.now) == []
     log_kinds = db.session.scalars(sa.select(LogEntry.kind).where(LogEntry.kind == "money.top_up")).all()
     assert len(log_kinds) == 1
     assert queries.reconcile() == []
 
 
-def test_the_same_office_does_not_confirm_and_no_document_counts_twice(works: Works) -> None:
-    number = recorded(works)
+def test_top_up_rejects_same_office_confirmation_and_duplicate_document(works: Works) -> None:
+    number = record_top_up(works)
     with pytest.raises(Refused) as refusal:
         confirm(works, number, "district")
     assert refusal.value.refusal.code == "other_office"
     with pytest.raises(Refused) as refusal:
-        recorded(works, "finance")
+        record_top_up(works, "finance")
     assert refusal.value.refusal.code == "document_known"
     with begin_write() as now:
-        top_up_actions.decline(works.as_("district"), works.cycle, top_ups.one(works.cycle_id, number), now)
-    again = recorded(works, "finance")
+        top_up_actions.decline(
+            works.as_("district"), works.cycle, top_ups.by_number(works.cycle_id, number), now
+        )
+    again = record_top_up(works, "finance")
     confirm(works, again, "district")
     with pytest.raises(Refused) as refusal:
         confirm(works, again, "district")
     assert refusal.value.refusal.code == "wrong_state"
 
 
-def test_a_document_is_the_same_however_its_number_is_typed(works: Works) -> None:
-    recorded(works)
+def test_duplicate_top_up_document_is_detected_despite_formatting(works: Works) -> None:
+    record_top_up(works)
     for same in ("青财预[2026]12号", "青财预（２０２６）第12号", "青财预【2026】 12", "青财预﹝2026﹞012号"):
         with pytest.raises(Refused, match="document_known"):
-            recorded(works, document=same)
+            record_top_up(works, document=same)
     for other in ("青财预〔2026〕1-2号", "青财预〔2026〕120号", "青财社〔2026〕12号", f"{DOCUMENT}（更正）"):
-        recorded(works, document=other)
+        record_top_up(works, document=other)
 
 
-def test_numbers_that_only_a_word_parts_are_not_one_number(works: Works) -> None:
-    recorded(works)
-    recorded(works, document="青财预〔2026〕1号②")
+def test_document_numbers_separated_by_word_are_not_concatenated(works: Works) -> None:
+    record_top_up(works)
+    record_top_up(works, document="青财预〔2026〕1号②")
     with pytest.raises(Refused, match="document_known"):
-        recorded(works, document="青财预2026第12号")
+        record_top_up(works, document="青财预2026第12号")
 
 
-def test_over_the_pages(works: Works, client: Client) -> None:
+def test_top_up_is_recorded_confirmed_and_published_over_http(works: Works, client: Client) -> None:
     base = "/c/FT-LH/2026/money"
 
     def as_(login: str) -> None:
@@ -125,45 +127,53 @@ def test_over_the_pages(works: Works, client: Client) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_two_confirm_at_once_and_it_comes_in_once(works: Works) -> None:
-    before, number = pool(works), recorded(works)
+def test_concurrent_confirmations_post_top_up_once(works: Works) -> None:
+    before, number = pool(works), record_top_up(works)
     calls = [lambda: confirm(works, number)] * 2
-    answers = at_once(works.app, calls)
+    answers = run_concurrently(works.app, calls)
     assert sum(isinstance(result, Refused) for result in answers) == 1
     assert pool(works) == before + AMOUNT
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_it(works: Works) -> None:
-    number = recorded(works)
+def test_database_rejects_unconfirmed_altered_or_duplicate_top_up(works: Works) -> None:
+    number = record_top_up(works)
     post = (
         "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, voucher_id, at) "
         "SELECT d.cycle_id, 999, d.id, c.id, :fen, 'top_up', d.cycle_id, :voucher, '2099-01-01 00:00:00' "
         "FROM ledger_account d JOIN ledger_account c ON c.cycle_id = d.cycle_id "
         "WHERE d.kind = 'pool' AND c.kind = 'grant'"
     )
-    refused("posting_top_up", post, fen=AMOUNT.fen, voucher=None)
-    refused("posting_top_up", post, fen=AMOUNT.fen, voucher=db.session.scalar(sa.select(TopUp.id)))
-    refused("two_people", "UPDATE top_up SET state = 'posted'")
-    refused(
+    assert_sql_rejected("posting_top_up", post, fen=AMOUNT.fen, voucher=None)
+    assert_sql_rejected(
+        "posting_top_up", post, fen=AMOUNT.fen, voucher=db.session.scalar(sa.select(TopUp.id))
+    )
+    assert_sql_rejected("two_people", "UPDATE top_up SET state = 'posted'")
+    assert_sql_rejected(
         "two_people",
         "UPDATE top_up SET state = 'posted', decided_by = recorded_by, decided_office = 'finance'",
     )
-    refused("two_people", "UPDATE top_up SET state = 'posted', decided_by = 1, decided_office = office")
-    refused("top_up_fixed", "UPDATE top_up SET amount = amount + 1")
-    refused("top_up_no_delete", "DELETE FROM top_up")
+    assert_sql_rejected(
+        "two_people", "UPDATE top_up SET state = 'posted', decided_by = 1, decided_office = office"
+    )
+    assert_sql_rejected("top_up_fixed", "UPDATE top_up SET amount = amount + 1")
+    assert_sql_rejected("top_up_no_delete", "DELETE FROM top_up")
     confirm(works, number)
-    refused("top_up_fixed", "UPDATE top_up SET reason = 'x'")
-    refused("posting_top_up", post, fen=AMOUNT.fen + 1, voucher=db.session.scalar(sa.select(TopUp.id)))
-    refused("uq_posting|UNIQUE", post, fen=AMOUNT.fen, voucher=db.session.scalar(sa.select(TopUp.id)))
+    assert_sql_rejected("top_up_fixed", "UPDATE top_up SET reason = 'x'")
+    assert_sql_rejected(
+        "posting_top_up", post, fen=AMOUNT.fen + 1, voucher=db.session.scalar(sa.select(TopUp.id))
+    )
+    assert_sql_rejected(
+        "uq_posting|UNIQUE", post, fen=AMOUNT.fen, voucher=db.session.scalar(sa.select(TopUp.id))
+    )
 
 
-def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
-    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works)}"
+def test_pending_top_up_can_only_be_declined_after_year_end(works: Works) -> None:
+    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{record_top_up(works)}"
     with begin_write() as now:
         apply_transition(works.cycle, MACHINE, "end", by=CLOCK_ACTOR, at=now)
-    assert desk(works.as_("finance"), works.now) == []
+    assert list_tasks(works.as_("finance"), works.now) == []
     people = Visits(works.app, works.clock)
     page = people.opens("finance", path)
     assert "年度已经结束" in page.text
@@ -171,8 +181,8 @@ def test_one_that_the_year_outlived_waits_for_nobody(works: Works) -> None:
     assert "已经退回" in people.presses("finance", page, "/decline").text
 
 
-def test_a_colleague_of_the_same_office_is_not_asked_to_confirm(works: Works) -> None:
-    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{recorded(works, 'finance')}"
+def test_top_up_confirmation_is_not_offered_within_same_office(works: Works) -> None:
+    path = f"/c/FT-LH/{works.cycle.year}/money/top-ups/{record_top_up(works, 'finance')}"
     with begin_write() as now:
         since = works.today() - timedelta(days=1)
         give_role(works.as_("admin"), place("FT"), works.as_("officer2").id, "finance", since, None, now)

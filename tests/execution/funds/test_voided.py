@@ -11,7 +11,7 @@ from makers.batches import close_year
 from makers.objecting import Objecting
 from makers.visits import Visits
 from micro_projects.community.delivery.models import Announcement
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.execution.funds import actions, checks, hooks, queries
 from micro_projects.execution.funds.freezes import actions as freezes
@@ -27,31 +27,31 @@ from micro_projects.voting.results import actions as results
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 from support import voids
-from support.kept import kept
-from support.voting import Story
+from support.kept import cached_state
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.fixture
-def year(inside, clock, founded) -> Story:
-    return Story(inside, clock, founded)
+def year(inside, clock, founded) -> VotingScenario:
+    return VotingScenario(inside, clock, founded)
 
 
-def held(year: Story, *kinds: str) -> list[int]:
+def get_checked_balances(year: VotingScenario, *kinds: str) -> list[int]:
     assert not [finding for check in checks.CHECKS for finding in check()]
     return [queries.balance(year.cycle.id, kind).fen // 100 for kind in kinds]
 
 
-def ruled(year: Story, code: str, approved: bool, who: str = "district") -> None:
+def decide_proposal(year: VotingScenario, code: str, approved: bool, who: str = "district") -> None:
     decide = decision_actions.decide_finally if who == "district" else decision_actions.decide
     with begin_write() as now:
         ruling = decision_actions.Ruling(approved, "〔2026〕2号", now.date(), "权属", ground="title")
         decide(year.actor(who), proposals.by_code(code), ruling, now)
 
 
-@kept
-def voided(year: Story) -> list[str]:
+@cached_state
+def void_round_with_pending_appeal(year: VotingScenario) -> list[str]:
     """Of ¥90,000 the first is approved and the second with the district; the third lost, and the round is void."""
     caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
     year.open_cycle(pool=100_000_00, caps=caps, rule="greedy")
@@ -59,25 +59,25 @@ def voided(year: Story) -> list[str]:
     year.freeze()
     a, b, c = codes = year.codes
     notice = voids.adopted(year, [[a, b]] * 15 + [[a]] * 2)
-    voids.take_up_last(year, objection := voids.object_to(year, notice, c))
+    voids.acknowledge_at_deadline(year, objection := voids.object_to(year, notice, c))
     year.to(notice.gate_unconfirmed_at)
     voids.approve(year, a)
-    ruled(year, b, False, "officer")
+    decide_proposal(year, b, False, "officer")
     with begin_write() as now:
-        decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(proposals.by_code(b).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
     return codes
 
 
 @pytest.mark.parametrize("approved", [True, False])
 @pytest.mark.parametrize("early", [True, False])
-def test_it_is_committed_or_goes_back_whenever_the_district_decides(
-    year: Story, approved: bool, early: bool
+def test_funds_held_for_appeal_are_committed_or_released_on_decision(
+    year: VotingScenario, approved: bool, early: bool
 ) -> None:
-    _, b, c = voided(year)
-    assert held(year, "pool", "reserved") == [20_000, 40_000]
+    _, b, c = void_round_with_pending_appeal(year)
+    assert get_checked_balances(year, "pool", "reserved") == [20_000, 40_000]
     if early:
-        ruled(year, b, approved)
+        decide_proposal(year, b, approved)
     year.pass_days(1)
     with begin_write() as now:
         asked = results.ask_void(year.actor("council01"), year.round, "channel", "有问题。", now)
@@ -88,20 +88,20 @@ def test_it_is_committed_or_goes_back_whenever_the_district_decides(
     year.to(voids.adopted(year, [[c]] * 20).gate_unconfirmed_at)
     voids.approve(year, c)
     if not early:
-        assert held(year, "pool", "reserved") == [0, 45_000]
-        ruled(year, b, approved)
+        assert get_checked_balances(year, "pool", "reserved") == [0, 45_000]
+        decide_proposal(year, b, approved)
     year.pass_days(1)
-    assert held(year, "pool", "reserved") == [5_000 if approved else 45_000, 0]
+    assert get_checked_balances(year, "pool", "reserved") == [5_000 if approved else 45_000, 0]
 
 
-def test_the_log_says_what_stays(year: Story) -> None:
-    voided(year)
+def test_voided_round_log_entry_states_released_and_reserved_amounts(year: VotingScenario) -> None:
+    void_round_with_pending_appeal(year)
     expected = "预算中的¥20,000.00退回年度资金；¥40,000.00留给还可能经复议立项的提案"
     assert expected in Visits(year.app, year.clock).sees("", "/log/QH/entries")
 
 
-def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budget_back(year: Story) -> None:
-    voided(year)
+def test_urgent_reserve_is_available_after_legacy_full_budget_release(year: VotingScenario) -> None:
+    void_round_with_pending_appeal(year)
     with begin_write() as now:
         rest = [("reserved", "pool", Money.yuan(40_000))]
         message = build_message(actions.VOIDED, amount=Money.yuan(40_000))
@@ -109,34 +109,38 @@ def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budg
     assert hooks.urgent_available(year.cycle.id) == Money.yuan(5_000)
 
 
-def test_the_year_closes_when_no_round_follows_and_the_refusal_stands(year: Story) -> None:
+def test_year_closes_after_voided_round_once_appeal_period_expires(year: VotingScenario) -> None:
     year.open_cycle()
     year.advance({"长者饭堂": 60_000})
     year.freeze()
     [code], visits = year.codes, Objecting(year)
     notice = voids.adopted(year, [[code]] * 20)
     year.to(notice.gate_unconfirmed_at)
-    ruled(year, code, False, "officer")
+    decide_proposal(year, code, False, "officer")
     visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
     year.pass_days(1)
-    assert (year.round.state, year.cycle.state, held(year, "reserved")) == ("void", "open", [60_000])
-    year.to(decision_actions.ask_until(proposals.by_code(code)))
+    assert (year.round.state, year.cycle.state, get_checked_balances(year, "reserved")) == (
+        "void",
+        "open",
+        [60_000],
+    )
+    year.to(decision_actions.get_referral_deadline(proposals.by_code(code)))
     year.pass_days(2)
     close_year(year)
-    assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
+    assert (year.cycle.state, get_checked_balances(year, "pool", "reserved")) == ("ended", [0, 0])
 
 
-def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(year: Story) -> None:
+def test_year_closes_after_second_round_is_voided_during_notice(year: VotingScenario) -> None:
     year.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
     year.advance({"长者饭堂": 85_000, "夜间照明": 4_000, "健身角": 15_000})
     year.freeze()
     a, b, _ = year.codes
     notice = voids.adopted(year, [[a]] * 17)
-    voids.take_up_last(year, objection := voids.object_to(year, notice, b))
+    voids.acknowledge_at_deadline(year, objection := voids.object_to(year, notice, b))
     year.to(notice.gate_unconfirmed_at)
-    ruled(year, a, False, "officer")
+    decide_proposal(year, a, False, "officer")
     with begin_write() as now:
-        decision_actions.asked(proposals.by_code(a).id, True, year.actor("moderator"), now)
+        decision_actions.record_referral_vote(proposals.by_code(a).id, True, year.actor("moderator"), now)
     voids.uphold(year, objection)
     year.pass_days(1)
     notice = voids.adopted(year, [[b]] * 17)
@@ -147,18 +151,20 @@ def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(yea
     voids.uphold(year, proposal_objection, "substance")
     voids.uphold(year, round_objection)
     year.to(year.clock.now() + timedelta(days=30))
-    assert (year.cycle.state, held(year, "reserved")) == ("open", [85_000])
-    ruled(year, a, False)
+    assert (year.cycle.state, get_checked_balances(year, "reserved")) == ("open", [85_000])
+    decide_proposal(year, a, False)
     year.pass_days(2)
     close_year(year)
-    assert (year.cycle.state, held(year, "pool", "reserved")) == ("ended", [0, 0])
+    assert (year.cycle.state, get_checked_balances(year, "pool", "reserved")) == ("ended", [0, 0])
 
 
 # -- beyond the budget, and while the money is frozen ----------------------------------------------------
 
 
-@kept
-def overshot(year: Story, *, with_district: bool = True) -> tuple[list[str], Objection]:
+@cached_state
+def prepare_over_budget_round(
+    year: VotingScenario, *, with_district: bool = True
+) -> tuple[list[str], Objection]:
     """¥93,000 won of ¥90,000; the first is approved, the second as well or with the district; the third objected to."""
     caps = dict.fromkeys(("service", "goods", "works"), 60_000_00)
     year.open_cycle(pool=100_000_00, caps=caps, overshoot=400, rule="greedy")
@@ -166,41 +172,41 @@ def overshot(year: Story, *, with_district: bool = True) -> tuple[list[str], Obj
     year.freeze()
     a, b, c = codes = year.codes
     notice = voids.adopted(year, [[a, b]] * 15 + [[a]] * 2)
-    voids.take_up_last(year, objection := voids.object_to(year, notice, c))
+    voids.acknowledge_at_deadline(year, objection := voids.object_to(year, notice, c))
     year.to(notice.gate_unconfirmed_at)
     voids.approve(year, a)
-    ruled(year, b, not with_district, "officer")
+    decide_proposal(year, b, not with_district, "officer")
     if with_district:
         with begin_write() as now:
-            decision_actions.asked(proposals.by_code(b).id, True, year.actor("moderator"), now)
+            decision_actions.record_referral_vote(proposals.by_code(b).id, True, year.actor("moderator"), now)
     return codes, objection
 
 
-def stop(year: Story, document: str = "执保58号") -> MoneyFreeze:
+def freeze_funds(year: VotingScenario, document: str = "执保58号") -> MoneyFreeze:
     with begin_write() as now:
         row = freezes.ask(year.actor("district"), year.cycle, year.cycle.subject, "court", document, now)
         freezes.confirm(year.actor("finance"), year.cycle, row, now)
     return row
 
 
-def lift(year: Story, row: MoneyFreeze) -> None:
+def lift_freeze(year: VotingScenario, row: MoneyFreeze) -> None:
     with begin_write() as now:
         freezes.ask_thaw(year.actor("district"), year.cycle, row, "执保58号之一", now)
         freezes.thaw(year.actor("finance"), year.cycle, row, now)
 
 
-def test_what_goes_beyond_the_budget_is_kept_as_well(year: Story) -> None:
-    (_, b, _), objection = overshot(year)
+def test_voided_round_also_reserves_overshoot_for_pending_appeal(year: VotingScenario) -> None:
+    (_, b, _), objection = prepare_over_budget_round(year)
     voids.uphold(year, objection)
-    assert held(year, "pool", "reserved", "urgent_reserve") == [0, 43_000, 2_000]
+    assert get_checked_balances(year, "pool", "reserved", "urgent_reserve") == [0, 43_000, 2_000]
     year.pass_days(1)
-    ruled(year, b, True)
-    assert held(year, "pool", "reserved", "urgent_reserve") == [0, 0, 2_000]
+    decide_proposal(year, b, True)
+    assert get_checked_balances(year, "pool", "reserved", "urgent_reserve") == [0, 0, 2_000]
 
 
 @pytest.mark.parametrize("yuan", [10_000, 10_200])
-def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story, yuan: int) -> None:
-    (_, _, c), objection = overshot(year, with_district=False)
+def test_repeat_round_allows_no_overshoot_once_one_was_funded(year: VotingScenario, yuan: int) -> None:
+    (_, _, c), objection = prepare_over_budget_round(year, with_district=False)
     with begin_write() as now:
         row = top_ups.record(
             year.actor("district"), year.cycle, Money.yuan(yuan), "财〔2026〕9号", "追加", now
@@ -214,25 +220,25 @@ def test_a_later_round_is_promised_no_overshoot_once_one_was_paid(year: Story, y
         assert (year.round.number, year.round.budget, year.round.overshoot) == (2, Money.yuan(yuan), 0)
 
 
-def test_a_round_is_voided_while_its_money_is_frozen_and_the_next_waits_for_it(year: Story) -> None:
+def test_round_voided_during_funds_freeze_is_repeated_after_last_unfreeze(year: VotingScenario) -> None:
     year.open_cycle()
     year.advance({"长者饭堂": 60_000})
     year.freeze()
     objection = voids.object_to(year, voids.adopted(year, [year.codes] * 20))
-    first, second = stop(year), stop(year, "审决3号")
+    first, second = freeze_funds(year), freeze_funds(year, "审决3号")
     voids.uphold(year, objection)
-    lift(year, first)
+    lift_freeze(year, first)
     year.pass_days(1)
-    assert (year.round.state, held(year, "pool", "reserved")) == ("void", [0, 1_800_000])
-    lift(year, second)
-    assert held(year, "pool", "reserved") == [1_800_000, 0]
+    assert (year.round.state, get_checked_balances(year, "pool", "reserved")) == ("void", [0, 1_800_000])
+    lift_freeze(year, second)
+    assert get_checked_balances(year, "pool", "reserved") == [1_800_000, 0]
     year.pass_days(1)
     assert (year.round.number, year.round.budget) == (2, Money.yuan(1_800_000))
-    lift(year, stop(year, "审决4号"))
-    assert held(year, "pool", "reserved") == [0, 1_800_000]
+    lift_freeze(year, freeze_funds(year, "审决4号"))
+    assert get_checked_balances(year, "pool", "reserved") == [0, 1_800_000]
 
 
-def test_no_page_promises_a_new_vote_where_none_follows(year: Story) -> None:
+def test_vote_page_of_voided_round_does_not_promise_revote(year: VotingScenario) -> None:
     year.open_cycle()
     year.advance({"长者饭堂": 60_000})
     year.freeze()
@@ -246,37 +252,43 @@ def test_no_page_promises_a_new_vote_where_none_follows(year: Story) -> None:
     assert "如果重新投票，开始时会另行通知" in page_text
 
 
-def test_an_overshoot_is_not_kept_from_frozen_money_and_the_void_waits_for_the_thaw(year: Story) -> None:
-    _, objection = overshot(year)
-    order = stop(year)
+def test_round_with_overshoot_cannot_be_voided_while_funds_are_frozen(year: VotingScenario) -> None:
+    _, objection = prepare_over_budget_round(year)
+    order = freeze_funds(year)
     with pytest.raises(Refused, match="money_frozen"):
         voids.uphold(year, objection)
-    assert (year.round.state, held(year, "reserved", "urgent_reserve")) == ("adopted", [40_000, 5_000])
-    lift(year, order)
+    assert (year.round.state, get_checked_balances(year, "reserved", "urgent_reserve")) == (
+        "adopted",
+        [40_000, 5_000],
+    )
+    lift_freeze(year, order)
     voids.uphold(year, objection)
-    assert (year.round.state, held(year, "reserved", "urgent_reserve")) == ("void", [43_000, 2_000])
+    assert (year.round.state, get_checked_balances(year, "reserved", "urgent_reserve")) == (
+        "void",
+        [43_000, 2_000],
+    )
 
 
-def test_with_nothing_left_the_next_round_waits_for_what_the_district_refuses(year: Story) -> None:
-    (_, b, c), objection = overshot(year)
+def test_repeat_round_waits_for_appeal_decision_when_budget_is_empty(year: VotingScenario) -> None:
+    (_, b, c), objection = prepare_over_budget_round(year)
     voids.uphold(year, objection)
     year.pass_days(2)
     assert (year.round.number, proposals.by_code(c).state) == (1, "on_ballot")
     assert "复议有了结果" in Visits(year.app, year.clock).sees("", f"/proposals/{c}")
-    ruled(year, b, False)
+    decide_proposal(year, b, False)
     year.pass_days(1)
     assert (year.round.number, year.round.budget, year.round.overshoot) == (2, Money.yuan(43_000), 0)
     year.to(voids.adopted(year, [[c]] * 20).gate_unconfirmed_at)
     voids.approve(year, c)
-    assert held(year, "pool", "reserved", "urgent_reserve") == [32_800, 0, 2_000]
+    assert get_checked_balances(year, "pool", "reserved", "urgent_reserve") == [32_800, 0, 2_000]
 
 
 @pytest.mark.parametrize("with_district", [True, False])
-def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool) -> None:
-    (_, b, c), objection = overshot(year, with_district=with_district)
+def test_voided_round_is_not_repeated_without_budget(year: VotingScenario, with_district: bool) -> None:
+    (_, b, c), objection = prepare_over_budget_round(year, with_district=with_district)
     voids.uphold(year, objection)
     if with_district:
-        ruled(year, b, True)
+        decide_proposal(year, b, True)
     year.pass_days(2)
     assert (year.round.number, proposals.by_code(c).state) == (1, "not_funded")
     visits = Visits(year.app, year.clock)
@@ -287,31 +299,29 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
 
 
 @pytest.mark.parametrize("with_district", [True, False])
-def test_no_new_vote_is_promised_while_the_money_for_one_is_in_doubt(
-    year: Story, with_district: bool
-) -> None:
-    *_, objection = overshot(year, with_district=with_district)
+def test_revote_is_not_announced_while_budget_is_uncertain(year: VotingScenario, with_district: bool) -> None:
+    *_, objection = prepare_over_budget_round(year, with_district=with_district)
     voids.uphold(year, objection)
     visits = Visits(year.app, year.clock)
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
     log = visits.sees("", "/log/QH/entries")
     assert ("30天内重新投票" in log, "是否重新表决，另行公开" in log) == (False, True)
     year.pass_days(1)
-    messages = " ".join(db.session.scalars(select(Letter.msgid).union(select(Announcement.msgid))))
+    messages = " ".join(db.session.scalars(select(Notification.msgid).union(select(Announcement.msgid))))
     assert "是否重新表决，定了以后再告诉您" in messages
     assert "会重新交由居民投票" not in messages
     assert "重新投票开始时" not in messages
 
 
-def test_a_new_vote_is_promised_where_the_money_for_one_is_there(year: Story) -> None:
-    voided(year)
+def test_revote_is_announced_when_budget_is_available(year: VotingScenario) -> None:
+    void_round_with_pending_appeal(year)
     visits = Visits(year.app, year.clock)
     assert "会重新投票" in visits.sees("", f"/rounds/{year.round.code}")
     assert "30天内重新投票" in visits.sees("", "/log/QH/entries")
 
 
-def test_that_no_round_follows_is_one_piece_of_work_whenever_the_clock_asks(year: Story) -> None:
-    *_, objection = overshot(year, with_district=False)
+def test_job_key_for_unrepeated_round_is_stable_over_time(year: VotingScenario) -> None:
+    *_, objection = prepare_over_budget_round(year, with_district=False)
     voids.uphold(year, objection)
     [first], [second] = (list(jobs.to_freeze(year.clock.now() + timedelta(seconds=n))) for n in (0, 1))
     assert first.key == second.key

@@ -10,7 +10,7 @@ from makers.ledgers import RUNNING, import_rows
 from makers.projects import SUPERVISOR, Works, credit
 from makers.purchases import ProjectForms
 from micro_projects.community.people.actions import keep_secret
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.firms.actions import register_contractor
 from micro_projects.execution.funds import queries as ledger
@@ -33,7 +33,7 @@ URL, CODE = "/imported-projects/FT-LH-2025-TZ001", "FT-LH-2026-TZ001"
 @pytest.fixture
 def works(inside, clock, founded):
     builder = Works(inside, clock, founded)
-    builder.begin(Pack(by_kind=True))
+    builder.begin(Ruleset(by_kind=True))
     builder.registered()
     builder.code = CODE
     return builder
@@ -54,7 +54,7 @@ def confirm(works, login="finance", **changes):
     return sign_in(works, login).post(f"{URL}/confirm", data=terms | {"source": "own"} | changes)
 
 
-def assert_sound(works, folder):
+def assert_records_and_pages_valid(works, folder):
     works.pass_days(0.01)
     assert findings() == []
     for scope in (CODE, "FT-LH/2026"):
@@ -69,7 +69,7 @@ def assert_sound(works, folder):
 
 
 @pytest.mark.each_database
-def test_runs_to_settlement_after_a_second_person_confirms(works, client, tmp_path):
+def test_imported_project_runs_to_settlement_after_second_person_confirms(works, client, tmp_path):
     import_rows(works.as_("officer"), RUNNING)
     pool = ledger.balance(works.cycle_id, "pool")
     assert URL in sign_in(works, "finance").get("/desk").text
@@ -79,7 +79,7 @@ def test_runs_to_settlement_after_a_second_person_confirms(works, client, tmp_pa
     assert confirm(works).status_code == 409
     assert (works.project.state, ledger.balance(works.cycle_id, "pool")) == ("executing", pool)
     assert CODE in sign_in(works, "resident05").get("/desk").text  # the call for supervisors
-    assert_sound(works, tmp_path)
+    assert_records_and_pages_valid(works, tmp_path)
 
     works.seat(SUPERVISOR)
     works.verified(1)
@@ -91,11 +91,11 @@ def test_runs_to_settlement_after_a_second_person_confirms(works, client, tmp_pa
     assert "50,000" in client.get(f"/library/{CODE}").text
     works.evaluating().answered(0, 12).pass_days(40)
     assert works.project.state == "closed_with_reservations"
-    assert_sound(works, tmp_path)
+    assert_records_and_pages_valid(works, tmp_path)
     assert "48950.00" in client.get("/open-data/FT-LH/2026/projects.csv").text
 
 
-def test_a_project_without_a_contract_is_procured_here_from_this_years_budget(works, tmp_path):
+def test_imported_project_without_contract_is_procured_from_current_budget(works, tmp_path):
     import_rows(CLOCK_ACTOR, "莲花社区,凉亭翻新,工程,18000,,,,2025.12.1,待采购")
     pool = ledger.balance(works.cycle_id, "pool")
     assert confirm(works).status_code == 403
@@ -104,10 +104,10 @@ def test_a_project_without_a_contract_is_procured_here_from_this_years_budget(wo
     assert ledger.balance(works.cycle_id, "pool") == pool - Money.yuan(18_000)
     works.seat(SUPERVISOR)
     assert works.to_the_end().project.state == "settled"
-    assert_sound(works, tmp_path)
+    assert_records_and_pages_valid(works, tmp_path)
 
 
-def test_a_prepaid_contract_is_still_checked_by_people_without_ties(works, tmp_path):
+def test_prepaid_imported_contract_needs_unconflicted_verifier(works, tmp_path):
     import_rows(works.as_("worker1"), RUNNING.replace("15000", "50000").replace("实施中", "已签合同"))
     confirm(works)
     works.seat(SUPERVISOR)
@@ -121,10 +121,10 @@ def test_a_prepaid_contract_is_still_checked_by_people_without_ties(works, tmp_p
     with begin_write() as now:
         milestones.verify(works.as_("worker1"), works.project, milestone, True, "", now)
     assert works.accepted().settled().project.state == "settled"
-    assert_sound(works, tmp_path)
+    assert_records_and_pages_valid(works, tmp_path)
 
 
-def test_a_service_continues_on_paper(works, tmp_path):
+def test_imported_service_can_be_delivered_and_paid_on_paper(works, tmp_path):
     forms = ProjectForms(works)
     provider = forms.sign_in("officer").submit("/contractors/invite", **DETAILS, social="y", channel="paper")
     import_rows(works.as_("officer"), RUNNING.replace("工程类", "服务类"))
@@ -142,8 +142,8 @@ def test_a_service_continues_on_paper(works, tmp_path):
     forms.submit("worker2", "/payments/1", action="/verify")
     forms.submit("finance", "/payments/1", action="/release")
     assert ledger.balance(works.project.id, "paid") == Money.yuan(50_000)
-    assert [grant.amount for grant in budget.grants(works.project.path, ())] == [Money(Pack().pool)]
-    assert_sound(works, tmp_path)
+    assert [grant.amount for grant in budget.grants(works.project.path, ())] == [Money(Ruleset().pool)]
+    assert_records_and_pages_valid(works, tmp_path)
 
 
 def test_an_imported_contractor_can_be_replaced(works, tmp_path):
@@ -152,8 +152,8 @@ def test_an_imported_contractor_can_be_replaced(works, tmp_path):
     works.seat(SUPERVISOR)
     works.replaced()
     assert ledger.balance(works.project.id, "committed") == Money.yuan(35_000)
-    assert [task.what for task in queries.waits(works.project.id)] == ["procure"]
-    assert_sound(works, tmp_path)
+    assert [task.what for task in queries.list_open_tasks(works.project.id)] == ["procure"]
+    assert_records_and_pages_valid(works, tmp_path)
     ProjectForms(works).submit("officer", "/procure", text="其余工作，只向一家询价。")
     assert queries.procurement(works.project.id).attempt == 1
-    assert_sound(works, tmp_path)
+    assert_records_and_pages_valid(works, tmp_path)

@@ -21,7 +21,7 @@ def sign_in(client, login):
     client.post("/sign-in", data={"login": login, "password": PASSWORD})
 
 
-def test_the_command_adds_nothing_the_second_time():
+def test_import_command_is_idempotent():
     command = ["import", str(Path(__file__).with_name("ledger.xlsx"))]
     assert "--value '社区:桂园社区=NEW'" in CliRunner().invoke(projects, command).output
     command += ["--value", "社区:桂园社区=香梅社区"]
@@ -33,7 +33,7 @@ def test_the_command_adds_nothing_the_second_time():
 
 
 @pytest.mark.each_database
-def test_an_unknown_community_is_settled_and_the_project_is_listed(client, founded):
+def test_project_is_imported_and_listed_after_mapping_unknown_community(client, founded):
     sign_in(client, "worker1")
     response = client.post(URL, data={"pasted": write_ledger(FINISHED.replace("莲花社区", "一站")).decode()})
     assert response.status_code == 422
@@ -78,7 +78,7 @@ def test_a_changed_line_is_imported_only_after_withdrawal(client):
     assert import_rows(CLOCK_ACTOR, changed) == 1
 
 
-def test_a_second_sheet_is_asked_about_and_named_as_unread(tmp_path):
+def test_multi_sheet_workbook_requires_sheet_option_and_names_unread_sheet(tmp_path):
     rows = {"往年": FINISHED, "今年": RUNNING}
     file = tmp_path / "ledger.xlsx"
     file.write_bytes(workbook({name: [HEADINGS.split(","), row.split(",")] for name, row in rows.items()}))

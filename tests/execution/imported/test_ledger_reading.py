@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from makers.ledgers import FINISHED, RUNNING, write_ledger
-from micro_projects.cli.validate_import import Asked, answer
+from micro_projects.cli.validate_import import ValidationOptions, validate_file
 from micro_projects.execution.imported import reading
 from micro_projects.kernel.money import Money
 from micro_projects.tables import Choices
@@ -16,8 +16,10 @@ def read(*rows, values=None, **options):
     return reading.read_ledger(write_ledger(*rows, **options), Choices(meanings=values or {}))
 
 
-def test_previews_a_merged_ledger_in_yuan():
-    found = answer("projects", Path(__file__).with_name("ledger.xlsx").read_bytes(), Asked())
+def test_ledger_with_merged_cells_is_previewed_in_yuan():
+    found = validate_file(
+        "projects", Path(__file__).with_name("ledger.xlsx").read_bytes(), ValidationOptions()
+    )
     assert not found.faults
     assert [row["进展情况"] for row in found.rows] == ["已完成"] * 6 + ["正在实施"] * 2
     totals = [sum(Decimal(row[name]) for row in found.rows) for name in ("预算金额", "合同金额", "已支付")]
@@ -36,13 +38,13 @@ def test_previews_a_merged_ledger_in_yuan():
         ("暂停", []),
     ],
 )
-def test_unclear_stages_are_asked_about(words, stages):
+def test_ambiguous_stage_requires_clarification(words, stages):
     ledger = read(RUNNING.replace("实施中", words))
     assert [entry.line.stage for entry in ledger.entries] == stages
     assert [fault.value for fault in ledger.read.faults] == ([] if stages else [words])
 
 
-def test_small_amounts_without_a_unit_are_asked_about():
+def test_small_amounts_without_unit_require_clarification():
     row = FINISHED.replace("125000", "12.5").replace("118750", "11.875")
     assert [fault.key for fault in read(row).read.faults] == ["unit"]
     assert read(row, values={"unit": {"": "万元"}}).entries[0].line.paid == Money.yuan(118_750)
@@ -58,11 +60,11 @@ def test_small_amounts_without_a_unit_are_asked_about():
         (FINISHED, reading.REPEATED),
     ],
 )
-def test_names_the_row_that_cannot_be_imported(row, message):
+def test_invalid_row_is_reported_with_line_number(row, message):
     assert [(fault.line, fault.why) for fault in read(FINISHED, row).read.faults] == [(3, message)]
 
 
-def test_notes_what_it_fills_in_and_a_wrong_total():
+def test_inferred_values_and_wrong_total_produce_notes():
     headings = "2025年台账（截至2026年3月）\n社区,项目名称,预算（元）,状态"
     ledger = read("莲花,购置座椅,3000,完成", ",书法班,2000,完成", "合计,,6000,", headings=headings)
     assert [(entry.community, entry.line.kind, entry.line.year) for entry in ledger.entries] == [
@@ -78,22 +80,22 @@ def test_notes_what_it_fills_in_and_a_wrong_total():
 
 
 @pytest.mark.parametrize("placeholder", ["/", "／", "\\", "——", "无", "暂无"])
-def test_a_placeholder_is_an_empty_amount(placeholder):
+def test_placeholder_amount_is_parsed_as_empty(placeholder):
     assert [entry.line.paid for entry in read(RUNNING.replace("15000", placeholder)).entries] == [None]
 
 
-def test_an_unknown_amount_is_not_taken_for_nothing():
+def test_amount_marked_unknown_is_an_error():
     assert [fault.key for fault in read(RUNNING.replace("15000", "不详")).read.faults] == ["paid"]
 
 
 @pytest.mark.parametrize("group", ["资金（万元）", "金额（万元）"])
-def test_a_group_heading_completes_the_amounts_below_it(group):
+def test_group_heading_applies_to_amount_columns_below(group):
     headings = f"2025年台账\n社区,项目名称,{group},,,状态\n,,批复,合同,支付,"
     ((_, _, line),) = read("莲花,坡道,5,4.8,1.2,施工中", headings=headings).entries
     assert [line.budget, line.contracted, line.paid] == [Money.yuan(n) for n in (50_000, 48_000, 12_000)]
 
 
-def test_a_yes_or_no_column_is_the_stage_once_its_values_are_explained():
+def test_yes_no_column_gives_stage_once_values_are_mapped():
     row, headings = "莲花,坡道,5000,是", "2025年台账\n社区,项目名称,预算（元）,是否完成"
     assert [(fault.key, fault.value) for fault in read(row, headings=headings).read.faults] == [
         ("stage", "是")

@@ -4,13 +4,13 @@ import pytest
 
 from makers.projects import Works
 from makers.purchases import ProjectForms
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 
 
 @pytest.fixture
 def works(inside, clock, founded):
     builder = Works(inside, clock, founded)
-    builder.begin(Pack(procedure="simplified", by_kind=True))
+    builder.begin(Ruleset(procedure="simplified", by_kind=True))
     builder.oversee()
     return builder
 

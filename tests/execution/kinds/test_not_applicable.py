@@ -11,7 +11,7 @@ from micro_projects.proposals.conditions import queries, rules
 
 
 @pytest.mark.founded
-def test_a_service_needs_a_reason_instead_of_signed_documents(works, forms):
+def test_service_conditions_can_be_marked_not_applicable_with_reason(works, forms):
     proposal = works.deliberating(replace(TEXT, kind="service"))
     worker, path = forms.sign_in("worker1"), f"/proposals/{proposal.code}/conditions"
     for condition in rules.WRITTEN:
@@ -24,5 +24,5 @@ def test_a_service_needs_a_reason_instead_of_signed_documents(works, forms):
 
 
 @pytest.mark.parametrize(("kind", "by_kind"), [("works", True), ("service", False)])
-def test_works_and_older_rules_still_need_a_maintainer(kind, by_kind):
+def test_maintainer_is_required_for_works_and_under_legacy_rules(kind, by_kind):
     assert not rules.may_not_apply("maintainer", kind, by_kind)

@@ -29,7 +29,7 @@ def invite(officer, **fields):
     return page, award_queries.contractor(page.path.split("/")[2])
 
 
-def test_an_officer_invites_a_social_organisation_that_opens_its_own_account(forms):
+def test_invited_social_organisation_can_activate_own_account(forms):
     officer, code = forms.sign_in("officer"), "52440300DEM000009"
     with pytest.raises(Stuck, match="422"):
         invite(officer)
@@ -98,7 +98,7 @@ def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
     contract = queries.contract(works.project.id)
     assert (contract.ends_on, contract.retention) == (contract.starts_on, 0)
     works.executing().pass_days(3)
-    assert not queries.late(works.project.id, works.now)
+    assert not queries.list_overdue_tasks(works.project.id, works.now)
     visit = forms.open(SUPERVISOR, "/visits/new").text
     assert "到场人数" in visit
     assert "围挡" not in visit

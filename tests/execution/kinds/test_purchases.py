@@ -6,7 +6,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.projects import SUPERVISOR, Works
 from micro_projects.demo import small_purchase
 from micro_projects.demo.stage import Stage
@@ -30,7 +30,7 @@ COST = Money.yuan(6_000)
 
 @pytest.mark.integration
 @pytest.mark.each_database
-def test_a_tea_party_is_settled_in_twelve_staff_submissions(works, forms):
+def test_small_purchase_is_settled_in_twelve_form_submissions(works, forms):
     works.overseen = False
     works.born(COST, "service", title="长者茶话会")
     stage, sent = Stage(works.app, works.clock, forms.connect, PASSWORD, lambda line: None), []
@@ -43,7 +43,11 @@ def test_a_tea_party_is_settled_in_twelve_staff_submissions(works, forms):
     account, (claim,) = queries.settlement(project.id), queries.payments(project.id)
     assert (account.paid, account.retention, account.remainder) == (Money.yuan(5_820), ZERO, Money.yuan(180))
     assert len({claim.requested_by, claim.verified_by, claim.released_by}) == 3
-    assert (project.state, project.retention_until, list(queries.waits(project.id))) == ("settled", None, [])
+    assert (project.state, project.retention_until, list(queries.list_open_tasks(project.id))) == (
+        "settled",
+        None,
+        [],
+    )
     record = forms.open("", "/delivery").text
     assert "43人满意" in record
     assert "街坊茶点铺" in record
@@ -53,7 +57,7 @@ def test_a_tea_party_is_settled_in_twelve_staff_submissions(works, forms):
     assert b'"direct"' in releases
 
 
-def test_a_refused_purchase_names_the_mistake_and_stores_nothing(works, forms):
+def test_invalid_purchase_reports_error_and_stores_nothing(works, forms):
     works.born(COST, "service")
     tomorrow = (works.today() + timedelta(days=1)).isoformat()
     for changes, message in (
@@ -91,7 +95,7 @@ def test_older_rules_keep_retention_and_allow_no_purchase(inside, clock, founded
 
 
 @pytest.mark.parametrize("number", ["No. 00120034", ""])
-def test_a_receipt_is_claimed_once_across_projects(works, forms, number):
+def test_receipt_cannot_be_reused_in_another_project(works, forms, number):
     first = works.born(COST, "goods").code
     forms.record_purchase()
     works.born(COST, "service")
@@ -99,7 +103,7 @@ def test_a_receipt_is_claimed_once_across_projects(works, forms, number):
         forms.record_purchase("worker2", **{"receipts-0-number": number})
 
 
-def test_the_buyer_cannot_verify_and_nothing_is_paid_before_the_notice_ends(works, forms):
+def test_buyer_cannot_verify_purchase_and_payment_waits_for_notice(works, forms):
     works.born(COST, "service")
     forms.submit("worker1", "/purchase/date", planned_on=works.today().isoformat())
     assert "请居民监督员到场" in forms.sign_in(SUPERVISOR).get("/letters").text
@@ -118,7 +122,7 @@ def test_the_buyer_cannot_verify_and_nothing_is_paid_before_the_notice_ends(work
 
 
 @pytest.mark.integration
-def test_goods_are_rectified_and_a_corrected_claim_is_what_gets_paid(works, forms):
+def test_rectified_purchase_pays_corrected_claim(works, forms):
     works.born(COST, "goods")
     forms.record_purchase()
     forms.submit(SUPERVISOR, "/acceptance/items/1/fail", text="多算了一箱。")
@@ -157,14 +161,15 @@ def test_goods_are_rectified_and_a_corrected_claim_is_what_gets_paid(works, form
 
 
 @pytest.mark.integration
-def test_an_upheld_objection_repeats_the_acceptance_before_anything_is_paid(works, forms):
+def test_upheld_objection_requires_new_acceptance_before_reimbursement(works, forms):
     works.born(COST, "service")
     forms.record_purchase()
     forms.cosign()
     forms.submit("officer", "/acceptance/accept")
     people = Objecting(works)
     people.decides(
-        people.takes_up(people.objects("resident05", newest(works.project, "E3"), works.code)), "procedure"
+        people.takes_up(people.objects("resident05", latest_notice(works.project, "E3"), works.code)),
+        "procedure",
     )
     db.session.rollback()
     assert works.project.state == "acceptance"
@@ -196,7 +201,7 @@ def test_a_terminated_purchase_returns_all_its_money(works, forms):
     with begin_write() as now:
         termination_decided(works.project, True, works.as_("moderator"), now)
         assert terminate(works.as_("officer"), works.project, now).remainder == COST
-    assert not queries.waits(works.project.id)
+    assert not queries.list_open_tasks(works.project.id)
     assert findings() == []
     with begin_write():
         columns = "project_id, payment_id, seller, title, number, issued_on, amount, file_id"
@@ -207,7 +212,7 @@ def test_a_terminated_purchase_returns_all_its_money(works, forms):
 
 
 @pytest.mark.integration
-def test_the_buyers_overdue_task_names_a_worker(works, forms):
+def test_overdue_purchase_task_names_worker_instead_of_contractor(works, forms):
     works.born(COST, "goods")
     forms.record_purchase()
     forms.submit(SUPERVISOR, "/acceptance/items/1/fail", text="多算了一箱。")

@@ -46,38 +46,38 @@ def refused(code: str, action: Callable[[Any], Any]) -> None:
     assert caught.value.refusal.code == code
 
 
-def finished(works: Works) -> Works:
+def advance_to_acceptance(works: Works) -> Works:
     """All milestones verified, acceptance asked for."""
     return works.to_execution().verified(1, 2).asked_to_accept()
 
 
 def waits(works: Works) -> set[tuple[str, str]]:
-    return {(w.what, w.title) for w in queries.waits(works.project.id)}
+    return {(w.what, w.title) for w in queries.list_open_tasks(works.project.id)}
 
 
 # -- the list -------------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("kind", ["service", "goods", "works"])
-def test_the_list_begins_with_the_milestones_and_always_asks_whether_old_people_can_use_it(kind: str) -> None:
-    listed = acceptance_rules.listed(kind, ["第1步", "第2步"])
+def test_checklist_starts_with_milestones_and_includes_accessibility(kind: str) -> None:
+    listed = acceptance_rules.build_checklist(kind, ["第1步", "第2步"])
     texts = [look.text for look in listed]
     assert texts[:2] == ["第1步", "第2步"]
     assert any("轮椅" in text for text in texts)
     assert any("安全" in text for text in texts)
     assert any("立项的内容" in text for text in texts)
     assert len(texts) == len(set(texts))
-    assert acceptance_rules.stands(["passed", "waiting", "failed"]) == "looking"
-    assert acceptance_rules.stands(["passed", "answered"]) == "open"
-    assert acceptance_rules.stands(["passed", "not_applicable"]) == "good"
+    assert acceptance_rules.checklist_status(["passed", "waiting", "failed"]) == "looking"
+    assert acceptance_rules.checklist_status(["passed", "answered"]) == "open"
+    assert acceptance_rules.checklist_status(["passed", "not_applicable"]) == "good"
 
 
-def test_only_what_failed_is_looked_at_again_and_each_has_its_own_deadline(works: Works) -> None:
-    finished(works).looked_at(1, 4)
+def test_only_failed_items_are_reinspected_each_with_own_deadline(works: Works) -> None:
+    advance_to_acceptance(works).looked_at(1, 4)
     assert works.project.state == "acceptance"  # two items were not looked at yet
     works.failed(1, "第一步没有做完", days=2).failed(4, "坡道太陡")
     assert works.project.state == "rectifying"
-    soon, late = (acceptance_queries.item(_newest(works), n).due_at for n in (1, 4))
+    soon, late = (acceptance_queries.item(_get_acceptance_id(works), n).due_at for n in (1, 4))
     assert soon is not None
     assert late is not None
     assert soon < late
@@ -98,14 +98,14 @@ def test_only_what_failed_is_looked_at_again_and_each_has_its_own_deadline(works
     assert {"project.rectify", "project.rectified"} <= set(kinds)
 
 
-def _newest(works: Works) -> int:
+def _get_acceptance_id(works: Works) -> int:
     acceptance = queries.acceptance(works.project.id)
     assert acceptance is not None
     return acceptance.id
 
 
-def test_a_fault_needs_words_a_photo_and_a_deadline_within_the_pack(works: Works) -> None:
-    finished(works)
+def test_failing_item_requires_reason_photo_and_allowed_deadline(works: Works) -> None:
+    advance_to_acceptance(works)
     supervisor, photo = works.as_(SUPERVISOR), works.photo(SUPERVISOR)
 
     def fails(fault: Fault) -> Callable[[Any], Any]:
@@ -116,28 +116,32 @@ def test_a_fault_needs_words_a_photo_and_a_deadline_within_the_pack(works: Works
     refused("rectify_days_over", fails(Fault("松动", photo, 11)))
     refused("nothing_ticked", lambda now: checking.tick(supervisor, works.project, {}, now))
     refused("no_such_part", lambda now: checking.tick(supervisor, works.project, {1: "failed"}, now))
-    papers = len(acceptance_rules.listed("goods", ["", ""]))  # no photo shows that a paper is missing
+    papers = len(
+        acceptance_rules.build_checklist("goods", ["", ""])
+    )  # no photo shows that a paper is missing
     with begin_write() as now:
         checking.fail(supervisor, works.project, papers, Fault("没有保修卡"), now)
     assert works.items("failed") == [papers]
 
 
-def test_who_mends_and_who_looks(works: Works) -> None:
-    finished(works).looked_at(1).failed(1)
+def test_only_project_contractor_can_rectify_and_delay_is_disclosed(works: Works) -> None:
+    advance_to_acceptance(works).looked_at(1).failed(1)
     photo = works.photo("contractor1")
     refused(
-        "not_allowed", lambda now: checking.mend(works.as_(SUPERVISOR), works.project, 1, "好", photo, now)
+        "not_allowed",
+        lambda now: checking.report_rectified(works.as_(SUPERVISOR), works.project, 1, "好", photo, now),
     )
     refused(
         "no_contractor",
-        lambda now: checking.mend(works.as_("contractor4"), works.project, 1, "好", photo, now),
+        lambda now: checking.report_rectified(works.as_("contractor4"), works.project, 1, "好", photo, now),
     )
     refused(
         "wrong_state",
         lambda now: checking.pass_again(works.as_(SUPERVISOR), works.project, 1, "", None, now),
     )
     refused(
-        "photo_needed", lambda now: checking.mend(works.as_("contractor1"), works.project, 1, "好", None, now)
+        "photo_needed",
+        lambda now: checking.report_rectified(works.as_("contractor1"), works.project, 1, "好", None, now),
     )
     assert ("rectify", "第1步") in {
         (r.what, r.title) for r in desk_queries.waiting_for(works.as_("contractor1"))
@@ -149,8 +153,8 @@ def test_who_mends_and_who_looks(works: Works) -> None:
     assert any("整改“第1步”" in facts for facts in late)
 
 
-def test_the_officer_may_find_what_a_supervisor_let_pass(works: Works) -> None:
-    finished(works).looked_at()
+def test_officer_can_reject_work_that_supervisor_passed(works: Works) -> None:
+    advance_to_acceptance(works).looked_at()
     officer, photo = works.as_("officer"), works.photo("officer")
     refused("reason_needed", lambda now: checking.reject(officer, works.project, 2, Fault("", photo), now))
     with begin_write() as now:
@@ -164,9 +168,9 @@ def test_the_officer_may_find_what_a_supervisor_let_pass(works: Works) -> None:
     assert works.project.state == "accepted"
 
 
-def test_the_warranty_begins_neither_before_the_work_was_shown_nor_some_day(works: Works) -> None:
+def test_in_use_date_cannot_precede_acceptance_request_or_be_in_future(works: Works) -> None:
     """Whoever confirms could otherwise release the retention at once, or never."""
-    finished(works).looked_at()
+    advance_to_acceptance(works).looked_at()
     for days in (-1, 1):
         day = works.today() + timedelta(days=days)
         refused("in_use_when", _accept(works, HandOver("莲花物业", "陈主任", day, day)))
@@ -176,14 +180,14 @@ def _accept(works: Works, hand_over: HandOver) -> Callable[[Any], Any]:
     return lambda now: acceptance_actions.accept(works.as_("officer"), works.project, hand_over, now)
 
 
-def test_what_the_council_ended_is_not_accepted(works: Works) -> None:
+def test_project_approved_for_termination_cannot_be_accepted(works: Works) -> None:
     """No penalty is kept once a project is to end: its firm would be paid whole, however late."""
-    finished(works).terminating().looked_at()
+    advance_to_acceptance(works).terminating().looked_at()
     refused("termination_open", _accept(works, works.hand_over()))
 
 
-def test_no_variation_outlives_the_acceptance(works: Works) -> None:
-    finished(works).looked_at(1).failed(1)
+def test_open_variation_blocks_acceptance(works: Works) -> None:
+    advance_to_acceptance(works).looked_at(1).failed(1)
     with begin_write() as now:
         variation_args = (queries.milestone(works.project.id, 1), Money(0), 5, False, "等配件")
         variation_actions.propose_variation(works.as_("worker1"), works.project, *variation_args, now)
@@ -197,10 +201,10 @@ def test_no_variation_outlives_the_acceptance(works: Works) -> None:
 @pytest.mark.parametrize(
     ("outcome", "state", "listed"), [("substance", "rectifying", 1), ("procedure", "acceptance", 9)]
 )
-def test_an_upheld_objection_brings_back_what_it_names(
+def test_upheld_objection_reopens_acceptance_according_to_outcome(
     works: Works, outcome: str, state: str, listed: int
 ) -> None:
-    finished(works).accepted()
+    advance_to_acceptance(works).accepted()
     with begin_write() as now:
         found = notices.newest(works.project.id, "E3")
         assert found is not None
@@ -216,7 +220,7 @@ def test_an_upheld_objection_brings_back_what_it_names(
 # -- what residents say -------------------------------------------------------------------------------------
 
 
-def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) -> None:
+def test_resident_feedback_reporting_fault_creates_answer_task(works: Works) -> None:
     works.to_execution()
     resident = works.as_("resident10")
     refused(
@@ -244,14 +248,14 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
             works.as_("officer"), works.project, impression, "已办", now
         ),
     )
-    assert acceptance_queries.faults_said(works.project.id) == (1, 0)
+    assert acceptance_queries.count_reported_faults(works.project.id) == (1, 0)
     works.accepted()  # never a vote: what is said stops nothing
     works.pass_days(14)
     assert works.project.state == "settling"
 
 
-def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
-    finished(works)
+def test_moderated_feedback_text_and_photo_are_hidden(works: Works, client: Client) -> None:
+    advance_to_acceptance(works)
     taken, resident, project = files.prepare(BytesIO(picture())), works.as_("resident10"), works.project
     with begin_write() as now:
         photo = files.attach_file(resident, taken, project.ref, project.place_id, project.path, "某某", now)
@@ -264,11 +268,11 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     assert judged is not None
     assert judged.token == taken.token
     with begin_write() as now:
-        contribution = conduct.contributed(token)
+        contribution = conduct.find_contribution(token)
         assert contribution is not None
         review_actions.report(works.as_("resident11"), contribution, "insult", "骂人", now)
     with begin_write() as now:
-        review = review_queries.of_words("impression", contribution.said_id)
+        review = review_queries.find_latest_review("impression", contribution.said_id)
         assert review is not None
         review_actions.decide(works.as_("moderator"), review, True, "insult", "骂人", now)
     page = client.get(path).get_data(as_text=True)
@@ -280,8 +284,8 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     assert "某某是骗子" not in worker.read("worker1", answering)
 
 
-def test_a_list_of_which_nothing_applies_is_not_cosigned(works: Works) -> None:
-    finished(works)
+def test_checklist_cannot_be_entirely_not_applicable(works: Works) -> None:
+    advance_to_acceptance(works)
     supervisor, nothing = works.as_(SUPERVISOR), dict.fromkeys(works.items("waiting"), "not_applicable")
     refused("always_applies", lambda now: checking.tick(supervisor, works.project, nothing, now))
     assert works.items("waiting") == list(nothing)

@@ -11,7 +11,7 @@ from makers.pictures import picture
 from makers.projects import SUPERVISOR, Works
 from makers.visits import Visits
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -19,13 +19,13 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-class Person:
+class UserClient:
     """One client, signed in as whoever acts."""
 
     def __init__(self, client: Client) -> None:
         self.client = client
 
-    def as_(self, login: str) -> Person:
+    def as_(self, login: str) -> UserClient:
         self.client.post("/sign-out")
         assert self.client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
         return self
@@ -44,9 +44,9 @@ class Person:
         return text
 
 
-def test_a_list_with_one_fault(works: Works, client: Client) -> None:
+def test_failed_item_is_rectified_and_project_accepted_over_http(works: Works, client: Client) -> None:
     works.to_execution().verified(1, 2).asked_to_accept()
-    people, base = Person(client), f"/projects/{works.code}/acceptance"
+    people, base = UserClient(client), f"/projects/{works.code}/acceptance"
     assert "还有9项没有看" in people.get(base)
     assert people.as_(SUPERVISOR).get(f"{base}/cosign").count('value="not_applicable"') == 8
     assert "一项也没有选" in people.post(f"{base}/cosign", 422)
@@ -84,11 +84,11 @@ def test_a_list_with_one_fault(works: Works, client: Client) -> None:
     assert "莲花物业" in people.get(base)
 
 
-def test_the_account_over_http(works: Works, client: Client) -> None:
+def test_disputed_final_account_is_decided_and_settled_over_http(works: Works, client: Client) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     works.pass_days(70)
     works.verified(2).accepted().paid("milestone", 6_920, 2)
-    people, base = Person(client), f"/projects/{works.code}"
+    people, base = UserClient(client), f"/projects/{works.code}"
     assert "¥80.00" in people.get(f"{base}/account")
     works.pass_days(14)
     people.as_("contractor1").get(f"{base}/account")
@@ -116,17 +116,17 @@ def test_the_account_over_http(works: Works, client: Client) -> None:
     assert "按五天算" in page
 
 
-def test_public_pages_cost_eight_statements(works: Works, client: Client) -> None:
+def test_public_acceptance_pages_use_at_most_eight_queries(works: Works, client: Client) -> None:
     works.to_execution().verified(1, 2).asked_to_accept().looked_at(1, 2).failed(1).failed(2).accepted()
     for page in ("acceptance", "account", "warranty"):
         path = f"/projects/{works.code}/{page}"
         client.get(path)
-        with counted() as statements:
+        with record_statements() as statements:
             assert client.get(path).status_code == 200
         assert len(statements) <= 8, (page, statements)
 
 
-def test_an_impression_that_is_sent_twice_is_there_once(works: Works) -> None:
+def test_resubmitted_feedback_is_stored_once(works: Works) -> None:
     works.to_execution().verified(1, 2).asked_to_accept()
     visits = Visits(works.app, works.clock)
     page = visits.opens("resident10", f"/projects/{works.code}/acceptance")

@@ -12,8 +12,8 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
-from execution.projects.test_advance_back import verifies
-from execution.projects.test_money_machine import ADVANCES, Purse
+from execution.projects.test_advance_back import assert_bundle_verifies
+from execution.projects.test_money_machine import ADVANCES, ProjectMoneyMachine
 from execution.projects.test_money_machine import moment as moment
 
 from makers.projects import Works
@@ -21,7 +21,7 @@ from micro_projects import registry
 from micro_projects.execution.contracts.actions import contract
 from micro_projects.execution.procurement.actions import reinvite
 from micro_projects.web.transactions import begin_write
-from support.rewind import Moment
+from support.rewind import DatabaseSnapshot
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 
@@ -29,7 +29,7 @@ SKIPPED = ("has no printed sheet", "cycle.carry without a motion of the council"
 """What `doctor` says of steps that the makers leave out."""
 
 
-def next_firm(works: Works) -> None:
+def start_next_contract(works: Works) -> None:
     """The same one again, for ¥9,000, of which ¥2,000 are an advance."""
     with begin_write() as now:
         reinvite(works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now)
@@ -41,8 +41,10 @@ def next_firm(works: Works) -> None:
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("ADVANCE_LIVES", "4"))))
-def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_path: Path, seed: int) -> None:
-    rng, machine = random.Random(seed), Purse()
+def test_bundle_verifies_after_advances_return_in_random_order(
+    moment: DatabaseSnapshot, tmp_path: Path, seed: int
+) -> None:
+    rng, machine = random.Random(seed), ProjectMoneyMachine()
 
     def return_advance() -> None:
         machine.an_advance_comes_back(rng.randrange(4), rng.random() < 0.4)
@@ -64,7 +66,7 @@ def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_pa
         machine.money_is_asked_for(0, 0, 1, 3)
     if seed % 4:
         run_with_random_steps(lambda: machine.another_firm_takes_over(False, 0))
-        run_with_random_steps(lambda: next_firm(machine.works))
+        run_with_random_steps(lambda: start_next_contract(machine.works))
         machine.the_advance_is_paid(rng.choice(ADVANCES))
     if seed % 2:
         run_with_random_steps(lambda: machine.it_ends(4, False))
@@ -76,7 +78,7 @@ def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_pa
         run_with_random_steps(lambda: machine.tries("project.terminate", 0), return_advance)
     assert machine.works.project.state in (("settled", "evaluating") if seed % 2 else ("terminated",))
     assert machine.rows("SELECT 1 FROM posting WHERE act IN ('reverse', 'reclaim')")
-    verifies(machine.works, tmp_path)
+    assert_bundle_verifies(machine.works, tmp_path)
     doctor = [check for module in registry.modules("checks") for check in module.CHECKS]
     found = {finding.what for check in doctor for finding in check()}
     assert [what for what in found if not any(phrase in what for phrase in SKIPPED)] == []

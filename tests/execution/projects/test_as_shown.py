@@ -24,51 +24,51 @@ def visits(works: Works) -> Visits:
     return Visits(works.app, works.clock)
 
 
-def told(visits: Visits, who: str, tab: Page, end: str, **typed: Any) -> Page:
+def submit_stale_form(visits: Visits, who: str, tab: Page, end: str, **typed: Any) -> Page:
     page = visits.presses(who, tab, end, 409, **typed)
     assert CHANGED.why in page.text
     return page
 
 
 @pytest.mark.parametrize(("end", "typed"), [("/confirm", {}), ("/decline", {"reason": "账上没有"})])
-def test_a_reversal_is_decided_as_it_was_read(works, pages: ProjectPages, visits, end, typed) -> None:
+def test_stale_reversal_decision_is_rejected(works, pages: ProjectPages, visits, end, typed) -> None:
     works.to_execution().paid("advance", 1_200)
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     tab = visits.opens("officer", f"/projects/{works.code}/payments/1/reverse{end}")
     pages.press("officer2", "/payments/1/reverse/decline", reason="不是银行退的")
     pages.press("finance", "/payments/1/reverse", cause="mistake", reason="付错了")
-    again = told(visits, "officer", tab, end, **typed)
+    again = submit_stale_form(visits, "officer", tab, end, **typed)
     assert "confirm_reversal" in pages.waits()
     visits.presses("officer", again, end, **typed)
     assert "confirm_reversal" not in pages.waits()
 
 
 @pytest.mark.parametrize(("end", "typed"), [("/variation", {}), ("/variation/refuse", {"reason": "不必"})])
-def test_a_variation_is_decided_as_it_was_read(works, pages: ProjectPages, visits, end, typed) -> None:
+def test_stale_variation_decision_is_rejected(works, pages: ProjectPages, visits, end, typed) -> None:
     works.to_execution()
     pages.vary(100)
     tab = visits.opens("officer", f"/projects/{works.code}{end}")
     pages.press("officer2", "/variation/refuse", reason="算少了")
     pages.vary(900)
-    again = told(visits, "officer", tab, end, **typed)
+    again = submit_stale_form(visits, "officer", tab, end, **typed)
     assert "vary_officer" in pages.waits()
     visits.presses("officer", again, end, **typed)
     assert "vary_officer" not in pages.waits()
 
 
-def test_a_firm_is_not_replaced_by_who_has_not_read_its_side(works, pages: ProjectPages, visits) -> None:
+def test_replacement_form_is_stale_after_contractor_responds(works, pages: ProjectPages, visits) -> None:
     works.to_execution()
     pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
     tab = visits.opens("finance", f"/projects/{works.code}/replace/decision")
     pages.press("contractor1", "/termination/side", text="是街道叫停的")
-    again = told(visits, "finance", tab, "/decision", replace="yes")
+    again = submit_stale_form(visits, "finance", tab, "/decision", replace="yes")
     assert "是街道叫停的" in again.text
     visits.presses("finance", again, "/decision", replace="yes")
     assert "replace_finance" not in pages.waits()
 
 
 @pytest.mark.parametrize("who", ["finance", "contractor1"])
-def test_what_is_said_of_one_proposed_end_is_not_taken_for_the_next(works, pages, visits, who) -> None:
+def test_forms_for_earlier_replacement_proposal_are_rejected(works, pages, visits, who) -> None:
     at = f"/projects/{works.to_execution().code}"
     pages.press("officer", "/replace", reason="材料断供", fault="nobody")
     side = visits.opens("contractor1", f"{at}/termination/side")
@@ -77,24 +77,26 @@ def test_what_is_said_of_one_proposed_end_is_not_taken_for_the_next(works, pages
     pages.press("finance", "/replace/decision", replace="no", reason="再等等")
     pages.press("officer", "/replace", reason="偷工减料", fault="contractor")
     if who == "contractor1":
-        assert "偷工减料" in told(visits, who, side, "/side", text="我们同意").text
+        assert "偷工减料" in submit_stale_form(visits, who, side, "/side", text="我们同意").text
     else:
         pages.press("contractor1", "/termination/side", text="没有这回事")
-        assert "偷工减料" in told(visits, who, decision, "/decision", replace="yes").text
+        assert "偷工减料" in submit_stale_form(visits, who, decision, "/decision", replace="yes").text
 
 
-def test_a_second_look_is_at_the_mending_that_was_shown(works: Works, visits: Visits) -> None:
+def test_stale_reinspection_form_is_rejected(works: Works, visits: Visits) -> None:
     works.to_execution().verified(1, 2).asked_to_accept().looked_at(1).failed(1).mended(1)
     tab = visits.opens(SUPERVISOR, f"/projects/{works.code}/acceptance/items/1/again")
     works.failed(1, "还是松").mended(1)
-    again = told(visits, SUPERVISOR, tab, "/again", passed="yes")
+    again = submit_stale_form(visits, SUPERVISOR, tab, "/again", passed="yes")
     assert works.items("answered") == [1]
     visits.presses(SUPERVISOR, again, "/again", passed="yes")
     assert works.items("answered") == []
 
 
 @pytest.mark.parametrize("looked_through", [False, True])
-def test_a_price_is_for_the_invitation_that_was_read(works: Works, visits: Visits, looked_through) -> None:
+def test_quotation_for_superseded_invitation_is_rejected(
+    works: Works, visits: Visits, looked_through
+) -> None:
     works.born().registered().procuring()
     invitation = queries.procurement(works.project.id)
     works.clock.forward(invitation.opens_at - works.now - timedelta(minutes=5))
@@ -107,19 +109,19 @@ def test_a_price_is_for_the_invitation_that_was_read(works: Works, visits: Visit
     with begin_write() as now:
         more = ("座椅八张", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *more)
-    again = told(visits, "contractor2", tab, "/quote", **typed)
+    again = submit_stale_form(visits, "contractor2", tab, "/quote", **typed)
     assert "座椅八张" in again.text
     looked = visits.presses("contractor2", again, "/quote")
     assert "报价已经密封" in visits.presses("contractor2", looked, "/quote").text
 
 
-def test_a_firm_agrees_to_the_account_and_the_answer_that_it_read(works, pages: ProjectPages, visits) -> None:
+def test_stale_final_account_agreement_is_rejected(works, pages: ProjectPages, visits) -> None:
     works.to_execution().verified(1, 2).pass_days(70)
     works.accepted().pass_days(14)
     tab = visits.opens("contractor1", f"/projects/{works.code}/account/agree")
     pages.press("contractor1", "/account/dispute", delay="雨天不该算")
     pages.press("officer", "/account/answer", delay="只有两天下雨", penalty="64")
-    again = told(visits, "contractor1", tab, "/agree")
+    again = submit_stale_form(visits, "contractor1", tab, "/agree")
     assert ("只有两天下雨" in again.text, "¥13,936.00" in again.text) == (True, True)
     assert "reply_account" in pages.waits()
     visits.presses("contractor1", again, "/agree")

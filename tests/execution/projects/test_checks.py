@@ -14,13 +14,13 @@ from micro_projects.kernel.check_result import Finding
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def examined() -> list[Finding]:
+def run_integrity_checks() -> list[Finding]:
     """What every package's checks find; the maker carries the council's motions itself, without a session, and prints nothing."""
     found = [f for module in registry.modules("checks") for check in module.CHECKS for f in check()]
     return [f for f in found if f.check != "7 council votes" and "no printed sheet" not in f.what]
 
 
-def corrupted(*statements: str) -> list[str]:
+def check_after_corruption(*statements: str) -> list[str]:
     """What is found once somebody with the database in their hands took the guards away and wrote."""
     db.session.rollback()
     for name in TRIGGERS:
@@ -29,19 +29,19 @@ def corrupted(*statements: str) -> list[str]:
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = ON"))
     for statement in statements:
         assert db.session.execute(sa.text(statement)).rowcount > 0, statement  # type: ignore[attr-defined]
-    found = [f.what for f in examined()]
+    found = [f.what for f in run_integrity_checks()]
     db.session.rollback()
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = OFF"))
     return found
 
 
-def test_clean_after_a_whole_life_and_corruptions_are_named(works: Works) -> None:
+def test_doctor_passes_closed_project_and_reports_each_corruption(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     works.verified(2).accepted().paid("milestone", 7_000, 2).settled()
     works.evaluating().answered(9, 3)
     works.pass_days(16)
     assert works.project.state == "closed"
-    assert examined() == []
+    assert run_integrity_checks() == []
     for expected, statement in (
         ("account pool holds", "UPDATE ledger_account SET balance = balance + 1 WHERE kind = 'pool'"),
         ("add up to", "UPDATE posting SET amount = amount + 1 WHERE act = 'settle'"),
@@ -67,6 +67,6 @@ def test_clean_after_a_whole_life_and_corruptions_are_named(works: Works) -> Non
         ("never let it go", "UPDATE notice_subject SET released_at = NULL"),
         ("does not count its answers", "UPDATE evaluation SET yes = yes + 1"),
     ):
-        found = corrupted(statement)
+        found = check_after_corruption(statement)
         assert any(expected in what for what in found), (expected, found)
-    assert examined() == []
+    assert run_integrity_checks() == []

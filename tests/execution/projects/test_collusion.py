@@ -16,10 +16,11 @@ from flask import Flask
 
 from makers import bank_acts, money_acts, staff_acts
 from makers.bank import Bank
-from makers.money_acts import SPOIL, WORDS, Try
+from makers.money_acts import SPOIL, WORDS
+from makers.money_acts import Attempt as Try
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.rules import BY_SEATS, ROLES
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.founding import Founded
 from micro_projects.execution import access as projects_access
 from micro_projects.execution.bank import access as bank_access
@@ -32,7 +33,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import may
 from micro_projects.web.transactions import begin_write
 from support.databases import Databases
-from support.rewind import Moment
+from support.rewind import DatabaseSnapshot
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow]
 
@@ -50,7 +51,7 @@ CHOICE = {
 Attempt = tuple[Try, Actor, int]
 
 
-class Ring:
+class ColludingGroup:
     """People who act together, each with all of the same roles."""
 
     def __init__(
@@ -120,12 +121,12 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
 
 
 @pytest.fixture
-def moment(works: Bank, databases: Databases, database_url: str) -> Moment:
+def moment(works: Bank, databases: Databases, database_url: str) -> DatabaseSnapshot:
     """To begin again from there."""
-    return Moment(works.app, databases, database_url, works.clock)
+    return DatabaseSnapshot(works.app, databases, database_url, works.clock)
 
 
-def test_every_act_about_money_is_tried() -> None:
+def test_collusion_search_covers_every_money_action() -> None:
     decided = {name for name, allowed in TABLES.items() if allowed.who not in ("anyone", "clock")}
     assert decided == set(ACTS) | WORDS | bank_acts.LOOKS
 
@@ -135,29 +136,31 @@ def rights(pair: Sequence[str]) -> frozenset[str]:
     return frozenset(name for name in ACTS if TABLES[name].roles & set(pair))
 
 
-def test_no_two_people_pay(works: Bank, moment: Moment) -> None:
+def test_two_people_cannot_pay_with_any_pair_of_roles(works: Bank, moment: DatabaseSnapshot) -> None:
     """Each pair of roles; those whose every right another pair has as well are tried with that one."""
     pairs = {rights(pair): pair for pair in combinations_with_replacement(sorted(ROLES), 2)}
     most = [pair for mine, pair in pairs.items() if not any(mine < others for others in pairs)]
     assert len(most) >= 15
     for pair in most:
         moment.again()
-        ring = Ring(works, TWO, pair, but={*bank_acts.ACTS, *staff_acts.ACTS} - {"project.set_on_paper"})
+        ring = ColludingGroup(
+            works, TWO, pair, but={*bank_acts.ACTS, *staff_acts.ACTS} - {"project.set_on_paper"}
+        )
         ring.goes_as_far_as_it_can()
         assert ring.paid == ZERO, pair
 
 
-def test_three_people_pay_for_what_is_verified(works: Bank) -> None:
+def test_collusion_search_finds_payment_path_with_three_people(works: Bank) -> None:
     """The same search, with one more person: it does find the way there is."""
-    ring = Ring(works, THREE, ("finance", "worker"))
+    ring = ColludingGroup(works, THREE, ("finance", "worker"))
     ring.goes_as_far_as_it_can()
     assert ring.paid > Money.yuan(3_000)
 
 
 @pytest.mark.parametrize("logins", [TWO, THREE])
-def test_nobody_pays_for_what_is_not_verified(works: Bank, logins: Sequence[str]) -> None:
+def test_colluding_group_cannot_pay_for_unverified_work(works: Bank, logins: Sequence[str]) -> None:
     """With every office that has to do with money, but no verification: two pay nothing, three the advance and what others verified."""
-    ring = Ring(works, logins, sorted(set(ROLES) - {"admin"}), but=["project.verify"])
+    ring = ColludingGroup(works, logins, sorted(set(ROLES) - {"admin"}), but=["project.verify"])
     for _ in range(2):
         ring.goes_as_far_as_it_can()
         works.clock.forward(timedelta(days=20))
@@ -168,13 +171,13 @@ def test_nobody_pays_for_what_is_not_verified(works: Bank, logins: Sequence[str]
 
 
 @pytest.mark.parametrize(("size", "paid"), [(2, ZERO), (3, staff_acts.SPENT)])
-def test_a_small_purchase_takes_three_people(inside, clock, founded, size, paid):
+def test_paying_small_purchase_requires_three_people(inside, clock, founded, size, paid):
     works = Bank(inside, clock, founded)
-    works.begin(Pack(procedure="simplified", by_kind=True))
+    works.begin(Ruleset(procedure="simplified", by_kind=True))
     logins = ("worker1", *THREE[1:])[:size]
     works.born().seat(logins[1])
     detours = {*SPOIL, *bank_acts.ACTS, "project.procure", "project.propose_variation"}
-    ring = Ring(works, logins, ("finance", "officer", "worker"), but=detours)
+    ring = ColludingGroup(works, logins, ("finance", "officer", "worker"), but=detours)
     for _ in range(2):
         ring.goes_as_far_as_it_can()
         works.pass_days(14)

@@ -6,7 +6,7 @@ import pytest
 
 from makers.projects import Works, credit
 from micro_projects.extensions import db
-from support.plain_sql import refused, sql
+from support.plain_sql import assert_sql_rejected, sql
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.database_specific]
 
@@ -19,29 +19,29 @@ PAY = (
 )
 
 
-def test_money_leaves_only_by_a_request_three_people_carried(works: Works) -> None:
+def test_payment_posting_requires_released_request(works: Works) -> None:
     works.to_execution().paid("advance", 1_000).verified(1)
     works.requested("milestone", 3_000, 1)
     project = works.project.id
-    refused("posting_ordered", PAY, amount=1, voucher=None, debit="paid", project=project)
-    refused("posting_ordered", PAY, amount=300_000, voucher=2, debit="paid", project=project)
-    refused("uq_posting|UNIQUE", PAY, amount=100_000, voucher=1, debit="paid", project=project)
+    assert_sql_rejected("posting_ordered", PAY, amount=1, voucher=None, debit="paid", project=project)
+    assert_sql_rejected("posting_ordered", PAY, amount=300_000, voucher=2, debit="paid", project=project)
+    assert_sql_rejected("uq_posting|UNIQUE", PAY, amount=100_000, voucher=1, debit="paid", project=project)
 
 
-def test_one_person_is_not_three(works: Works) -> None:
+def test_payment_requires_three_distinct_people(works: Works) -> None:
     works.to_execution().verified(1).requested("milestone", 3_000, 1)
-    refused("verifier", "UPDATE payment_request SET verified_by = requested_by")
-    refused("three_people", "UPDATE payment_request SET released_by = 1")
+    assert_sql_rejected("verifier", "UPDATE payment_request SET verified_by = requested_by")
+    assert_sql_rejected("three_people", "UPDATE payment_request SET released_by = 1")
     sql("UPDATE payment_request SET verified_by = 1")
-    refused("three_people", "UPDATE payment_request SET released_by = verified_by")
-    refused("three_people", "UPDATE payment_request SET released_by = requested_by")
-    refused("payment_request_steps", "UPDATE payment_request SET state = 'released'")
+    assert_sql_rejected("three_people", "UPDATE payment_request SET released_by = verified_by")
+    assert_sql_rejected("three_people", "UPDATE payment_request SET released_by = requested_by")
+    assert_sql_rejected("payment_request_steps", "UPDATE payment_request SET state = 'released'")
     sql("UPDATE payment_request SET state = 'verified'")
-    refused("released", "UPDATE payment_request SET state = 'released'")
-    refused("payment_request_fixed", "UPDATE payment_request SET amount = amount + 1")
+    assert_sql_rejected("released", "UPDATE payment_request SET state = 'released'")
+    assert_sql_rejected("payment_request_fixed", "UPDATE payment_request SET amount = amount + 1")
 
 
-def test_no_payment_beyond_the_contract(works: Works) -> None:
+def test_payment_exceeding_contract_is_rejected(works: Works) -> None:
     works.to_execution()
     works.requested("advance", 4_000)
     db.session.rollback()
@@ -56,27 +56,29 @@ def test_no_payment_beyond_the_contract(works: Works) -> None:
         "INSERT INTO termination (project_id, reason, fault, proposed_by, proposed_at, carried) "
         "SELECT project_id, 'x', 'nobody', requested_by, requested_at, TRUE FROM payment_request WHERE number = 1"
     )
-    refused(
+    assert_sql_rejected(
         "payment_request_within",
         "UPDATE payment_request SET released_by = 2, state = 'released' WHERE number = 9",
     )
 
 
-def test_no_payment_for_what_is_not_verified(works: Works) -> None:
+def test_payment_for_unverified_milestone_is_rejected(works: Works) -> None:
     works.to_execution().verified(1)
     works.requested("milestone", 3_000, 1)
     milestone = "UPDATE payment_request SET milestone_id = (SELECT id FROM milestone WHERE number = 2), verified_by = 1"
     sql(milestone)
     sql("UPDATE payment_request SET state = 'verified'")
-    refused("payment_request_milestone", "UPDATE payment_request SET released_by = 2, state = 'released'")
+    assert_sql_rejected(
+        "payment_request_milestone", "UPDATE payment_request SET released_by = 2, state = 'released'"
+    )
 
 
-def test_an_invoice_is_used_once(works: Works) -> None:
+def test_invoice_number_is_unique_and_immutable(works: Works) -> None:
     works.to_execution()
     works.requested("advance", 1_000, invoice="A")
     works.requested("advance", 1_000, invoice="B")
-    refused("payment_request_fixed", "UPDATE payment_request SET invoice_number = 'A'")
-    refused(
+    assert_sql_rejected("payment_request_fixed", "UPDATE payment_request SET invoice_number = 'A'")
+    assert_sql_rejected(
         "UNIQUE|uq_payment_request_invoice",
         "INSERT INTO payment_request (project_id, contract_id, number, kind, amount, withheld, invoice_number, "
         "invoice_issuer, requested_by, requested_at, due_at, state, state_since) SELECT project_id, contract_id, 9, "
@@ -85,7 +87,7 @@ def test_an_invoice_is_used_once(works: Works) -> None:
     )
 
 
-def test_an_invoice_is_the_firms_own_and_kept_one_way(works: Works) -> None:
+def test_invoice_requires_contractor_issuer_and_normalized_number(works: Works) -> None:
     works.to_execution().requested("advance", 1_000, invoice="A")
     another = (
         "INSERT INTO payment_request (project_id, contract_id, number, kind, amount, withheld, invoice_number, "
@@ -94,76 +96,86 @@ def test_an_invoice_is_the_firms_own_and_kept_one_way(works: Works) -> None:
         "FROM payment_request"
     )
     own = credit(1)
-    refused("payment_request_issuer", another, number="B", issuer=credit(2))
-    refused("invoice", another, number="a", issuer=own)
-    refused("invoice", another, number="A 1", issuer=own)
+    assert_sql_rejected("payment_request_issuer", another, number="B", issuer=credit(2))
+    assert_sql_rejected("invoice", another, number="a", issuer=own)
+    assert_sql_rejected("invoice", another, number="A 1", issuer=own)
     before = another.replace("state_since)", "state_since, used_before)").replace(
         "'requested', requested_at FROM", "'requested', requested_at, TRUE FROM"
     )
-    refused("payment_request_used_before", before, number="C", issuer=own)
+    assert_sql_rejected("payment_request_used_before", before, number="C", issuer=own)
     sql(another, number="B", issuer=own)
 
 
-def test_money_comes_back_only_with_two_people_and_whole(works: Works) -> None:
+def test_reversal_requires_two_people_and_full_amount(works: Works) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1).requested("advance", 1_000)
-    refused("payment_request_fixed", "UPDATE payment_request SET released_by = 999 WHERE number = 1")
+    assert_sql_rejected(
+        "payment_request_fixed", "UPDATE payment_request SET released_by = 999 WHERE number = 1"
+    )
     back = "UPDATE payment_request SET state = 'reversed' WHERE number = 1"
-    refused("payment_request_reversed", back)
+    assert_sql_rejected("payment_request_reversed", back)
     say = (
         "INSERT INTO payment_reversal (request_id, cause, reason, proposed_by, proposed_at, decided_by, decided_at, "
         "confirmed) SELECT id, 'bank', 'x', released_by, released_at, {by}, {at}, {so} FROM payment_request "
         "WHERE number = {number}"
     )
-    refused("payment_reversal_starts", say.format(by="verified_by", at="released_at", so="TRUE", number=1))
-    refused("payment_reversal_starts", say.format(by="NULL", at="NULL", so="NULL", number=2))
+    assert_sql_rejected(
+        "payment_reversal_starts", say.format(by="verified_by", at="released_at", so="TRUE", number=1)
+    )
+    assert_sql_rejected("payment_reversal_starts", say.format(by="NULL", at="NULL", so="NULL", number=2))
     sql(say.format(by="NULL", at="NULL", so="NULL", number=1))
-    refused("UNIQUE|uq_payment_reversal_once", say.format(by="NULL", at="NULL", so="NULL", number=1))
-    refused("payment_request_reversed", back)
+    assert_sql_rejected(
+        "UNIQUE|uq_payment_reversal_once", say.format(by="NULL", at="NULL", so="NULL", number=1)
+    )
+    assert_sql_rejected("payment_request_reversed", back)
     decide = "UPDATE payment_reversal SET confirmed = TRUE, decided_at = proposed_at, decided_by = {by}"
-    refused("two_people", decide.format(by="proposed_by"))
-    refused("payment_reversal_fixed", "UPDATE payment_reversal SET reason = 'y'")
+    assert_sql_rejected("two_people", decide.format(by="proposed_by"))
+    assert_sql_rejected("payment_reversal_fixed", "UPDATE payment_reversal SET reason = 'y'")
     sql(decide.format(by="(SELECT verified_by FROM payment_request WHERE number = 1)"))
-    refused("payment_reversal_fixed", "UPDATE payment_reversal SET confirmed = FALSE")
+    assert_sql_rejected("payment_reversal_fixed", "UPDATE payment_reversal SET confirmed = FALSE")
     take = PAY.replace("'pay'", "'reverse'").replace("c.kind = 'contracted'", "c.kind = :credit")
     known = {"voucher": 1, "debit": "contracted", "project": works.project.id}
-    refused("posting_reversed", take, amount=291_000, credit="paid", **known)
+    assert_sql_rejected("posting_reversed", take, amount=291_000, credit="paid", **known)
     sql(back)
-    refused("posting_reversed", take, amount=300_000, credit="paid", **known)
-    refused("posting_reversed", take, amount=291_000, credit="paid", **known | {"debit": "retention"})
+    assert_sql_rejected("posting_reversed", take, amount=300_000, credit="paid", **known)
+    assert_sql_rejected(
+        "posting_reversed", take, amount=291_000, credit="paid", **known | {"debit": "retention"}
+    )
     sql(take, amount=291_000, credit="paid", **known)
-    refused("uq_posting|UNIQUE", take.replace("999", "998"), amount=291_000, credit="paid", **known)
+    assert_sql_rejected(
+        "uq_posting|UNIQUE", take.replace("999", "998"), amount=291_000, credit="paid", **known
+    )
 
 
-def test_work_stands_still_for_a_reason_and_dates_as_signed_are_kept(works: Works) -> None:
+def test_suspension_requires_reason_and_signed_dates_are_immutable(works: Works) -> None:
     works.to_execution()
-    refused("project_suspended_because", "UPDATE project SET state = 'suspended'")
-    refused("contract_fixed", "UPDATE contract SET ends_on = '2027-01-01'")
-    refused("milestone_fixed", "UPDATE milestone SET due_on = '2027-01-01'")
+    assert_sql_rejected("project_suspended_because", "UPDATE project SET state = 'suspended'")
+    assert_sql_rejected("contract_fixed", "UPDATE contract SET ends_on = '2027-01-01'")
+    assert_sql_rejected("milestone_fixed", "UPDATE milestone SET due_on = '2027-01-01'")
     sql(
         "INSERT INTO project_pause (project_id, reason, by_id, at, until_on) "
         "SELECT project_id, 'x', by_id, at, ends_on FROM contract"
     )
     sql("UPDATE project SET state = 'suspended'")
-    refused("project_resumed_because", "UPDATE project SET state = 'executing'")
-    refused("project_pause_fixed", "UPDATE project_pause SET reason = 'y'")
-    refused("project_pause_no_delete", "DELETE FROM project_pause")
+    assert_sql_rejected("project_resumed_because", "UPDATE project SET state = 'executing'")
+    assert_sql_rejected("project_pause_fixed", "UPDATE project_pause SET reason = 'y'")
+    assert_sql_rejected("project_pause_no_delete", "DELETE FROM project_pause")
 
 
-def test_an_advance_is_owed_back_only_as_it_was_paid(works: Works) -> None:
+def test_advance_debt_requires_ended_contract_and_cannot_exceed_paid(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
     owe = (
         "INSERT INTO advance_owed (contract_id, project_id, amount, since, due_at) "
         "SELECT id, project_id, :amount, at, at FROM contract"
     )
-    refused("advance_owed_paid", owe, amount=1)
+    assert_sql_rejected("advance_owed_paid", owe, amount=1)
     works.replaced()  # owes all of it: nothing was verified
-    refused("advance_owed_paid", owe, amount=400_001)
-    refused("advance_owed_fixed", "UPDATE advance_owed SET amount = 1")
-    refused("returned", "UPDATE advance_owed SET returned_at = since")
-    refused("advance_owed_no_delete", "DELETE FROM advance_owed")
+    assert_sql_rejected("advance_owed_paid", owe, amount=400_001)
+    assert_sql_rejected("advance_owed_fixed", "UPDATE advance_owed SET amount = 1")
+    assert_sql_rejected("returned", "UPDATE advance_owed SET returned_at = since")
+    assert_sql_rejected("advance_owed_no_delete", "DELETE FROM advance_owed")
 
 
-def test_evidence_handed_in_stays_as_it_is(works: Works) -> None:
+def test_submitted_evidence_is_immutable(works: Works) -> None:
     works.to_execution().delivered(1)
     sql(
         "INSERT INTO file (token, place_id, path, by_id, media, size, sha256, alt, public, uploaded_at) "
@@ -175,42 +187,42 @@ def test_evidence_handed_in_stays_as_it_is(works: Works) -> None:
         "INSERT INTO evidence_file (file_id, milestone_id, evidence_id) "
         "SELECT f.id, e.milestone_id, e.id FROM file f, evidence e WHERE f.token = 't'"
     )
-    refused("evidence_file_fixed", "UPDATE evidence_file SET withdrawn_at = '2026-05-01'")
-    refused("evidence_file_no_delete", "DELETE FROM evidence_file")
+    assert_sql_rejected("evidence_file_fixed", "UPDATE evidence_file SET withdrawn_at = '2026-05-01'")
+    assert_sql_rejected("evidence_file_no_delete", "DELETE FROM evidence_file")
 
 
-def test_nobody_checks_their_own_work(works: Works) -> None:
+def test_milestone_needs_distinct_submitter_inspector_and_verifier(works: Works) -> None:
     works.to_execution().delivered(1)
-    refused("inspector", "UPDATE milestone SET inspected_by = delivered_by WHERE number = 1")
+    assert_sql_rejected("inspector", "UPDATE milestone SET inspected_by = delivered_by WHERE number = 1")
     works.inspected(1)
-    refused("verifier", "UPDATE milestone SET verified_by = inspected_by WHERE number = 1")
-    refused("three_people", "UPDATE milestone SET state = 'verified' WHERE number = 1")
-    refused("milestone_steps", "UPDATE milestone SET state = 'verified' WHERE number = 2")
+    assert_sql_rejected("verifier", "UPDATE milestone SET verified_by = inspected_by WHERE number = 1")
+    assert_sql_rejected("three_people", "UPDATE milestone SET state = 'verified' WHERE number = 1")
+    assert_sql_rejected("milestone_steps", "UPDATE milestone SET state = 'verified' WHERE number = 2")
 
 
-def test_progress_is_never_typed(works: Works) -> None:
+def test_milestone_weight_and_title_are_immutable(works: Works) -> None:
     works.to_execution().verified(1)
-    refused("milestone_fixed", "UPDATE milestone SET weight = 99 WHERE number = 2")
-    refused("milestone_fixed", "UPDATE milestone SET title = 'x' WHERE number = 1")
+    assert_sql_rejected("milestone_fixed", "UPDATE milestone SET weight = 99 WHERE number = 2")
+    assert_sql_rejected("milestone_fixed", "UPDATE milestone SET title = 'x' WHERE number = 1")
 
 
-def test_steps_states_and_gates(works: Works) -> None:
+def test_invalid_project_transitions_are_rejected(works: Works) -> None:
     works.born().registered().procuring().quoted()
-    refused("project_steps", "UPDATE project SET state = 'settled'")
-    refused("project_e1|project_weights", "UPDATE project SET state = 'contracted'")
-    refused("project_resolved", "UPDATE project SET approved = approved + 1")
-    refused("project_no_delete", "DELETE FROM project")
+    assert_sql_rejected("project_steps", "UPDATE project SET state = 'settled'")
+    assert_sql_rejected("project_e1|project_weights", "UPDATE project SET state = 'contracted'")
+    assert_sql_rejected("project_resolved", "UPDATE project SET approved = approved + 1")
+    assert_sql_rejected("project_no_delete", "DELETE FROM project")
     works.awarded()
-    refused("project_weights", "UPDATE project SET state = 'contracted'")
+    assert_sql_rejected("project_weights", "UPDATE project SET state = 'contracted'")
     works.contracted().executing()
-    refused("project_all_verified", "UPDATE project SET state = 'acceptance'")
-    refused("contract_fixed", "UPDATE contract SET amount = amount + 1")
-    refused("contract_fixed", "UPDATE contract SET penalty = 0")
+    assert_sql_rejected("project_all_verified", "UPDATE project SET state = 'acceptance'")
+    assert_sql_rejected("contract_fixed", "UPDATE contract SET amount = amount + 1")
+    assert_sql_rejected("contract_fixed", "UPDATE contract SET penalty = 0")
     works.verified(1, 2).accepted()
-    refused("project_e3", "UPDATE project SET state = 'settling'")
+    assert_sql_rejected("project_e3", "UPDATE project SET state = 'settling'")
 
 
-def test_no_contract_before_e1_whatever_was_written(works: Works) -> None:
+def test_contracted_state_is_rejected_before_award_notice_ends(works: Works) -> None:
     from micro_projects.execution.procurement import award_actions as procurement_award_actions
     from micro_projects.execution.project import queries
     from micro_projects.web.transactions import begin_write
@@ -229,12 +241,12 @@ def test_no_contract_before_e1_whatever_was_written(works: Works) -> None:
         "INSERT INTO milestone (project_id, contract_id, number, title, evidence, weight, amount, due_on, state, "
         "state_since) SELECT project_id, id, 1, 'x', '', 100, 0, '2026-04-20', 'planned', at FROM contract"
     )
-    refused("project_e1", "UPDATE project SET state = 'contracted'")
+    assert_sql_rejected("project_e1", "UPDATE project SET state = 'contracted'")
 
 
-def test_no_supplement_beyond_the_cap(works: Works) -> None:
+def test_supplement_above_project_cap_is_rejected(works: Works) -> None:
     works.to_execution()
-    refused(
+    assert_sql_rejected(
         "posting_supplement",
         "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, at) "
         "SELECT d.cycle_id, 999, d.id, c.id, 20000000 - 1800000 + 1, 'supplement', d.owner_id, '2026-04-20' "

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def paid(people: People, works: Works, login: str, what: str, amount: str, number: int) -> None:
+def pay_over_http(people: People, works: Works, login: str, what: str, amount: str, number: int) -> None:
     """Asked for by a firm, checked and released by two others."""
     base = f"/projects/{works.code}/payments"
     issuer = credit(int(login[-1]))
@@ -37,7 +37,7 @@ def choices(page: str, name: str) -> list[str]:
     return re.findall(r'<option[^>]*value="([^"]+)"', options)
 
 
-def test_a_replaced_firm_is_paid_for_its_work_and_returns_the_rest_of_its_advance(
+def test_replaced_contractor_is_paid_for_work_and_repays_unearned_advance(
     works: Works, client: Client
 ) -> None:
     works.to_execution().paid("advance", 4_000).verified(1)
@@ -55,7 +55,7 @@ def test_a_replaced_firm_is_paid_for_its_work_and_returns_the_rest_of_its_advanc
     assert "换下的承接单位还没有退回预付款¥2,800.00" in page
     assert "请款" in page
     assert "核实过的工作照付" in people.get("/desk")
-    paid(people, works, "contractor1", "milestone:1", "3000", 2)
+    pay_over_http(people, works, "contractor1", "milestone:1", "3000", 2)
     assert "核实过的工作照付" not in people.as_("contractor1").get("/desk")
     assert "现在没有可以请的款" in people.get(f"{base}/payments/new")
     people.as_("finance").get(f"{base}/reclaim")
@@ -65,9 +65,7 @@ def test_a_replaced_firm_is_paid_for_its_work_and_returns_the_rest_of_its_advanc
     assert ledger.reconcile() == []
 
 
-def test_another_firm_mends_what_the_contractor_left_and_is_paid_from_the_retention(
-    works: Works, client: Client
-) -> None:
+def test_third_party_repair_is_paid_from_retention(works: Works, client: Client) -> None:
     works.registered(1, 2).born().procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()
     works.born().procuring().quoted().awarded().contracted().executing().paid("advance", 4_000)
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
@@ -97,14 +95,14 @@ def test_another_firm_mends_what_the_contractor_left_and_is_paid_from_the_retent
     assert "代修费，最多¥100.00" in people.get(f"{base}/payments/new")
     repair_option = re.search(r'value="(mending:[0-9]+)"', people.get(f"{base}/payments/new"))
     assert repair_option
-    paid(people, works, "contractor2", repair_option[1], "90", 4)
+    pay_over_http(people, works, "contractor2", repair_option[1], "90", 4)
     assert "还有¥210.00质保金" in people.get(f"{base}/warranty")
     assert "代修费，最多¥10.00" in people.as_("contractor2").get(f"{base}/payments/new")
     assert ledger.reconcile() == []
 
 
 @pytest.mark.each_database
-def test_the_firm_that_is_to_mend_is_reminded_and_at_last_waited_for_no_longer(
+def test_repair_contractor_is_reminded_and_order_expires_after_90_days(
     works: Works, client: Client, pages: ProjectPages
 ) -> None:
     works.registered(1, 2).born().procuring().quoted(contractor2=16_000).awarded("contractor2").contracted()

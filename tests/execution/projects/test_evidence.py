@@ -38,7 +38,7 @@ def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
     return buffer.getvalue()
 
 
-def test_what_a_photo_says_of_itself() -> None:
+def test_exif_time_and_location_are_read() -> None:
     metadata = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
     assert metadata.taken_at is not None
     assert metadata.taken_at.isoformat() == "2026-04-03T14:02:11+08:00"
@@ -48,20 +48,22 @@ def test_what_a_photo_says_of_itself() -> None:
     assert community.told(BytesIO(PDF)) == exif.NOTHING
 
 
-def add(people: People, base: str, name: str, body: bytes, kind: str = "image/jpeg", **more: Any) -> None:
+def upload_evidence(
+    people: People, base: str, name: str, body: bytes, kind: str = "image/jpeg", **more: Any
+) -> None:
     people.post(f"{base}/files", file=(BytesIO(body), name, kind), alt=f"{name}：现场", **more)
 
 
-def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Client) -> None:
+def test_uploaded_evidence_becomes_public_when_milestone_is_submitted(works: Works, client: Client) -> None:
     works.to_execution()
     people, base = People(client), f"/projects/{works.code}/milestones/1"
     people.as_("contractor1").get(f"{base}/deliver")
     assert "手机号码" in people.post(f"{base}/files", 422, file=(BytesIO(PDF), "a.pdf"), alt="找13800138000")
-    add(people, base, "扶手", photo(taken="2026:04:03 14:02:11", spot=True), spot="y")
-    add(people, base, "路面", photo(60, spot=True))
-    add(people, base, "多余的", photo(90))
-    add(people, base, "合格证", PDF, "application/pdf")
-    gathered = evidence_queries.gathered(queries.milestone(works.project.id, 1).id)
+    upload_evidence(people, base, "扶手", photo(taken="2026:04:03 14:02:11", spot=True), spot="y")
+    upload_evidence(people, base, "路面", photo(60, spot=True))
+    upload_evidence(people, base, "多余的", photo(90))
+    upload_evidence(people, base, "合格证", PDF, "application/pdf")
+    gathered = evidence_queries.draft_files(queries.milestone(works.project.id, 1).id)
     assert [row.lon for row, _ in gathered] == [114_100_000, None, None, None]
     people.post(f"{base}/files/{gathered[2].file.token}/withdraw")
     page = people.get(f"{base}/deliver")
@@ -84,15 +86,17 @@ def test_evidence_is_gathered_and_handed_in_together(works: Works, client: Clien
     people.as_("contractor1").post(f"{base}/files", 409, file=(BytesIO(PDF), "迟到.pdf"), alt="迟到")
 
 
-def test_a_photo_used_before_is_named(works: Works, client: Client) -> None:
+def test_reused_photo_shows_warning(works: Works, client: Client) -> None:
     works.to_execution()
     people, first = People(client), f"/projects/{works.code}/milestones/1"
     people.as_("contractor1")
-    add(people, first, "扶手", photo(taken="2026:04:03 14:02:11"))
+    upload_evidence(people, first, "扶手", photo(taken="2026:04:03 14:02:11"))
     assert "以前用过" not in people.get(f"{first}/deliver")
     people.post(f"{first}/deliver", text="做完了")
     second = f"/projects/{works.code}/milestones/2"
-    add(people, second, "换个名字", photo(taken="2026:05:09 09:00:00"))  # the same picture, told otherwise
+    upload_evidence(
+        people, second, "换个名字", photo(taken="2026:05:09 09:00:00")
+    )  # the same picture, told otherwise
     assert "这张照片以前用过" in people.get(f"{second}/deliver")
     people.post(f"{second}/deliver", text="也做完了")
     assert "这张照片以前用过" in people.get(second)
@@ -100,10 +104,10 @@ def test_a_photo_used_before_is_named(works: Works, client: Client) -> None:
 
 
 @pytest.mark.each_database
-def test_a_photo_stood_first_where_it_was_handed_in_first(works: Works, client: Client) -> None:
+def test_first_submission_of_photo_counts_as_original(works: Works, client: Client) -> None:
     people, base = People(client).as_("contractor1"), f"/projects/{works.to_execution().code}/milestones"
     for number in (2, 1):
-        add(people, f"{base}/{number}", "扶手", photo())
+        upload_evidence(people, f"{base}/{number}", "扶手", photo())
     people.post(f"{base}/1/deliver", text="做完了")
     assert "这张照片以前用过" in people.get(f"{base}/2/deliver")
     people.post(f"{base}/2/deliver", text="也做完了")
@@ -112,12 +116,12 @@ def test_a_photo_stood_first_where_it_was_handed_in_first(works: Works, client: 
 
 
 @pytest.mark.each_database
-def test_a_photo_of_the_firm_before_leads_to_that_firms_milestone(works: Works, client: Client) -> None:
+def test_reused_photo_links_to_previous_contractors_milestone(works: Works, client: Client) -> None:
     people, first = People(client), f"/projects/{works.to_execution().code}/milestones/1"
-    add(people.as_("contractor1"), first, "扶手", photo())
+    upload_evidence(people.as_("contractor1"), first, "扶手", photo())
     people.post(f"{first}/deliver", text="头一家做的")
     ProjectPages(works.replaced()).next_firm("contractor2", 5_000)
-    add(people.as_("contractor2"), first, "扶手", photo())
+    upload_evidence(people.as_("contractor2"), first, "扶手", photo())
     people.post(f"{first}/deliver", text="第二家做的")
     (link,) = re.findall(r'以前用过(?:(?!</p>).)*?href="([^"]+)"', people.nobody().get(first))
     assert "头一家做的" in people.get(link)
@@ -133,7 +137,7 @@ def reports(works: Works) -> list[str]:
         return [sentence(db.session.get_one(LogEntry, (n.log_id, n.log_index))) for n in posted]
 
 
-def test_a_month_reads_as_prose(works: Works) -> None:
+def test_monthly_report_describes_progress_and_payments(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1)
     works.pass_days(45)
     report_texts = reports(works)
@@ -145,14 +149,14 @@ def test_a_month_reads_as_prose(works: Works) -> None:
     assert "承接单位这个月没有报送新进展。" in reports(works)[-1]
 
 
-def test_handed_in_again_from_an_old_page_it_is_refused(works: Works, client: Client) -> None:
+def test_verified_milestone_cannot_be_resubmitted(works: Works, client: Client) -> None:
     works.to_execution().verified(1)
     people = People(client).as_("contractor1")
     people.post(f"/projects/{works.code}/milestones/1/deliver", 409, text="做完了")
     assert queries.milestone(works.project.id, 1).inspected_by is not None
 
 
-def test_nobody_passes_what_they_call_false(works: Works, client: Client) -> None:
+def test_evidence_marked_false_cannot_pass(works: Works, client: Client) -> None:
     people, base = People(client), f"/projects/{works.to_execution().code}/milestones/1"
     people.as_("contractor1").post(f"{base}/deliver", text="做完了")
     for who, step in ((SUPERVISOR, "inspect"), ("worker1", "verify")):

@@ -17,7 +17,7 @@ from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.notices.actions import confirm_letter_box
 from micro_projects.disclosure.objections import actions as objection_actions
 from micro_projects.disclosure.objections import deciding as objection_deciding
-from micro_projects.disclosure.objections.actions import Said
+from micro_projects.disclosure.objections.actions import ObjectionInput
 from micro_projects.execution.ending import termination_actions
 from micro_projects.execution.firms import actions as firm_actions
 from micro_projects.execution.firms import queries as firm_queries
@@ -32,7 +32,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.evaluations import rate_queries
 from micro_projects.supervision.oversight.findings import actions as findings
 from micro_projects.web.transactions import begin_write
-from support.plain_sql import refused
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -40,29 +40,29 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def replaced(works: Works, *, fault: bool = True) -> None:
+def replace_contractor(works: Works, *, fault: bool = True) -> None:
     works.to_execution().replaced("contractor" if fault else "nobody")
 
 
-def invited(works: Works) -> None:
+def reinvite_quotations(works: Works) -> None:
     with begin_write() as now:
         procurement_actions.reinvite(
             works.as_("officer"), works.project, "余下工作", now + timedelta(days=1), now
         )
 
 
-def quotes(works: Works) -> None:
+def submit_quotation(works: Works) -> None:
     with begin_write() as now:
         procurement_actions.quote(works.as_("contractor1"), works.project, Money.yuan(9_000), 9, "", now)
 
 
-def test_a_credit_code_checks_itself() -> None:
+def test_credit_code_checksum_is_validated() -> None:
     assert firm_rules.is_credit_code("91110000802100433B")
     assert not firm_rules.is_credit_code("91110000802100434B")
     assert not firm_rules.is_credit_code("9111000080210043OB")
 
 
-def test_who_quoted_stays_the_same_firm(works: Works) -> None:
+def test_credit_code_is_fixed_after_quoting(works: Works) -> None:
     """A suspension, a contract and what is paid follow the code: nobody hands them on, or leaves them behind."""
     works.born().registered(1)
     with begin_write() as now:
@@ -75,7 +75,7 @@ def test_who_quoted_stays_the_same_firm(works: Works) -> None:
         firm_actions.register_contractor(works.as_("contractor1"), renamed, now)
 
 
-def test_a_record_is_counted_from_what_happened(works: Works) -> None:
+def test_track_record_counts_contracts_and_late_steps(works: Works) -> None:
     works.to_execution().verified(1)
     works.pass_days(25)
     works.verified(2).accepted()
@@ -85,14 +85,14 @@ def test_a_record_is_counted_from_what_happened(works: Works) -> None:
     assert firm_records.records([contractor.id, 999]).keys() == {contractor.id}
 
 
-def test_a_firm_replaced_by_its_own_fault_does_not_quote_for_a_year(works: Works, client: Client) -> None:
-    replaced(works)
-    invited(works)
-    quotes(works)  # the notice runs: nothing holds it yet
+def test_contractor_replaced_for_fault_is_suspended_for_a_year(works: Works, client: Client) -> None:
+    replace_contractor(works)
+    reinvite_quotations(works)
+    submit_quotation(works)  # the notice runs: nothing holds it yet
     works.opened().pass_days(14)
-    invited(works)
+    reinvite_quotations(works)
     with pytest.raises(Refused, match="suspended"):
-        quotes(works)
+        submit_quotation(works)
     page = client.get(f"/contractors/{credit(1)}").get_data(as_text=True)
     assert "暂停中" in page
     assert "停工四十天" in page
@@ -101,17 +101,17 @@ def test_a_firm_replaced_by_its_own_fault_does_not_quote_for_a_year(works: Works
     assert "已恢复" in client.get(f"/contractors/{credit(1)}").get_data(as_text=True)
 
 
-def test_without_fault_nothing_follows(works: Works) -> None:
-    replaced(works, fault=False)
+def test_no_fault_replacement_posts_no_suspension_notice(works: Works) -> None:
+    replace_contractor(works, fault=False)
     assert notices.newest(works.project.id, "E7") is None
 
 
-def test_the_firm_objects_and_somebody_else_finds_it_right(works: Works, client: Client) -> None:
-    replaced(works)
+def test_upheld_objection_cancels_suspension(works: Works, client: Client) -> None:
+    replace_contractor(works)
     newest = notices.newest(works.project.id, "E7")
     assert newest is not None
     with begin_write() as now:
-        submission = Said(works.project.ref, "停工是因为小区停电，不是我们的原因。")
+        submission = ObjectionInput(works.project.ref, "停工是因为小区停电，不是我们的原因。")
         objection = objection_actions.file_objection(works.as_("contractor1"), newest[0], submission, now)
     assert objection.handler_id == works.as_("officer2").id  # the officer who replaced it took part
     with begin_write() as now:
@@ -119,12 +119,12 @@ def test_the_firm_objects_and_somebody_else_finds_it_right(works: Works, client:
     with begin_write() as now:
         objection_deciding.decide(works.as_("officer2"), objection, "substance", "供电部门证明属实。", now)
     works.pass_days(14)
-    invited(works)
-    quotes(works)
+    reinvite_quotations(works)
+    submit_quotation(works)
     assert "异议成立，没有暂停" in client.get(f"/contractors/{credit(1)}").get_data(as_text=True)
 
 
-def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) -> None:
+def test_repeated_false_evidence_posts_one_suspension_notice(works: Works) -> None:
     works.to_execution()
     for number in (1, 2):
         works.delivered(number)
@@ -140,17 +140,17 @@ def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) ->
     assert len(firm_queries.suspensions(contractor.id)) == 1
 
 
-def cleared(works: Works) -> None:
+def overturn_suspension(works: Works) -> None:
     """The firm objects to its newest notice, and is found right."""
     visits = Objecting(works)
     notice = [candidate for candidate in notices.of_subject(works.project.id) if candidate.kind == "E7"][-1]
     with begin_write() as now:
-        submission = Said(works.project.ref, "不是我们的原因。")
+        submission = ObjectionInput(works.project.ref, "不是我们的原因。")
         objection = objection_actions.file_objection(works.as_("contractor1"), notice, submission, now)
     visits.decides(visits.takes_up(f"/objections/{objection.code}"), "substance")
 
 
-def states() -> list[str]:
+def list_suspension_states() -> list[str]:
     """Of the first firm's suspensions, the newest first."""
     return [
         suspension.state for suspension, _, _ in firm_queries.suspensions(queries.contractor(credit(1)).id)
@@ -159,7 +159,7 @@ def states() -> list[str]:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: Works) -> None:
+def test_cleared_contractor_can_be_suspended_for_new_false_evidence(works: Works) -> None:
     def report_false_evidence() -> None:
         works.delivered(1)
         milestone = queries.milestone(works.project.id, 1)
@@ -171,55 +171,55 @@ def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: 
 
     works.to_execution()
     report_false_evidence()
-    cleared(works)
+    overturn_suspension(works)
     report_false_evidence()
     report_false_evidence()
-    assert states() == ["noticed", "void"]
+    assert list_suspension_states() == ["noticed", "void"]
     works.pass_days(14)
-    assert states() == ["imposed", "void"]
+    assert list_suspension_states() == ["imposed", "void"]
     columns = "contractor_id, project_id, ground, text, notice_id, state_since"
     again = f"SELECT {columns}, 'noticed' FROM suspension WHERE state = 'void'"
-    refused("uq_suspension_once|UNIQUE", f"INSERT INTO suspension ({columns}, state) {again}")
+    assert_sql_rejected("uq_suspension_once|UNIQUE", f"INSERT INTO suspension ({columns}, state) {again}")
 
 
-def test_a_firm_cleared_of_a_defect_goes_on_notice_for_a_later_one_alone(works: Works) -> None:
-    warranty.finished(works)
+def test_cleared_contractor_gets_suspension_notice_only_for_new_defect(works: Works) -> None:
+    warranty.finish_project(works)
     Visits(works.app, works.clock).sends(
         "resident10", f"/matters/new?about={works.code}", topic="work", text="椅背断裂"
     )
     for _ in range(20):
-        if not states():
+        if not list_suspension_states():
             works.pass_days(1)
-    cleared(works)
+    overturn_suspension(works)
     works.pass_days(20)
-    warranty.given_to(ProjectPages(works), 2, 100)
-    assert states() == ["void"]
-    warranty.left_unmended(works, "resident11", "扶手松动")
-    assert states()[1:] == ["void"]
+    warranty.assign_repair(ProjectPages(works), 2, 100)
+    assert list_suspension_states() == ["void"]
+    warranty.leave_defect_unrepaired(works, "resident11", "扶手松动")
+    assert list_suspension_states()[1:] == ["void"]
 
 
-def test_a_finding_that_is_reopened_is_no_later_defect(works: Works) -> None:
-    warranty.finished(works)
+def test_reopened_finding_does_not_cause_new_suspension(works: Works) -> None:
+    warranty.finish_project(works)
     with begin_write() as now:
         defect = findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "断了", now)
         suspend(works.as_("officer"), works.project, "defect", "到期没有修好。", now)
-    cleared(works)
+    overturn_suspension(works)
     works.pass_days(1)
     with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
     with begin_write() as now:
         findings.send_back(works.as_("affairs"), defect, "还是断的", now)
     works.pass_days(20)
-    warranty.given_to(ProjectPages(works), 2, 100)
-    assert states() == ["void"]
+    warranty.assign_repair(ProjectPages(works), 2, 100)
+    assert list_suspension_states() == ["void"]
     with begin_write() as now:
         findings.raise_finding(works.as_("affairs"), works.project.subject, "defect", "扶手松动", now)
     works.pass_days(20)
-    warranty.given_to(ProjectPages(works), 2, 100)
-    assert states() == ["noticed", "void"]
+    warranty.assign_repair(ProjectPages(works), 2, 100)
+    assert list_suspension_states() == ["noticed", "void"]
 
 
-def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Works) -> None:
+def test_second_suspension_notice_does_not_delay_first(works: Works) -> None:
     works.to_execution()
     for ground in ("false_evidence", "replaced"):
         with begin_write() as now:
@@ -230,7 +230,7 @@ def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Wo
 
 
 @pytest.mark.each_database
-def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(works: Works) -> None:
+def test_written_objection_deadline_is_per_suspension(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         for ground in ("false_evidence", "replaced"):
@@ -245,7 +245,7 @@ def test_a_letter_against_one_suspension_is_in_time_though_another_was_let_go(wo
     visits.letter(first, works.project.code)
 
 
-def test_and_so_it_is_while_its_correction_hangs(works: Works) -> None:
+def test_written_objection_is_accepted_while_correction_is_posted(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         for ground in ("false_evidence", "replaced"):
@@ -264,18 +264,18 @@ def test_and_so_it_is_while_its_correction_hangs(works: Works) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_keeps_a_suspension(works: Works) -> None:
-    replaced(works)
+def test_database_protects_suspension_and_rejects_suspended_bidder(works: Works) -> None:
+    replace_contractor(works)
     imposed = "UPDATE suspension SET state = 'imposed', begins_at = :at, ends_at = :end"
     at, end = works.now, works.now + timedelta(days=300)
     when = {"at": f"{at:%Y-%m-%d %H:%M:%S.%f}", "end": f"{end:%Y-%m-%d %H:%M:%S.%f}"}
-    refused("suspension_e7", imposed, **when)
-    refused("suspension_fixed", "UPDATE suspension SET ground = 'defect'")
-    refused("suspension_no_delete", "DELETE FROM suspension")
+    assert_sql_rejected("suspension_e7", imposed, **when)
+    assert_sql_rejected("suspension_fixed", "UPDATE suspension SET ground = 'defect'")
+    assert_sql_rejected("suspension_no_delete", "DELETE FROM suspension")
     works.pass_days(14)
-    refused("suspension_fixed", "UPDATE suspension SET ends_at = begins_at")
-    invited(works)
-    refused(
+    assert_sql_rejected("suspension_fixed", "UPDATE suspension SET ends_at = begins_at")
+    reinvite_quotations(works)
+    assert_sql_rejected(
         "quotation_suspended",
         "INSERT INTO quotation (procurement_id, contractor_id, receipt, sealed, at) SELECT "
         "(SELECT MAX(id) FROM procurement), contractor_id, 'x', :sealed, :at FROM suspension",
@@ -285,7 +285,7 @@ def test_the_database_keeps_a_suspension(works: Works) -> None:
 
 
 @pytest.mark.each_database
-def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works) -> None:
+def test_track_record_counts_overdue_step_of_terminated_project_as_late(works: Works) -> None:
     works.to_execution().terminating().pass_days(12)
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
@@ -294,21 +294,21 @@ def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works
     assert (record.steps, record.late) == (1, 1)  # the first milestone was overdue
 
 
-def record_of_first() -> firm_rules.Record:
+def get_track_record() -> firm_rules.PerformanceRecord:
     contractor = queries.contractor(credit(1))
     return firm_records.records([contractor.id])[contractor.id]
 
 
-def test_what_is_overdue_and_not_done_counts_against_a_firm(works: Works, client: Client) -> None:
+def test_unfinished_overdue_steps_lower_on_time_rate(works: Works, client: Client) -> None:
     works.to_execution().verified(1)
-    assert record_of_first().on_time == 100
+    assert get_track_record().on_time == 100
     works.pass_days(70)
     assert "33%的节点和验收按时提交" in client.get(f"/contractors/{credit(1)}").text
     works.verified(2).accepted()
-    assert (record_of_first().steps, record_of_first().late) == (3, 2)
+    assert (get_track_record().steps, get_track_record().late) == (3, 2)
 
 
-def test_a_firm_that_only_said_its_side_did_nothing_in_time(works: Works, client: Client) -> None:
+def test_termination_response_does_not_count_as_on_time_step(works: Works, client: Client) -> None:
     works.to_execution().terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
@@ -317,7 +317,7 @@ def test_a_firm_that_only_said_its_side_did_nothing_in_time(works: Works, client
     assert re.search(r"提前终止的合同</dt>\s*<dd[^>]*>\s*1\b", page)
 
 
-def test_a_firm_s_page_and_the_rates_count_the_same_answers(works: Works) -> None:
+def test_track_record_and_satisfaction_rates_count_same_answers(works: Works) -> None:
     works.registered(1).born().to_the_end().evaluating().answered(8, 2)
     works.pass_days(15)
     works.pass_days(300)
@@ -328,11 +328,11 @@ def test_a_firm_s_page_and_the_rates_count_the_same_answers(works: Works) -> Non
     works.pass_days(15)
     (rate,) = rate_queries.rates("contractor")
     assert (rate.answers, rate.yes, rate.asked_again) == (10, 8, 1)
-    assert (record_of_first().answers, record_of_first().fixed) == (10, 80)
+    assert (get_track_record().answers, get_track_record().fixed) == (10, 80)
 
 
 @pytest.mark.each_database
-def test_a_firm_is_found_in_small_letters_too(works: Works, client: Client) -> None:
+def test_contractor_search_is_case_insensitive(works: Works, client: Client) -> None:
     with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor4"), works.firm(4, name="青禾LED照明公司"), now)
     assert "青禾LED照明公司" in client.get("/contractors?q=led").text

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.warranty import finished, firm, given_to
+from makers.warranty import assign_repair, finish_project, get_contractor
 from micro_projects.execution.ending import retention_actions
 from micro_projects.execution.firms import records
 from micro_projects.kernel.money import Money
@@ -22,27 +22,27 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def found(works: Works, severity: str = "defect", payment: int | None = None) -> Finding:
+def raise_finding(works: Works, severity: str = "defect", payment: int | None = None) -> Finding:
     with begin_write() as now:
         about = works.project.subject
         return findings.raise_finding(works.as_("affairs"), about, severity, "不对", now, payment=payment)
 
 
-def refusal(works: Works, finding: Finding) -> str:
-    repair_args = (finding.id, firm(works, 2), Money.yuan(10), "催了三次")
+def get_repair_refusal_code(works: Works, finding: Finding) -> str:
+    repair_args = (finding.id, get_contractor(works, 2), Money.yuan(10), "催了三次")
     with pytest.raises(Refused) as caught, begin_write() as now:
-        retention_actions.order_mending(works.as_("officer"), works.project, *repair_args, now)
+        retention_actions.order_repair(works.as_("officer"), works.project, *repair_args, now)
     return caught.value.refusal.code
 
 
-def test_each_firm_answers_for_its_own_time(works: Works, pages: ProjectPages) -> None:
+def test_findings_count_against_contractor_active_at_the_time(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000)
-    earlier = [found(works), found(works)]
+    earlier = [raise_finding(works), raise_finding(works)]
     works.pass_days(1)
     works.replaced()
     pages.next_firm("contractor2", 10_000)
-    found(works)
-    first_id, second_id = (firm(works, n).id for n in (1, 2))
+    raise_finding(works)
+    first_id, second_id = (get_contractor(works, n).id for n in (1, 2))
     steps = records.records([second_id])[second_id].steps
     pages.press("finance", "/reclaim")
     counted = records.records([first_id, second_id])
@@ -50,52 +50,52 @@ def test_each_firm_answers_for_its_own_time(works: Works, pages: ProjectPages) -
     assert counted[second_id].steps == steps
 
 
-def test_only_a_defect_of_the_work_goes_to_another_firm(works: Works, pages: ProjectPages) -> None:
-    finished(works)
-    others = [found(works, "note"), found(works, payment=1)]
+def test_only_work_defects_qualify_for_third_party_repair(works: Works, pages: ProjectPages) -> None:
+    finish_project(works)
+    others = [raise_finding(works, "note"), raise_finding(works, payment=1)]
     works.pass_days(20)
     page = pages.opens("officer", "/warranty")
     assert "还有2件没有办完" in page.text
     assert "前修好" not in page.text
     assert "/warranty/mend" not in page.html
-    assert [refusal(works, finding) for finding in others] == ["no_such_defect"] * 2
+    assert [get_repair_refusal_code(works, finding) for finding in others] == ["no_such_defect"] * 2
 
 
-def test_a_firm_that_answered_has_its_time_again(works: Works, pages: ProjectPages) -> None:
-    finished(works)
-    defect = found(works)
+def test_rejected_answer_restarts_repair_deadline(works: Works, pages: ProjectPages) -> None:
+    finish_project(works)
+    defect = raise_finding(works)
     with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
     works.pass_days(20)
-    assert refusal(works, defect) == "no_such_defect"
+    assert get_repair_refusal_code(works, defect) == "no_such_defect"
     with begin_write() as now:
         findings.send_back(works.as_("affairs"), defect, "还是松的", now)
-    assert refusal(works, defect) == "contractor_has_time"
+    assert get_repair_refusal_code(works, defect) == "contractor_has_time"
     works.pass_days(20)
-    assert "已交给青禾2号工程有限公司代修" in given_to(pages, 2, 100)
+    assert "已交给青禾2号工程有限公司代修" in assign_repair(pages, 2, 100)
 
 
-def test_words_alone_do_not_keep_a_defect_from_another_firm(works: Works, pages: ProjectPages) -> None:
-    finished(works)
-    defect = found(works)
+def test_repeated_answers_do_not_block_third_party_repair(works: Works, pages: ProjectPages) -> None:
+    finish_project(works)
+    defect = raise_finding(works)
     for _again in range(2):
         with begin_write() as now:
             findings.answer(works.as_("contractor1"), defect, "已经修好", now)
         works.pass_days(20)
         with begin_write() as now:
             findings.send_back(works.as_("affairs"), defect, "还是松的", now)
-        assert refusal(works, defect) == "contractor_has_time"
+        assert get_repair_refusal_code(works, defect) == "contractor_has_time"
     works.pass_days(20)
     with begin_write() as now:
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
         findings.send_back(works.as_("affairs"), defect, "还是松的", now)
         findings.answer(works.as_("contractor1"), defect, "已经修好", now)
     assert "/warranty/mend" in pages.opens("officer", "/warranty").html
-    assert "已交给青禾2号工程有限公司代修" in given_to(pages, 2, 100)
+    assert "已交给青禾2号工程有限公司代修" in assign_repair(pages, 2, 100)
 
 
-def test_nothing_is_mended_from_the_retention_while_the_work_goes_on(works: Works) -> None:
+def test_third_party_repair_is_refused_while_work_is_in_progress(works: Works) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1)
-    defect = found(works)
+    defect = raise_finding(works)
     works.pass_days(20)
-    assert refusal(works, defect) == "no_such_defect"
+    assert get_repair_refusal_code(works, defect) == "no_such_defect"

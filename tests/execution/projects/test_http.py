@@ -13,7 +13,7 @@ from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 from support.people import People
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def chosen(works: Works, people: People, base: str) -> None:
+def procure_over_http(works: Works, people: People, base: str) -> None:
     """A contractor registers, quotes, is awarded; E1 runs out."""
     registration = {
         "name": "青禾安居工程有限公司",
@@ -52,7 +52,7 @@ def chosen(works: Works, people: People, base: str) -> None:
     works.pass_days(14)
 
 
-def carried_out(people: People, base: str) -> None:
+def deliver_over_http(people: People, base: str) -> None:
     """Both milestones shown, inspected, verified; the first parts paid."""
     for number in (1, 2):
         people.as_("contractor1").get(f"{base}/milestones/{number}/deliver")
@@ -61,11 +61,11 @@ def carried_out(people: People, base: str) -> None:
         people.post(f"{base}/milestones/{number}/inspect", passed="yes")
         people.as_("worker1").get(f"{base}/milestones/{number}/verify")
         people.post(f"{base}/milestones/{number}/verify", passed="yes")
-    paid(people, base, 1, "advance", "4000")
-    paid(people, base, 2, "milestone:1", "3000")
+    pay_over_http(people, base, 1, "advance", "4000")
+    pay_over_http(people, base, 2, "milestone:1", "3000")
 
 
-def paid(people: People, base: str, number: int, what: str, amount: str) -> None:
+def pay_over_http(people: People, base: str, number: int, what: str, amount: str) -> None:
     """Asked for, checked and released by three people, once."""
     people.as_("contractor1").get(f"{base}/payments/new")
     invoice = {"issuer": "91440300DEM000009W", "number": f"2026-{number}"}
@@ -77,14 +77,14 @@ def paid(people: People, base: str, number: int, what: str, amount: str) -> None
     people.post(f"{base}/payments/{number}/release", 409)
 
 
-def test_the_whole_path_over_http(works: Works, client: Client) -> None:
+def test_project_runs_from_procurement_to_closing_over_http(works: Works, client: Client) -> None:
     works.born()
     people, base = People(client), f"/projects/{works.code}"
-    chosen(works, people, base)
-    signed(works, people, base)
+    procure_over_http(works, people, base)
+    sign_contract_over_http(works, people, base)
     people.as_("worker1").get(f"{base}/start")
     people.post(f"{base}/start")
-    carried_out(people, base)
+    deliver_over_http(people, base)
     people.as_("contractor1").get(f"{base}/acceptance/request")
     people.post(f"{base}/acceptance/request", text="全部完成")
     people.as_(SUPERVISOR).get(f"{base}/acceptance/cosign")
@@ -98,7 +98,7 @@ def test_the_whole_path_over_http(works: Works, client: Client) -> None:
         signed_on=today,
         in_use_on=today,
     )
-    paid(people, base, 3, "milestone:2", "7000")
+    pay_over_http(people, base, 3, "milestone:2", "7000")
     works.pass_days(14)
     people.as_("contractor1").get(f"{base}/account")
     people.post(f"{base}/account/agree")
@@ -112,7 +112,7 @@ def test_the_whole_path_over_http(works: Works, client: Client) -> None:
     assert "¥13,700.00" in page
 
 
-def signed(works: Works, people: People, base: str) -> None:
+def sign_contract_over_http(works: Works, people: People, base: str) -> None:
     day = works.today()
     rows = {
         f"milestones-{n}-{name}": value
@@ -143,14 +143,14 @@ def signed(works: Works, people: People, base: str) -> None:
     people.post(f"{base}/contract", **(terms | rows))
 
 
-def statements(work: Any) -> int:
+def count_queries(work: Any) -> int:
     """How many statements `work()` sends, in every thread of the test."""
-    with counted() as asked:
+    with record_statements() as asked:
         work()
     return len(asked)
 
 
-def grow(works: Works, milestones: int, payments: int) -> None:
+def insert_milestones_and_payments(works: Works, milestones: int, payments: int) -> None:
     """Rows past the acts: the page is measured, not the procedure."""
     contract = queries.contract(works.project.id)
     assert contract is not None
@@ -177,21 +177,21 @@ def grow(works: Works, milestones: int, payments: int) -> None:
     db.session.commit()
 
 
-def test_as_many_statements_for_three_milestones_as_for_three_hundred(works: Works, client: Client) -> None:
+def test_query_count_does_not_grow_with_milestones(works: Works, client: Client) -> None:
     works.to_execution().delivered(1).requested("advance", 1_000)
     people = People(client)
     paths = (f"/projects/{works.code}", "/c/FT-LH/2026/projects", "/c/FT-LH/2026/money")
     client.get(paths[0])
-    few = {path: statements(lambda path=path: client.get(path)) for path in paths}
+    few = {path: count_queries(lambda path=path: client.get(path)) for path in paths}
     people.as_("worker1")
-    few_worker = statements(lambda: client.get(paths[0]))
+    few_worker = count_queries(lambda: client.get(paths[0]))
     people.as_(SUPERVISOR)
-    few_supervisor = statements(lambda: client.get(paths[0]))
+    few_supervisor = count_queries(lambda: client.get(paths[0]))
     client.post("/sign-out")
-    grow(works, 300, 300)
-    assert {path: statements(lambda path=path: client.get(path)) for path in paths} == few
+    insert_milestones_and_payments(works, 300, 300)
+    assert {path: count_queries(lambda path=path: client.get(path)) for path in paths} == few
     assert max(few.values()) <= 9, few
     people.as_("worker1")
-    assert statements(lambda: client.get(paths[0])) == few_worker <= 12
+    assert count_queries(lambda: client.get(paths[0])) == few_worker <= 12
     people.as_(SUPERVISOR)
-    assert statements(lambda: client.get(paths[0])) == few_supervisor <= 12
+    assert count_queries(lambda: client.get(paths[0])) == few_supervisor <= 12

@@ -24,25 +24,25 @@ def figures(works: Works) -> Figures:
     return year.figures
 
 
-def in_time(works: Works) -> tuple[int, int]:
+def count_on_time_milestones(works: Works) -> tuple[int, int]:
     counts = figures(works).counts
     return counts["milestones_in_time"], counts["of_milestones_in_time"]
 
 
-def test_a_milestone_that_was_never_done_was_not_done_in_time(works: Works) -> None:
-    assert in_time(works.to_execution().verified(1).replaced()) == (1, 1)
+def test_milestone_dropped_by_replacement_is_not_counted_as_on_time(works: Works) -> None:
+    assert count_on_time_milestones(works.to_execution().verified(1).replaced()) == (1, 1)
 
 
 @pytest.mark.each_database
-def test_a_milestone_that_is_sent_back_counts_once(works: Works) -> None:
+def test_resubmitted_milestone_is_counted_once(works: Works) -> None:
     works.to_execution().delivered(1)
     with begin_write() as now:
         first = queries.milestone(works.project.id, 1)
         milestones.inspect(works.as_(SUPERVISOR), works.project, first, False, "扶手松动", now)
-    assert in_time(works.verified(1)) == (1, 1)
+    assert count_on_time_milestones(works.verified(1)) == (1, 1)
 
 
-def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
+def test_overturned_acceptance_is_excluded_from_days_to_use(works: Works) -> None:
     works.to_execution().verified(1, 2).accepted()
     with begin_write() as now:
         db.session.get_one(Proposal, works.project.proposal_id).submitted_at = now
@@ -56,11 +56,11 @@ def test_a_project_whose_acceptance_fell_is_not_in_use(works: Works) -> None:
     assert not figures(works).days
 
 
-def test_a_milestone_that_awaits_its_check_is_late_on_page_and_indicator_alike(works: Works, client) -> None:
+def test_overdue_unverified_milestone_is_late_on_page_and_in_indicator(works: Works, client) -> None:
     works.to_execution().delivered(1)
-    assert in_time(works) == (0, 0)
+    assert count_on_time_milestones(works) == (0, 0)
     works.pass_days((queries.milestone(works.project.id, 1).due_on - works.today()).days + 1)
-    assert in_time(works) == (0, 1)
+    assert count_on_time_milestones(works) == (0, 1)
     page = client.get(f"/projects/{works.code}/plan").text
     assert "有1个节点已经提交，过了期限还没有核实" in page
     assert "没有节点逾期" not in page

@@ -7,7 +7,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from makers.visits import Visits
-from makers.warranty import finished, firm, given_to, left_unmended, under_mending
+from makers.warranty import (
+    assign_repair,
+    finish_project,
+    get_contractor,
+    leave_defect_unrepaired,
+    start_third_party_repair,
+)
 from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.rules import ONLY_OVER
 from micro_projects.execution.contracts import variation_actions
@@ -24,7 +30,7 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_after_more_money_firms_are_invited_once_more(works: Works, pages: ProjectPages) -> None:
+def test_budget_increase_allows_one_more_invitation(works: Works, pages: ProjectPages) -> None:
     works.born().registered().procuring().opened()
     pages.press("officer", "/reinvite")
     works.opened()
@@ -41,8 +47,8 @@ def test_after_more_money_firms_are_invited_once_more(works: Works, pages: Proje
     assert "不能第三次邀请" in pages.press("officer", "/reinvite", 409)
 
 
-def test_a_suspended_firm_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> None:
-    under_mending(pages)
+def test_suspended_contractor_is_not_invited_to_quote(works: Works, pages: ProjectPages) -> None:
+    start_third_party_repair(pages)
     works.pass_days(14)
     works.born(title="新的凉亭").procuring()
     for who, asked in (("contractor1", False), ("contractor2", True)):
@@ -56,18 +62,18 @@ def test_a_suspended_firm_is_not_asked_to_quote(works: Works, pages: ProjectPage
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("on_notice", [True, False])
-def test_the_award_of_a_firm_suspended_before_it_signs_falls(
+def test_award_is_cancelled_if_contractor_is_suspended_before_signing(
     works: Works, pages: ProjectPages, on_notice: bool
 ) -> None:
-    finished(works)
+    finish_project(works)
     old = works.code
     new = works.born(title="新的凉亭").procuring().quoted(contractor1=16_000, contractor3=16_500).code
     if not on_notice:
         works.awarded()
         assert pages.waits() == ["contract"]
     works.code = old
-    left_unmended(works)
-    given_to(pages, 2, 100)
+    leave_defect_unrepaired(works)
+    assign_repair(pages, 2, 100)
     works.code = new
     if on_notice:
         works.awarded()
@@ -78,10 +84,10 @@ def test_the_award_of_a_firm_suspended_before_it_signs_falls(
     assert "在签合同前被暂停承接" in pages.letters("contractor1")
     assert ("不因此进入下一步" in Visits(works.app, works.clock).sees("", f"/notices/{new}-E1")) is on_notice
     works.awarded("contractor3").contracted()
-    assert queries.contracts(works.project.id)[0].contractor_id == firm(works, 3).id
+    assert queries.contracts(works.project.id)[0].contractor_id == get_contractor(works, 3).id
 
 
-def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, pages: ProjectPages) -> None:
+def test_termination_closes_invitation_and_deletes_sealing_key(works: Works, pages: ProjectPages) -> None:
     works.born().registered().procuring().terminating()
     works.pass_days(0)
     assert not keys.pairs().empty()
@@ -95,10 +101,12 @@ def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, p
     assert keys.pairs().empty()
 
 
-def test_the_notice_of_an_award_that_fell_lets_nothing_go_on(works: Works) -> None:
+def test_cancelled_award_notice_ends_without_advancing_project(works: Works) -> None:
     works.born().registered().procuring().quoted()
     with begin_write() as now:
-        award = award_actions.award(works.as_("officer"), works.project, firm(works, 1).id, "报价合理", now)
+        award = award_actions.award(
+            works.as_("officer"), works.project, get_contractor(works, 1).id, "报价合理", now
+        )
         award_actions.cancel_award(works.as_("officer"), works.project, award, FIRM_SUSPENDED, now)
     works.pass_days(14)
     sentences = [

@@ -37,7 +37,7 @@ def send_invoice(bank, people, buyer, status=303, **typed):
 
 @pytest.mark.founded
 @pytest.mark.integration
-def test_an_invoice_made_out_to_somebody_else_is_not_paid(bank):
+def test_invoice_with_wrong_buyer_blocks_payment_release(bank):
     people, page = Visits(bank.app, bank.clock), f"/projects/{bank.code}/payments/1"
     assert "这不是付款单位" in send_invoice(bank, people, STRANGER, 422, tax="")
     send_invoice(bank, people, STRANGER)
@@ -62,7 +62,7 @@ def test_an_invoice_made_out_to_somebody_else_is_not_paid(bank):
 
 @pytest.mark.founded
 @pytest.mark.integration
-def test_the_checker_is_told_when_no_buyer_was_read(bank):
+def test_verifier_is_warned_when_invoice_has_no_buyer(bank):
     people = Visits(bank.app, bank.clock)
     send_invoice(bank, people, "")
     text = people.sees("worker1", f"/projects/{bank.code}/payments/1")
@@ -72,9 +72,9 @@ def test_the_checker_is_told_when_no_buyer_was_read(bank):
 
 @pytest.mark.founded
 @pytest.mark.integration
-def test_the_buyer_of_an_invoice_stored_without_one_is_read_from_its_file(bank):
+def test_missing_stored_buyer_is_read_from_invoice_file(bank):
     send_invoice(bank, Visits(bank.app, bank.clock), STRANGER)
-    known = queries.of(projects.payment(bank.project.id, 1))
+    known = queries.of_request(projects.payment(bank.project.id, 1))
     assert queries.read_buyer(known._replace(invoice=Invoice(is_read=True, buyer=None))).name == STRANGER
 
 
@@ -92,7 +92,7 @@ def test_the_buyer_of_an_invoice_stored_without_one_is_read_from_its_file(bank):
         (STRANGER, False),
     ],
 )
-def test_the_names_of_a_paying_body(buyer, matches):
+def test_paying_body_matches_variants_of_its_name(buyer, matches):
     body = PayingBody(("青禾区", "福田坊街道", "莲花社区"), "莲花社区（民生微实事）专户")
     assert body.matches(buyer) is matches
 
@@ -108,11 +108,11 @@ def test_the_buyer_is_read_from_xml_and_xbrl():
     [
         invoices.xml(total="-4000.00", tax="-116.50"),
         invoices.ofd(total="-4000.00"),
-        invoices.packed({"a.xml": invoices.xml(total="-4000.00")}),
-        invoices.packed({"OFD.xml": b"<a/>", "Doc_0/Attachs/inv.xml": invoices.xbrl(total="-4000.00")}),
+        invoices.zip_files({"a.xml": invoices.xml(total="-4000.00")}),
+        invoices.zip_files({"OFD.xml": b"<a/>", "Doc_0/Attachs/inv.xml": invoices.xbrl(total="-4000.00")}),
     ],
     ids=["xml", "ofd", "zip", "xbrl"],
 )
-def test_a_red_invoice_is_refused_by_name(body):
+def test_red_credit_invoice_is_rejected_with_specific_error(body):
     with pytest.raises(Refused, match="red_invoice"):
         read(body)

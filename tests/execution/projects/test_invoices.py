@@ -17,7 +17,7 @@ from micro_projects.execution.project import queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from support.people import People
-from support.work import at_most
+from support.work import line_budget
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -32,17 +32,19 @@ REGISTER = "/c/FT-LH/bank/invoices"
         invoices.xml(seller=credit(1)),
         invoices.ofd(credit(1)),
         invoices.xbrl(credit(1)),
-        invoices.packed({"OFD.xml": b"<a/>", "Doc_0/Attachs/inv_ord_issuer_1.xml": invoices.xbrl(credit(1))}),
-        invoices.packed(
+        invoices.zip_files(
+            {"OFD.xml": b"<a/>", "Doc_0/Attachs/inv_ord_issuer_1.xml": invoices.xbrl(credit(1))}
+        ),
+        invoices.zip_files(
             {"a.pdf": b"%PDF", "a.ofd": invoices.ofd(credit(1)), "a.xml": invoices.xml(seller=credit(1))}
         ),
-        invoices.packed({"票/a.ofd": invoices.ofd(credit(1))}),
-        invoices.packed(
+        invoices.zip_files({"票/a.ofd": invoices.ofd(credit(1))}),
+        invoices.zip_files(
             {"OFD.xml": b"<a/>", "Doc_0/Attachs/original_invoice.xml": invoices.xml(seller=credit(1))}
         ),
     ],
 )
-def test_every_form_of_an_electronic_invoice_says_the_same(body: bytes) -> None:
+def test_all_electronic_invoice_formats_parse_identically(body: bytes) -> None:
     invoice, stored_body = read(body)
     assert (invoice.number, invoice.issued_on, invoice.seller_code) == (NUMBER, date(2026, 3, 2), credit(1))
     assert (invoice.seller, invoice.total, invoice.tax) == (
@@ -63,10 +65,10 @@ LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
 @pytest.mark.parametrize(
     "body",
     [
-        invoices.packed({"a.xml": LAUGHS}),
+        invoices.zip_files({"a.xml": LAUGHS}),
         LAUGHS,
-        invoices.packed({f"{n}.xml": b"<a/>" for n in range(500)}),
-        invoices.packed({"OFD.xml": b"<a/>"}),
+        invoices.zip_files({f"{n}.xml": b"<a/>" for n in range(500)}),
+        invoices.zip_files({"OFD.xml": b"<a/>"}),
         invoices.ofd()[:-40],
         b"PK\x03\x04",
         b"<EInvoice>",
@@ -74,25 +76,27 @@ LAUGHS = b'<!DOCTYPE a [<!ENTITY a "aa"><!ENTITY b "&a;&a;">]>' + invoices.xml()
     ],
     ids=lambda body: str(len(body)),
 )
-def test_what_is_no_invoice_is_refused_at_once(body: bytes) -> None:
-    with at_most(200_000), pytest.raises(Refused, match="not_an_invoice"):
+def test_non_invoice_file_is_rejected_cheaply(body: bytes) -> None:
+    with line_budget(200_000), pytest.raises(Refused, match="not_an_invoice"):
         read(body)
 
 
-def test_a_bomb_is_refused_at_once() -> None:
-    bomb = invoices.packed({"a.xml": b"<a>" + b" " * (60 * LARGEST_PART) + b"</a>"})
-    test_what_is_no_invoice_is_refused_at_once(bomb)
+def test_zip_bomb_is_rejected_cheaply() -> None:
+    bomb = invoices.zip_files({"a.xml": b"<a>" + b" " * (60 * LARGEST_PART) + b"</a>"})
+    test_non_invoice_file_is_rejected_cheaply(bomb)
 
 
-def sent(body: bytes, name: str = "发票.xml", **typed: Any) -> dict[str, Any]:
+def build_invoice_form(body: bytes, name: str = "发票.xml", **typed: Any) -> dict[str, Any]:
     return {"what": "advance", "issuer": credit(1), "invoice": (io.BytesIO(body), name), **typed}
 
 
 @pytest.mark.founded
-def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, client: Client) -> None:
+def test_parsed_invoice_is_confirmed_and_registered(works: Works, client: Client) -> None:
     today = works.to_execution().today()
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    page = contractor.post(new, 422, **sent(invoices.xml(seller=credit(1), on=today), amount=""))
+    page = contractor.post(
+        new, 422, **build_invoice_form(invoices.xml(seller=credit(1), on=today), amount="")
+    )
     assert "已经读出发票，还没有提交" in page
     assert queries.payments(works.project.id) == []
     for value in (NUMBER, str(today), "116.50", "4000.00"):
@@ -122,13 +126,13 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
 
 
 @pytest.mark.founded
-def test_an_invoice_that_speaks_of_something_else_is_named(works: Works, client: Client) -> None:
+def test_invoice_not_matching_claim_is_rejected(works: Works, client: Client) -> None:
     today = works.to_execution().today()
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     fields = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
 
     def refused(body: bytes, **other: str) -> str:
-        return contractor.post(new, 422, **sent(body, **fields | other))
+        return contractor.post(new, 422, **build_invoice_form(body, **fields | other))
 
     assert "是乙公司（" in refused(invoices.xml(seller=credit(2), name="乙公司", on=today))
     own = invoices.xml(seller=credit(1), on=today)
@@ -138,23 +142,28 @@ def test_an_invoice_that_speaks_of_something_else_is_named(works: Works, client:
     assert "没有读出电子发票" in refused(b"<a/>")
     assert queries.payments(works.project.id) == []
     contractor.post(
-        new, **sent(invoices.ofd(credit(1), "3000.00", today), "a.ofd", **fields | {"amount": "3000"})
+        new,
+        **build_invoice_form(
+            invoices.ofd(credit(1), "3000.00", today), "a.ofd", **fields | {"amount": "3000"}
+        ),
     )
-    second = sent(invoices.ofd(credit(1), "1000.00", today), **fields | {"amount": "1000"})
+    second = build_invoice_form(invoices.ofd(credit(1), "1000.00", today), **fields | {"amount": "1000"})
     assert "已经用在项目" in contractor.post(new, 422, **second)
 
 
 @pytest.mark.founded
-def test_an_invoice_without_its_sellers_code_is_known_by_the_name(works: Works, client: Client) -> None:
+def test_invoice_without_seller_code_is_checked_by_seller_name(works: Works, client: Client) -> None:
     today = works.to_execution().today()
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     fields = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
-    assert "是乙公司（" in contractor.post(new, 422, **sent(invoices.xml(name="乙公司", on=today), **fields))
-    contractor.post(new, **sent(invoices.xml(name="青禾１号 工程有限公司", on=today), **fields))
+    assert "是乙公司（" in contractor.post(
+        new, 422, **build_invoice_form(invoices.xml(name="乙公司", on=today), **fields)
+    )
+    contractor.post(new, **build_invoice_form(invoices.xml(name="青禾１号 工程有限公司", on=today), **fields))
 
 
 @pytest.mark.founded
-def test_who_checks_a_request_types_what_the_firm_left_out(works: Works, client: Client) -> None:
+def test_verifier_can_enter_missing_invoice_details(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000)
     today = works.today()
     payment = f"/projects/{works.code}/payments/1"
@@ -170,7 +179,7 @@ def test_who_checks_a_request_types_what_the_firm_left_out(works: Works, client:
 
 
 @pytest.mark.founded
-def test_an_invoice_is_not_used_again_beside_another(works: Works, client: Client) -> None:
+def test_multiple_invoice_numbers_in_one_request_are_rejected(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="111")
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
@@ -180,7 +189,7 @@ def test_an_invoice_is_not_used_again_beside_another(works: Works, client: Clien
 
 
 @pytest.mark.founded
-def test_nothing_typed_beside_its_number_makes_an_invoice_a_new_one(works: Works, client: Client) -> None:
+def test_extra_text_does_not_bypass_duplicate_invoice_check(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice=NUMBER)
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
@@ -195,9 +204,7 @@ def test_nothing_typed_beside_its_number_makes_an_invoice_a_new_one(works: Works
 
 
 @pytest.mark.founded
-def test_an_invoice_of_eight_digits_is_the_same_with_or_without_its_code(
-    works: Works, client: Client
-) -> None:
+def test_duplicate_eight_digit_invoice_is_detected_with_or_without_code(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="4403191130 87654321")
     new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
@@ -216,7 +223,7 @@ def test_an_invoice_of_eight_digits_is_the_same_with_or_without_its_code(
 
 
 @pytest.mark.founded
-def test_a_day_and_a_serial_are_one_number_and_a_range_is_several(works: Works, client: Client) -> None:
+def test_date_serial_invoice_number_is_accepted_but_range_is_rejected(works: Works, client: Client) -> None:
     new, contractor = f"/projects/{works.to_execution().code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in ("20260302-00000001", "20260303-00000001"):
@@ -228,7 +235,7 @@ def test_a_day_and_a_serial_are_one_number_and_a_range_is_several(works: Works, 
 
 
 @pytest.mark.founded
-def test_an_invoice_that_is_handed_in_again_stands_once_in_the_register(works: Works, client: Client) -> None:
+def test_resubmitted_invoice_is_counted_once_in_register(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="111")
     finance = People(client).as_("finance")
     finance.post(f"/projects/{works.code}/payments/1/return", reason="附件不清楚")
@@ -239,9 +246,7 @@ def test_an_invoice_that_is_handed_in_again_stands_once_in_the_register(works: W
 
 
 @pytest.mark.founded
-def test_an_invoice_whose_number_was_mistyped_is_in_the_registers_sum_once(
-    works: Works, client: Client
-) -> None:
+def test_register_total_excludes_returned_mistyped_invoice(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="117")
     finance = People(client).as_("finance")
     finance.post(f"/projects/{works.code}/payments/1/return", reason="发票号码填错了")

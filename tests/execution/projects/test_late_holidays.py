@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from execution.projects.test_settlement import refused, settle, settling
+from execution.projects.test_settlement import advance_to_settling, refused, settle
 
 from makers import holidays
 from makers.projects import Works
@@ -24,60 +24,64 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def lose_the_last_day(works: Works, until) -> None:
+def declare_holiday_and_pass_deadline(works: Works, until) -> None:
     """It becomes a holiday, and is over."""
     holidays.last_day_off(until)
     works.pass_days((until - works.now) / timedelta(days=1) + 0.1)
 
 
-def late(works: Works, what: str) -> bool:
-    return any(wait.what == what and wait.overdue_at for wait in queries.waits(works.project.id))
+def is_overdue(works: Works, what: str) -> bool:
+    return any(wait.what == what and wait.overdue_at for wait in queries.list_open_tasks(works.project.id))
 
 
 @pytest.mark.each_database
-def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: Works) -> None:
+def test_new_holiday_extends_replacement_hearing(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         replacement = replacement_actions.propose_replacement(
             works.as_("officer"), works.project, "停工", "contractor", now
         )
-    lose_the_last_day(works, replacement.hear_until)
+    declare_holiday_and_pass_deadline(works, replacement.hear_until)
     refused(
         "still_hearing", lambda now: replacement_actions.replace(works.as_("finance"), works.project, now)
     )
-    assert not late(works, "hear_firm")
+    assert not is_overdue(works, "hear_firm")
     assert "放假安排有变" in Visits(works.app, works.clock).sees("contractor1", "/letters")
     works.pass_days(5)
-    assert late(works, "hear_firm")
+    assert is_overdue(works, "hear_firm")
     with begin_write() as now:
         replacement_actions.replace(works.as_("finance"), works.project, now)
 
 
-def test_the_council_waits_for_the_day_that_the_firm_gained(works: Works) -> None:
+def test_new_holiday_delays_termination_motion(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         termination = termination_actions.propose_termination(
             works.as_("worker1"), works.project, "停工", "contractor", now
         )
-    lose_the_last_day(works, termination.hear_until)
+    declare_holiday_and_pass_deadline(works, termination.hear_until)
     assert cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now) == []
     with begin_write() as now:
-        termination_actions.say_its_side(works.as_("contractor1"), works.project, "下周复工", now)
+        termination_actions.record_contractor_response(
+            works.as_("contractor1"), works.project, "下周复工", now
+        )
     [due] = cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now)
     assert "说明见项目页" in due.text.chinese()
 
 
-def test_a_firm_still_answers_its_final_account(works: Works) -> None:
-    lose_the_last_day(works, settlement_queries.draft(settling(works).project.id).due_at)
+def test_new_holiday_extends_final_account_reply_deadline(works: Works) -> None:
+    declare_holiday_and_pass_deadline(
+        works, settlement_queries.draft(advance_to_settling(works).project.id).due_at
+    )
     refused("account_not_replied", settle(works))
-    assert not late(works, "reply_account")
+    assert not is_overdue(works, "reply_account")
     with begin_write() as now:
         reply_actions.agree(works.as_("contractor1"), works.project, now)
 
 
 @pytest.mark.parametrize("step", ["replace_finance", "terminate_council", "settle"])
-def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works, step: str) -> None:
-    (settling if step == "settle" else Works.to_execution)(works)
+def test_new_holidays_extend_dependent_staff_deadlines(works: Works, step: str) -> None:
+    (advance_to_settling if step == "settle" else Works.to_execution)(works)
     with begin_write() as now:
         if step == "replace_finance":
             replacement_actions.propose_replacement(
@@ -87,16 +91,16 @@ def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works
             termination_actions.propose_termination(
                 works.as_("officer"), works.project, "停工", "nobody", now
             )
-    [due] = [wait.due_at for wait in queries.waits(works.project.id) if wait.what == step]
+    [due] = [wait.due_at for wait in queries.list_open_tasks(works.project.id) if wait.what == step]
     today, days = works.now.astimezone(ZONE).date(), (due - works.now).days + 1
     holidays.enter({today + timedelta(days=n): False for n in range(1, days + 1)})
     works.pass_days(days)
-    assert not late(works, step)
+    assert not is_overdue(works, step)
     works.pass_days(60)
-    assert late(works, step)
+    assert is_overdue(works, step)
 
 
-def test_the_officer_reads_that_an_invitation_without_quotations_is_not_counted(works: Works) -> None:
+def test_reinvite_page_says_invitation_shortened_by_holidays_does_not_count(works: Works) -> None:
     works.born(Money.yuan(80_000)).registered().procuring().opened()
     visits, page = Visits(works.app, works.clock), f"/projects/{works.project.code}/reinvite"
     assert "不计入邀请次数" not in visits.sees("officer", page)
@@ -108,7 +112,7 @@ def test_the_officer_reads_that_an_invitation_without_quotations_is_not_counted(
 
 
 @pytest.mark.parametrize("holiday", [True, False])
-def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday: bool) -> None:
+def test_invitation_shortened_by_holiday_must_be_repeated(works: Works, holiday: bool) -> None:
     works.born(Money.yuan(80_000)).registered().procuring().opened()
 
     def invite(now) -> None:
@@ -121,7 +125,7 @@ def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday
 
     with begin_write() as now:
         invite(now)
-        first = procurement_actions.earliest(works.project, now)
+        first = procurement_actions.get_earliest_opening(works.project, now)
     holidays.last_day_off(first if holiday else first + timedelta(days=30))
     works.quoted(contractor1=70_000)
     if holiday:

@@ -24,7 +24,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def contracted(works: Works) -> Money:
+def get_contracted_balance(works: Works) -> Money:
     return ledger.balance(works.project.id, "contracted")
 
 
@@ -34,17 +34,15 @@ def next_contract(works: Works, pages: ProjectPages) -> Works:
     return works.quoted(contractor1=11_800).awarded().contracted(amount=11_800, advance=1_800).executing()
 
 
-def test_a_firm_that_is_late_and_gone_does_not_keep_its_project_from_ending(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_late_absent_contractor_is_terminated_without_penalty(works: Works, pages: ProjectPages) -> None:
     """No penalty is taken from a terminated project: all of ¥3,000 and 30 % of the advance stay for it."""
     works.to_execution().verified(1).pass_days(70)
     works.terminating().pass_days(40)
     pages.press("officer", "/terminate")
-    assert contracted(works) == Money.yuan(4_200)
+    assert get_contracted_balance(works) == Money.yuan(4_200)
 
 
-def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_alone(
+def test_reclaiming_second_contract_advance_leaves_first_reversible(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().verified(1).replaced()
@@ -55,12 +53,12 @@ def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_al
     assert [payment.number for payment in back_queries.sent_out(works.project.path, sums)] == [1]
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/1/reverse/confirm")
-    assert contracted(works) == Money.yuan(4_200)
+    assert get_contracted_balance(works) == Money.yuan(4_200)
     pages.press("finance", "/reclaim")
     assert "不再冲回" in pages.press("finance", "/payments/2/reverse", 409, cause="bank", reason="户名不符")
 
 
-def test_the_year_waits_for_an_advance_though_an_earlier_one_was_late(
+def test_year_end_waits_for_second_advance_even_if_first_was_repaid_late(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().paid("advance", 4_000).replaced().pass_days(40)
@@ -73,7 +71,7 @@ def test_the_year_waits_for_an_advance_though_an_earlier_one_was_late(
     assert not asked_queries.is_unfinished(works.cycle_id)
 
 
-def struck_out(works: Works, pages: ProjectPages, yuan: int) -> Works:
+def reduce_and_accept_late(works: Works, pages: ProjectPages, yuan: int) -> Works:
     """So much is taken from the second part, which is accepted so late that it costs all it can, 5 %."""
     pages.vary(-yuan)
     pages.carried()
@@ -82,12 +80,10 @@ def struck_out(works: Works, pages: ProjectPages, yuan: int) -> Works:
     return works.verified(2).accepted()
 
 
-def test_a_penalty_is_taken_from_nothing_but_what_the_firm_still_gets(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_penalty_is_capped_at_unpaid_amount(works: Works, pages: ProjectPages) -> None:
     """¥500 are left of its second part; the ¥2,000 that no payment plan had are a remainder."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
-    struck_out(works, pages, 6_500).settled()
+    reduce_and_accept_late(works, pages, 6_500).settled()
     settlement = queries.settlement(works.project.id)
     assert settlement is not None
     assert (settlement.penalty, settlement.remainder) == (Money.yuan(500), Money.yuan(2_000))
@@ -95,24 +91,22 @@ def test_a_penalty_is_taken_from_nothing_but_what_the_firm_still_gets(
     pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/2/reverse/confirm")
     works.paid("milestone", 3_000, 1)
-    assert contracted(works) == ZERO
+    assert get_contracted_balance(works) == ZERO
 
 
-def test_the_draft_and_the_reply_disclose_the_penalty_that_is_then_taken(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_draft_account_and_reply_disclose_capped_penalty(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
-    struck_out(works, pages, 6_500).pass_days(14)
+    reduce_and_accept_late(works, pages, 6_500).pass_days(14)
     pages.press("contractor1", "/account/agree")
     for kind in ("project.account_drafted", "project.account_reply"):
         parts = select(ContentPart.body).join(LogEntry).where(LogEntry.kind == kind)
         assert any(b'"penalty":50000,' in body for body in db.session.scalars(parts))
 
 
-def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: ProjectPages) -> None:
+def test_penalty_cannot_absorb_money_owed_under_previous_contract(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).paid("advance", 100, invoice="A-1").paid("advance", 1_100)
     next_contract(works.paid("milestone", 3_000, 1).replaced(), pages).paid("advance", 1_800, invoice="B-1")
-    struck_out(works.verified(1).paid("milestone", 3_000, 1, "B-2"), pages, 7_000).pass_days(14)
+    reduce_and_accept_late(works.verified(1).paid("milestone", 3_000, 1, "B-2"), pages, 7_000).pass_days(14)
     pages.press("contractor1", "/account/agree")
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/1/reverse/confirm")
@@ -121,7 +115,7 @@ def test_nor_from_what_the_firm_before_can_ask_for_again(works: Works, pages: Pr
 
 
 @pytest.mark.parametrize("settled", [False, True])
-def test_a_firm_that_has_all_is_not_told_to_ask_again(
+def test_fully_paid_contractor_is_not_asked_to_claim_again(
     works: Works, pages: ProjectPages, settled: bool
 ) -> None:
     """¥80 of the first part come back; the penalty is ¥80, and the firm takes the second part whole instead."""
@@ -138,9 +132,7 @@ def test_a_firm_that_has_all_is_not_told_to_ask_again(
     assert "request_again" not in pages.waits()
 
 
-def test_a_penalty_is_lowered_from_what_would_be_taken_and_the_account_says_why(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_penalty_waiver_starts_from_capped_amount(works: Works, pages: ProjectPages) -> None:
     """The delay costs ¥800, and ¥500 are unpaid."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     pages.vary(-6_500)
@@ -159,12 +151,10 @@ def test_a_penalty_is_lowered_from_what_would_be_taken_and_the_account_says_why(
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("asks", [True, False])
-def test_what_comes_back_after_the_draft_does_not_raise_its_penalty(
-    works: Works, pages: ProjectPages, asks: bool
-) -> None:
+def test_reversal_after_draft_does_not_raise_penalty(works: Works, pages: ProjectPages, asks: bool) -> None:
     """The delay costs ¥800; the firm agreed to the ¥500 that were unpaid, and then ¥3,000 come back."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
-    struck_out(works, pages, 6_500).pass_days(14)
+    reduce_and_accept_late(works, pages, 6_500).pass_days(14)
     pages.press("contractor1", "/account/agree")
     pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/2/reverse/confirm")
@@ -176,4 +166,4 @@ def test_what_comes_back_after_the_draft_does_not_raise_its_penalty(
     with begin_write() as now:
         settlement = settle(works.as_("finance"), works.project, "账目核对一致", now)
         assert (settlement.penalty, settlement.remainder) == (Money.yuan(500), Money.yuan(2_000))
-    assert contracted(works) == Money.yuan(0 if asks else 3_000)
+    assert get_contracted_balance(works) == Money.yuan(0 if asks else 3_000)

@@ -37,7 +37,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import TABLE
 from micro_projects.web.transactions import begin_write
 from support.databases import Databases
-from support.rewind import Moment
+from support.rewind import DatabaseSnapshot
 
 pytestmark = [pytest.mark.founded, pytest.mark.slow, pytest.mark.each_database]
 
@@ -57,7 +57,7 @@ BACK = ("project.propose_reversal", "project.confirm_reversal")
 STRIKE = ("funds.propose_strike", "funds.confirm_strike")
 VARY = ("project.propose_variation", "project.decide_variation")
 REPLACED = ("propose_replacement", "say_its_side", "replace")
-NEW_FIRM = ("reinvite", "quote", "open_quotations", "award", "contract", "start")
+NEW_CONTRACTOR = ("reinvite", "quote", "open_quotations", "award", "contract", "start")
 TO_BANK = ("open_account", "enter_account", "check_account", "order", "send_order")
 END = ("request_acceptance", "cosign", "accept", "reply_account", "settle")
 ADVANCES = ((3,), (0, 2), (2, 0), (2, 2, 2))
@@ -107,11 +107,11 @@ MATCHED = """SELECT SUM(p.amount), MAX(ABS(l.amount)) FROM bank_match m JOIN pos
  JOIN bank_line l ON l.id = m.line_id WHERE m.undone_at IS NULL GROUP BY m.line_id"""
 
 
-class Purse(RuleBasedStateMachine):
+class ProjectMoneyMachine(RuleBasedStateMachine):
     """The life of one project, from the contract on."""
 
     works: ClassVar[Works]
-    moment: ClassVar[Moment]
+    moment: ClassVar[DatabaseSnapshot]
 
     def __init__(self) -> None:
         super().__init__()
@@ -223,7 +223,7 @@ class Purse(RuleBasedStateMachine):
     def an_advance_is_said_to_be_back_and_is_not(self, n: int, replaced: bool, days: int) -> None:
         self.the_advance_is_paid(ADVANCES[n])
         if replaced:
-            self.another_firm_takes_over(True, len(NEW_FIRM))
+            self.another_firm_takes_over(True, len(NEW_CONTRACTOR))
         else:
             self.it_is_given_up(0, "carry", False)
         if days:
@@ -254,13 +254,13 @@ class Purse(RuleBasedStateMachine):
                     purpose, self.project, choice, self.works.as_("moderator"), now
                 )
 
-    @rule(stands_still=st.booleans(), far=st.sampled_from((len(NEW_FIRM), len(NEW_FIRM), 3)))
+    @rule(stands_still=st.booleans(), far=st.sampled_from((len(NEW_CONTRACTOR), len(NEW_CONTRACTOR), 3)))
     def another_firm_takes_over(self, stands_still: bool, far: int) -> None:
         if stands_still:
             self.tries("project.suspend", 0)
         if not all(self.tries(f"project.{name}", 0) for name in REPLACED):
             return
-        for name in NEW_FIRM[:far]:
+        for name in NEW_CONTRACTOR[:far]:
             if name == "open_quotations":
                 self.time_passes(8)
             done = self.tries(f"project.{name}", 1 if name in ("quote",) else 0)
@@ -401,22 +401,25 @@ def moment(
     founded: Founded,
     databases: Databases,
     database_url: str,
-) -> Moment:
+) -> DatabaseSnapshot:
     """A firm was awarded, and nothing signed yet."""
     works = Works(inside, clock, founded)
     works.begin()
     works.oversee()
     works.born().registered().procuring().quoted().awarded()
-    Purse.works, Purse.moment = works, Moment(inside, databases, database_url, clock)
-    return Purse.moment
+    ProjectMoneyMachine.works, ProjectMoneyMachine.moment = (
+        works,
+        DatabaseSnapshot(inside, databases, database_url, clock),
+    )
+    return ProjectMoneyMachine.moment
 
 
 @pytest.mark.logs_errors  # the signer remembers what was taken back
-def test_no_fen_is_lost_or_paid_twice(moment: Moment) -> None:
+def test_random_actions_preserve_money_invariants(moment: DatabaseSnapshot) -> None:
     longer = os.environ.get("MONEY_MACHINE")
     examples, steps = map(int, (longer or "5x10").split("x"))
     run_state_machine_as_test(
-        Purse,
+        ProjectMoneyMachine,
         settings=settings(
             max_examples=examples,
             stateful_step_count=steps,
@@ -429,9 +432,9 @@ def test_no_fen_is_lost_or_paid_twice(moment: Moment) -> None:
     )
 
 
-def test_the_bank_s_part_is_no_mere_refusal(moment: Moment) -> None:
+def test_state_machine_bank_steps_take_effect(moment: DatabaseSnapshot) -> None:
     """What is always refused would show nothing: ¥3,000 are paid and shown by the bank, then taken for something else."""
-    machine = Purse()
+    machine = ProjectMoneyMachine()
     machine.is_signed(0, 16_000, 4_000)
     machine.the_bank_says_what_it_paid(0, changes=True, undone=False)
     assert [tuple(row) for row in machine.rows(MATCHED)] == [(3_000_00, 3_000_00)]
@@ -443,8 +446,8 @@ def test_the_bank_s_part_is_no_mere_refusal(moment: Moment) -> None:
 
 
 @pytest.mark.parametrize("replaced", [True, False])
-def test_a_counter_entry_is_no_mere_refusal(moment: Moment, replaced: bool) -> None:
-    machine = Purse()
+def test_state_machine_income_reversals_take_effect(moment: DatabaseSnapshot, replaced: bool) -> None:
+    machine = ProjectMoneyMachine()
     machine.is_signed(2, 16_000, 4_000, wrong=True)
     machine.an_advance_is_said_to_be_back_and_is_not(0, replaced, 1)
     assert machine.rows("SELECT COUNT(*) FROM strike WHERE confirmed")[0][0] == 2

@@ -18,7 +18,7 @@ from sqlalchemy import select
 from makers.batches import close_year
 from makers.project_pages import ProjectPages
 from makers.projects import Works, credit
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.execution import checks, desk_queries
 from micro_projects.execution.contracts import pause_actions
 from micro_projects.execution.ending import replacement_actions, termination_actions
@@ -35,7 +35,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.evidence import bundle
 from micro_projects.verification.verifying.command import run
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
+from support.kept import cached_state
 from support.people import People
 
 if TYPE_CHECKING:
@@ -44,27 +44,29 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def held(works: Works) -> dict[str, int]:
+def get_project_balances(works: Works) -> dict[str, int]:
     """In yuan."""
     balances = ledger.balances(works.project.id)
     return {kind: balances.get(kind, Money(0)).fen // 100 for kind in ("contracted", "retention", "paid")}
 
 
-def told(works: Works, login: str) -> str:
+def read_notifications(works: Works, login: str) -> str:
     """The letters somebody got, one after the other."""
     person = works.as_(login).id
-    rows = db.session.scalars(select(Letter).where(Letter.person_id == person).order_by(Letter.id))
+    rows = db.session.scalars(
+        select(Notification).where(Notification.person_id == person).order_by(Notification.id)
+    )
     return "\n".join(f"{row.msgid} {row.facts}" for row in rows)
 
 
-def limit(works: Works, what: str) -> float:
+def days_until_due(works: Works, what: str) -> float:
     """How many days are left for it."""
-    due = next(wait.due_at for wait in queries.waits(works.project.id) if wait.what == what)
+    due = next(wait.due_at for wait in queries.list_open_tasks(works.project.id) if wait.what == what)
     assert due is not None
     return (due - works.now) / timedelta(days=1)
 
 
-def pays(people: People, works: Works, login: str, which: int, **asked: str) -> None:
+def pay_over_http(people: People, works: Works, login: str, which: int, **asked: str) -> None:
     """A firm asks, two others check and release."""
     base = f"/projects/{works.code}/payments"
     people.as_(login).post(f"{base}/new", issuer=credit(int(login[-1])), **asked)
@@ -75,11 +77,11 @@ def pays(people: People, works: Works, login: str, which: int, **asked: str) -> 
 # -- the retention ----------------------------------------------------------------------------------------
 
 
-def test_the_retention_is_claimed_by_the_invoices_it_was_kept_from(works: Works, client: Client) -> None:
+def test_retention_can_be_claimed_with_original_invoices(works: Works, client: Client) -> None:
     works.born().registered().to_the_end()
-    assert held(works) == {"contracted": 0, "retention": 300, "paid": 13_700}
+    assert get_project_balances(works) == {"contracted": 0, "retention": 300, "paid": 13_700}
     works.pass_days(400)
-    assert "质保期满了" in told(works, "contractor1")
+    assert "质保期满了" in read_notifications(works, "contractor1")
     people, new = People(client), f"/projects/{works.code}/payments/new"
     first, second = f"{works.code}-MILESTONE1", f"{works.code}-MILESTONE2"
     page = people.as_("contractor1").get(new)
@@ -96,15 +98,15 @@ def test_the_retention_is_claimed_by_the_invoices_it_was_kept_from(works: Works,
         people.as_("worker1").post(f"/projects/{works.code}/payments/{number}/verify")
         people.as_("finance").post(f"/projects/{works.code}/payments/{number}/release")
     works.paid("retention", 100, invoice="NEW-1")  # whoever wrote one for it uses that
-    assert held(works) == {"contracted": 0, "retention": 0, "paid": 14_000}
+    assert get_project_balances(works) == {"contracted": 0, "retention": 0, "paid": 14_000}
     assert list(checks.plans()) == []
 
 
 # -- who never asks ---------------------------------------------------------------------------------------
 
 
-@kept
-def left_half_done(works: Works, days: int = 14) -> Works:
+@cached_state
+def replace_unpaid_contractor(works: Works, days: int = 14) -> Works:
     """Firm 2 did the first part, asked for nothing and was replaced.
 
     Owed to it: ¥3,000 for the part, and 30 % of the advance, ¥1,200; ¥11,800 are left.
@@ -127,10 +129,10 @@ def left_half_done(works: Works, days: int = 14) -> Works:
     return works
 
 
-@kept
-def replaced(works: Works) -> Works:
+@cached_state
+def start_replacement_contract(works: Works) -> Works:
     """Firm 1 does the rest for ¥11,800."""
-    left_half_done(works)
+    replace_unpaid_contractor(works)
     with begin_write() as now:
         rest = ("余下工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
@@ -138,19 +140,21 @@ def replaced(works: Works) -> Works:
     return works
 
 
-@kept
-def finished_by_another(works: Works) -> Works:
+@cached_state
+def settle_replacement_contract(works: Works) -> Works:
     """Firm 1 was paid all of it, and its account is settled; firm 2 still said nothing."""
-    replaced(works).paid("advance", 1_800).verified(1, 2).paid("milestone", 3_000, 1).pass_days(3)
+    start_replacement_contract(works).paid("advance", 1_800).verified(1, 2).paid(
+        "milestone", 3_000, 1
+    ).pass_days(3)
     return works.accepted().paid("milestone", 7_000, 2).settled()
 
 
 @pytest.mark.each_database
-def test_a_replaced_firm_that_never_asks_stops_neither_account_nor_year(works: Works, client: Client) -> None:
-    finished_by_another(works)
+def test_replaced_contractors_unclaimed_pay_does_not_block_settlement(works: Works, client: Client) -> None:
+    settle_replacement_contract(works)
     assert works.project.state == "settled"
-    assert held(works) == {"contracted": 4_200, "retention": 300, "paid": 11_500}
-    notifications = told(works, "contractor2")
+    assert get_project_balances(works) == {"contracted": 4_200, "retention": 300, "paid": 11_500}
+    notifications = read_notifications(works, "contractor2")
     assert "换了承接单位" in notifications
     assert "期限过了，钱仍留着" in notifications
     settlement = queries.settlement(works.project.id)
@@ -161,25 +165,25 @@ def test_a_replaced_firm_that_never_asks_stops_neither_account_nor_year(works: W
     assert (
         "付给承接单位¥11,500.00，质保金¥300.00另存，还有¥4,200.00没有请款、给承接单位留着。没有结余。" in page
     )
-    assert sum_of(page, "换下的青禾2号工程有限公司按核实的工作得") == "¥4,200.00"
-    assert sum_of(page, "各承接单位一共应得") == "¥16,000.00"
-    assert sum_of(page, "各承接单位一共已得，含暂扣的质保金") == "¥11,800.00"
-    assert sum_of(page, "核实了还没有付") == "¥4,200.00"
+    assert read_account_amount(page, "换下的青禾2号工程有限公司按核实的工作得") == "¥4,200.00"
+    assert read_account_amount(page, "各承接单位一共应得") == "¥16,000.00"
+    assert read_account_amount(page, "各承接单位一共已得，含暂扣的质保金") == "¥11,800.00"
+    assert read_account_amount(page, "核实了还没有付") == "¥4,200.00"
     assert "请款，核实过的工作照付" in people.as_("contractor2").get("/desk")
-    pays(people, works, "contractor2", 4, what="milestone:1", amount="3000", number="B-1")
+    pay_over_http(people, works, "contractor2", 4, what="milestone:1", amount="3000", number="B-1")
     refused = people.as_("contractor2").post(
         f"{base}/payments/new", 422, what="advance", issuer=credit(2), amount="1200.01", number="B-2"
     )
     assert "还可以请¥1,200.00" in refused
-    pays(people, works, "contractor2", 5, what="advance", amount="1200", number="B-2")
-    assert held(works) == {"contracted": 0, "retention": 390, "paid": 15_610}
+    pay_over_http(people, works, "contractor2", 5, what="advance", amount="1200", number="B-2")
+    assert get_project_balances(works) == {"contracted": 0, "retention": 390, "paid": 15_610}
     assert "核实过的工作照付" not in people.as_("contractor2").get("/desk")
     assert ledger.reconcile() == []
 
 
-def test_whoever_verifies_the_year_finds_it_exact(works: Works, tmp_path: Path) -> None:
+def test_bundle_verifies_with_unclaimed_pay_and_released_retention(works: Works, tmp_path: Path) -> None:
     """With money left open for one firm, and a retention of ¥300 claimed by invoices that were used before."""
-    finished_by_another(works).pass_days(400)
+    settle_replacement_contract(works).pass_days(400)
     with begin_write() as now:
         invoice = (credit(1), "")
         contractor, amount = works.as_("contractor1"), Money.yuan(300)
@@ -198,24 +202,24 @@ def test_whoever_verifies_the_year_finds_it_exact(works: Works, tmp_path: Path) 
     assert json.loads(output.getvalue())["findings"] == []
 
 
-def sum_of(page: str, label: str) -> str:
+def read_account_amount(page: str, label: str) -> str:
     """What stands beside a line of the account."""
     found = re.search(rf">{label}</th>\s*<td[^>]*>([^<]+)<", page)
     assert found, label
     return found[1].strip()
 
 
-def test_what_is_owed_to_a_replaced_firm_is_not_called_a_saving(works: Works, client: Client) -> None:
+def test_amount_owed_to_replaced_contractor_is_not_shown_as_surplus(works: Works, client: Client) -> None:
     """¥18,000 resolved, ¥16,000 signed: ¥2,000 went back then. Nothing more will."""
-    page = People(client).get(f"/projects/{replaced(works).code}/account")
+    page = People(client).get(f"/projects/{start_replacement_contract(works).code}/account")
     assert "应付各承接单位共¥16,000.00，已付¥0.00，还有¥16,000.00没有付" in page
-    assert sum_of(page, "还没有付") == "¥16,000.00"
-    assert sum_of(page, "决算时预计结余") == "¥0.00"
+    assert read_account_amount(page, "还没有付") == "¥16,000.00"
+    assert read_account_amount(page, "决算时预计结余") == "¥0.00"
 
 
-def test_a_replaced_firm_s_quotation_and_record_say_what_happened(works: Works, client: Client) -> None:
+def test_procurement_page_shows_contractor_was_replaced(works: Works, client: Client) -> None:
     """Its second part was due on the twentieth day and never done; the next quotation is about what is left."""
-    left_half_done(works, days=22)
+    replace_unpaid_contractor(works, days=22)
     people, page = People(client), f"/projects/{works.code}/procurement"
     page_text = people.get(page)
     assert "签过合同，后来换下" in page_text
@@ -231,7 +235,7 @@ def test_a_replaced_firm_s_quotation_and_record_say_what_happened(works: Works, 
     assert ">−5%<" in page_text
 
 
-def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works) -> None:
+def test_absent_contractor_does_not_block_termination(works: Works) -> None:
     """Verified: ¥3,000 and 30 % of an advance that was never paid, ¥1,200. ¥11,800 go back."""
     works.to_execution().verified(1).terminating()
     officer, pool = works.as_("officer"), ledger.balance(works.cycle_id, "pool")
@@ -242,10 +246,10 @@ def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works)
 
     with pytest.raises(Refused, match="work_unpaid"):
         terminate()
-    assert "就要终止" in told(works, "contractor1")
-    works.pass_days(limit(works, "terminate_officer"))
+    assert "就要终止" in read_notifications(works, "contractor1")
+    works.pass_days(days_until_due(works, "terminate_officer"))
     terminate()
-    assert held(works)["contracted"] == 4_200
+    assert get_project_balances(works)["contracted"] == 4_200
     assert ledger.balance(works.cycle_id, "pool") == pool + Money.yuan(11_800)
     assert asked_queries.is_unfinished(works.cycle_id)
     works.pass_days(31)
@@ -254,16 +258,16 @@ def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works)
         works.paid("advance", 1_201)
     works.paid("advance", 1_200)
     assert queries.contract(works.project.id) is not None
-    assert held(works)["contracted"] == 3_000
+    assert get_project_balances(works)["contracted"] == 3_000
 
 
-def test_an_advance_that_never_comes_back_does_not_keep_the_year_open(works: Works) -> None:
+def test_unrepaid_advance_does_not_block_year_end(works: Works) -> None:
     """70 % of ¥4,000 were not earned. Once the year is over what comes back goes on to the treasury."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert asked_queries.is_unfinished(works.cycle_id)
-    works.pass_days(limit(works, "reclaim") + 0.1)
+    works.pass_days(days_until_due(works, "reclaim") + 0.1)
     assert not asked_queries.is_unfinished(works.cycle_id)
     assert works.cycle.state == "ended"  # the clock saw it
     close_year(works)
@@ -275,28 +279,28 @@ def test_an_advance_that_never_comes_back_does_not_keep_the_year_open(works: Wor
     assert [found for check in ledger_checks.CHECKS for found in check()] == []
 
 
-def test_who_is_asked_again_after_a_return_has_time_again(works: Works) -> None:
+def test_returned_request_restores_replaced_contractors_claim_task(works: Works) -> None:
     """A request that goes back to a replaced firm leaves it as much time as it had."""
-    replaced(works)
+    start_replacement_contract(works)
     with begin_write() as now:
         contractor = works.as_("contractor2")
         first = queries.milestone_of(queries.contracts(works.project.id)[0].id, 1)
-        _ask(works, contractor, first, Money.yuan(3_000), now)
+        _request_payment(works, contractor, first, Money.yuan(3_000), now)
     with begin_write() as now:
-        _ask(works, contractor, None, Money.yuan(1_200), now)
-    assert not _asks(works)
+        _request_payment(works, contractor, None, Money.yuan(1_200), now)
+    assert not _has_claim_task(works)
     with begin_write() as now:
         payment_actions.return_payment(
             works.as_("worker1"), works.project, queries.payment(works.project.id, 2), "发票写错", now
         )
-    assert _asks(works)
+    assert _has_claim_task(works)
 
 
-def _asks(works: Works) -> bool:
+def _has_claim_task(works: Works) -> bool:
     return "ask_rest" in {row.what for row in desk_queries.waiting_for(works.as_("contractor2"))}
 
 
-def _ask(works: Works, firm: Any, milestone: Any, amount: Money, now: Any) -> None:
+def _request_payment(works: Works, firm: Any, milestone: Any, amount: Money, now: Any) -> None:
     kind, invoice = "milestone" if milestone else "advance", (credit(2), f"C-{amount.fen}")
     payment_actions.request_payment(firm, works.project, kind, milestone, amount, invoice, now)
 
@@ -304,7 +308,7 @@ def _ask(works: Works, firm: Any, milestone: Any, amount: Money, now: Any) -> No
 # -- while nothing moves ----------------------------------------------------------------------------------
 
 
-def test_a_firm_is_replaced_while_work_stands_still(works: Works, client: Client) -> None:
+def test_contractor_can_be_replaced_during_suspension(works: Works, client: Client) -> None:
     works.to_execution()
     with begin_write() as now:
         until = works.today() + timedelta(days=30)
@@ -319,7 +323,7 @@ def test_a_firm_is_replaced_while_work_stands_still(works: Works, client: Client
     assert "暂停" not in people.get(base).split("<main")[1].split("<h2")[0]
 
 
-def test_a_reversal_waits_on_the_desk_of_whoever_may_confirm_it(works: Works, client: Client) -> None:
+def test_reversal_task_goes_to_eligible_confirmer(works: Works, client: Client) -> None:
     """One finance officer says that money came back: nobody else in finance, so it is an officer's turn."""
     works.to_execution().paid("advance", 4_000)
     with begin_write() as now:
@@ -336,52 +340,60 @@ def test_a_reversal_waits_on_the_desk_of_whoever_may_confirm_it(works: Works, cl
     assert line not in people.get("/desk")
 
 
-def by_mistake(works: Works, pages: ProjectPages, number: int) -> None:
+def reverse_as_mistake(works: Works, pages: ProjectPages, number: int) -> None:
     pages.press("finance", f"/payments/{number}/reverse", cause="mistake", reason="付错了")
     pages.press("officer", f"/payments/{number}/reverse/confirm")
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("number", "back", "due"), [(1, 4, 10), (2, 3, 11)])
-def test_what_came_back_as_not_owed_is_owed_nowhere_and_counted_once(
+def test_mistaken_payment_reversed_after_settlement_is_not_owed(
     works: Works, pages: ProjectPages, number: int, back: int, due: int
 ) -> None:
     """In thousands: 2 went back at signing, 2 at the settlement."""
     works.born().registered().to_the_end()
-    by_mistake(works, pages, number)
+    reverse_as_mistake(works, pages, number)
     page = pages.opens("", "/account").html
     assert "核实了还没有付" not in page
-    assert sum_of(page, "决算后冲回，不用再付") == sum_of(page, "其中决算后冲回的") == f"¥{back},000.00"
-    assert sum_of(page, "应付承接单位") == sum_of(page, "已付，含暂扣的质保金") == f"¥{due},000.00"
-    assert sum_of(page, "结余以外退回的") == "¥2,000.00"
-    assert sum_of(page, "结余退回：年度资金") == f"¥{2 + back},000.00"
+    assert (
+        read_account_amount(page, "决算后冲回，不用再付")
+        == read_account_amount(page, "其中决算后冲回的")
+        == f"¥{back},000.00"
+    )
+    assert (
+        read_account_amount(page, "应付承接单位")
+        == read_account_amount(page, "已付，含暂扣的质保金")
+        == f"¥{due},000.00"
+    )
+    assert read_account_amount(page, "结余以外退回的") == "¥2,000.00"
+    assert read_account_amount(page, "结余退回：年度资金") == f"¥{2 + back},000.00"
     assert "现在没有可以请的款" in pages.read("contractor1", "/payments/new")
 
 
-def test_a_mistake_takes_nothing_from_what_a_replaced_firm_is_owed(works: Works, pages: ProjectPages) -> None:
-    finished_by_another(works)
-    by_mistake(works, pages, 2)
-    assert sum_of(pages.opens("", "/account").html, "核实了还没有付") == "¥4,200.00"
+def test_mistake_reversal_keeps_amount_owed_to_replaced_contractor(works: Works, pages: ProjectPages) -> None:
+    settle_replacement_contract(works)
+    reverse_as_mistake(works, pages, 2)
+    assert read_account_amount(pages.opens("", "/account").html, "核实了还没有付") == "¥4,200.00"
     with pytest.raises(Refused, match="not_payable"):
         works.requested("milestone", 3_000, 1)
 
 
 @pytest.mark.parametrize("ended", [False, True])
-def test_a_mistake_is_asked_for_again_only_until_the_project_ends(
+def test_mistaken_payment_is_claimable_only_if_reversed_before_termination(
     works: Works, pages: ProjectPages, ended: bool
 ) -> None:
     works.to_execution(advance=0).verified(1).paid("milestone", 3_000, 1).terminating().pass_days(30)
     if not ended:
-        by_mistake(works, pages, 1)
+        reverse_as_mistake(works, pages, 1)
     pages.press("officer", "/terminate")
     if ended:
-        by_mistake(works, pages, 1)
+        reverse_as_mistake(works, pages, 1)
     assert ("核实了还没有付" in pages.read("", "/account")) is not ended
     assert ("还可请¥3,000.00" in pages.read("contractor1", "/payments/new")) is not ended
 
 
-def test_firms_are_told_when_they_can_ask(works: Works) -> None:
+def test_contractor_is_notified_when_payment_is_claimable(works: Works) -> None:
     works.to_execution().verified(1)
-    notifications = told(works, "contractor1")
+    notifications = read_notifications(works, "contractor1")
     assert '可以请预付款%(amount)s。 {"amount":{"money":400000}' in notifications
     assert '可以请款%(amount)s。 {"amount":{"money":300000},"milestone":"第1步"' in notifications

@@ -22,7 +22,7 @@ def sign_in(client: Client, login: str) -> None:
     client.post("/sign-in", data={"login": login, "password": PASSWORD})
 
 
-def looked_at(works: Works, client: Client, *paths: str) -> None:
+def assert_pages_load(works: Works, client: Client, *paths: str) -> None:
     """The public pages as everybody sees them, signed out and signed in."""
     code = works.code
     pages = [f"/projects/{code}", f"/projects/{code}/postings", f"/projects/{code}/procurement", *paths]
@@ -30,25 +30,27 @@ def looked_at(works: Works, client: Client, *paths: str) -> None:
         assert client.get(path).status_code == 200, path
 
 
-def test_every_station_has_its_page(works: Works, client: Client) -> None:
+def test_project_pages_load_at_each_stage(works: Works, client: Client) -> None:
     works.born()
-    looked_at(works, client)
+    assert_pages_load(works, client)
     works.registered().procuring()
-    looked_at(works, client)
+    assert_pages_load(works, client)
     works.quoted(contractor1=16_000)
-    looked_at(works, client)
+    assert_pages_load(works, client)
     works.awarded().contracted()
-    looked_at(works, client, f"/projects/{works.code}/milestones/1")
+    assert_pages_load(works, client, f"/projects/{works.code}/milestones/1")
     works.executing().verified(1)
     works.requested("advance", 4_000)
-    looked_at(works, client, f"/projects/{works.code}/milestones/1", f"/projects/{works.code}/payments/1")
+    assert_pages_load(
+        works, client, f"/projects/{works.code}/milestones/1", f"/projects/{works.code}/payments/1"
+    )
     assert client.get(f"/c/{COMMUNITY}/2026/projects").status_code == 200
     assert client.get(f"/c/{COMMUNITY}/2026/money").status_code == 200
     assert client.get(f"/contractors/{credit(1)}").status_code == 200
 
 
 @pytest.mark.parametrize("login", PEOPLE)
-def test_everybody_reads_the_project(works: Works, client: Client, login: str) -> None:
+def test_project_page_loads_for_every_role(works: Works, client: Client, login: str) -> None:
     works.to_execution().delivered(1)
     sign_in(client, login)
     assert client.get(f"/projects/{works.code}").status_code == 200

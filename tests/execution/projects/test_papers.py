@@ -12,7 +12,7 @@ import openpyxl
 import pytest
 from sqlalchemy import select
 
-from makers.invoices import packed
+from makers.invoices import zip_files
 from makers.projects import Works
 from micro_projects.disclosure.log.models import Log, LogEntry
 from micro_projects.execution.procurement import actions as procurement_actions
@@ -22,7 +22,7 @@ from micro_projects.extensions import db
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.people import People
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -31,7 +31,7 @@ pytestmark = pytest.mark.founded
 DRAWING = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer <<>>\n%%EOF\n"
 
 
-def bill() -> bytes:
+def build_bill_of_quantities() -> bytes:
     book, buffer = openpyxl.Workbook(), io.BytesIO()
     book.active.append(["座椅", "张", 4])
     book.save(buffer)
@@ -44,11 +44,11 @@ def invitation(works: Works, **files: bytes) -> dict[str, Any]:
     return {"text": "座椅四张，只问一家", "opens_at": opens, **sent}
 
 
-def test_everybody_downloads_what_firms_quote_by(works: Works, client: Client) -> None:
+def test_tender_documents_are_public_and_hashed_in_log(works: Works, client: Client) -> None:
     works.born().registered()
-    base, table = f"/projects/{works.code}", bill()
+    base, table = f"/projects/{works.code}", build_bill_of_quantities()
     officer = People(client).as_("officer")
-    macro = packed({"xl/workbook.xml": b"<a/>", "xl/vbaProject.bin": b"x"})
+    macro = zip_files({"xl/workbook.xml": b"<a/>", "xl/vbaProject.bin": b"x"})
     for bad in (macro, b"PK\x03\x04", b"a,b"):
         assert "PDF" in officer.post(f"{base}/procure", 422, **invitation(works, bill=bad))
     officer.post(f"{base}/procure", **invitation(works, drawing=DRAWING, bill=table))
@@ -57,7 +57,7 @@ def test_everybody_downloads_what_firms_quote_by(works: Works, client: Client) -
     assert [paper.what for paper in papers] == ["drawing", "bill"]
     visitor = officer.nobody()
     visitor.get(f"{base}/procurement")
-    with counted() as asked:
+    with record_statements() as asked:
         page = visitor.get(f"{base}/procurement")
     assert len(asked) <= 8
     got = [client.get(f"/files/{paper.file.token}/document") for paper in papers]
@@ -72,13 +72,15 @@ def test_everybody_downloads_what_firms_quote_by(works: Works, client: Client) -
     assert facts["documents"] == [hashlib.sha256(body).hexdigest() for body in (DRAWING, table)]
 
 
-def test_papers_hold_on_for_the_next_invitation(works: Works, client: Client) -> None:
+def test_tender_documents_carry_over_to_next_invitation(works: Works, client: Client) -> None:
     works.born().registered()
     base = f"/projects/{works.code}"
-    People(client).as_("officer").post(f"{base}/procure", **invitation(works, drawing=DRAWING, bill=bill()))
+    People(client).as_("officer").post(
+        f"{base}/procure", **invitation(works, drawing=DRAWING, bill=build_bill_of_quantities())
+    )
     works.opened()
     with begin_write() as now:
-        opens = max(procurement_actions.earliest(works.project, now), now + timedelta(days=1))
+        opens = max(procurement_actions.get_earliest_opening(works.project, now), now + timedelta(days=1))
         procurement_actions.reinvite(works.as_("officer"), works.project, "再邀请", opens, now)
     papers = procurement_queries.papers_of(queries.procurement(works.project.id))
     assert [paper.what for paper in papers] == ["drawing", "bill"]

@@ -20,27 +20,27 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def suspended(works: Works, days: int = 20) -> Works:
+def pause_work(works: Works, days: int = 20) -> Works:
     with begin_write() as now:
         until = works.today() + timedelta(days=days)
         pause_actions.suspend(works.as_("officer"), works.project, "雨季，边坡不能开挖", until, now)
     return works
 
 
-def overdue(works: Works) -> list[str]:
+def list_overdue_disclosures(works: Works) -> list[str]:
     """What was disclosed as overdue about the project, in order."""
     query = sa.select(LogEntry.sentence_facts).where(LogEntry.subject_code == works.code)
     return list(db.session.scalars(query.where(LogEntry.kind == "project.overdue").order_by(LogEntry.index)))
 
 
-def test_days_of_standing_still_are_added_to_every_date(works: Works) -> None:
+def test_suspension_extends_open_deadlines(works: Works) -> None:
     works.to_execution().verified(1)
     contract, second = queries.contract(works.project.id), queries.milestone(works.project.id, 2)
     assert contract is not None
     ends, due, first_due = contract.ends_on, second.due_on, queries.milestone(works.project.id, 1).due_on
-    suspended(works).pass_days(15)
+    pause_work(works).pass_days(15)
     works.pass_days(1)
-    assert overdue(works) == []  # the second milestone's own day has passed meanwhile
+    assert list_overdue_disclosures(works) == []  # the second milestone's own day has passed meanwhile
     with begin_write() as now:
         pause_actions.resume(works.as_("officer"), works.project, "天晴", now)
     second = queries.milestone(works.project.id, 2)
@@ -50,21 +50,21 @@ def test_days_of_standing_still_are_added_to_every_date(works: Works) -> None:
     assert contract is not None
     assert (contract.ends_on, contract.planned_on) == (ends + timedelta(days=16), ends)
     works.pass_days(19)
-    assert overdue(works) == []
+    assert list_overdue_disclosures(works) == []
     works.pass_days(2)
-    assert len(overdue(works)) == 1
+    assert len(list_overdue_disclosures(works)) == 1
 
 
-def test_a_suspension_past_its_end_is_public(works: Works) -> None:
-    suspended(works.to_execution(), 5).pass_days(7)
-    (facts,) = overdue(works)
+def test_overrun_suspension_is_disclosed_as_overdue(works: Works) -> None:
+    pause_work(works.to_execution(), 5).pass_days(7)
+    (facts,) = list_overdue_disclosures(works)
     assert "恢复实施" in facts
     with pytest.raises(Refused, match="resumes_too_soon"):
-        suspended(works, 0)
+        pause_work(works, 0)
 
 
 @pytest.mark.parametrize(("scope", "holder"), [(False, "街道专员"), (True, "居民议事会")])
-def test_a_variation_nobody_decides_is_public(works: Works, scope: bool, holder: str) -> None:
+def test_undecided_variation_is_disclosed_as_overdue(works: Works, scope: bool, holder: str) -> None:
     works.to_execution()
     with begin_write() as now:
         milestone = queries.milestone(works.project.id, 2)
@@ -73,15 +73,15 @@ def test_a_variation_nobody_decides_is_public(works: Works, scope: bool, holder:
             works.as_("worker1"), works.project, milestone, *variation_args, now
         )
     works.pass_days(25)
-    assert any(holder in facts and "变更" in facts for facts in overdue(works))
+    assert any(holder in facts and "变更" in facts for facts in list_overdue_disclosures(works))
 
 
 @pytest.mark.parametrize(("worked", "said"), [(5, "没有逾期"), (70, "逾期10天")])
-def test_work_that_stands_still_grows_no_later(
+def test_delay_does_not_accrue_during_suspension(
     works: Works, pages: ProjectPages, worked: int, said: str
 ) -> None:
     works.to_execution().pass_days(worked)
-    suspended(works, 120).pass_days(100)
+    pause_work(works, 120).pass_days(100)
     account = pages.read("", "/account")
     assert said in account
     assert "现在暂停施工，算到停工的" in account

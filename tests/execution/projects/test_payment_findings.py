@@ -6,7 +6,7 @@ import pytest
 
 from makers.projects import Works
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions, queries
@@ -22,20 +22,23 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def told(works: Works, login: str) -> int:
-    return db.session.query(Letter).filter_by(person_id=works.as_(login).id).count()
+def count_notifications(works: Works, login: str) -> int:
+    return db.session.query(Notification).filter_by(person_id=works.as_(login).id).count()
 
 
-def test_it_reaches_finance(works: Works, client: Client) -> None:
+def test_payment_finding_notifies_finance(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 4_000)
     page = f"/projects/{works.code}/payments/1"
-    before = told(works, "finance"), told(works, "worker1")
+    before = count_notifications(works, "finance"), count_notifications(works, "worker1")
     sign_in(client, "auditor")
     raising = f"/findings/new/project/{works.code}?payment=1"
     assert raising in client.get(page).text
     sent = client.post(raising, data={"severity": "serious", "text": "发票早就用过。"})
     assert sent.status_code == 303
-    assert (told(works, "finance"), told(works, "worker1")) == (before[0] + 1, before[1] + 1)
+    assert (count_notifications(works, "finance"), count_notifications(works, "worker1")) == (
+        before[0] + 1,
+        before[1] + 1,
+    )
     assert "第1号请款" in client.get(sent.location).text
     sign_in(client, "finance")
     assert "发票早就用过。" in client.get(page).text
@@ -45,7 +48,7 @@ def test_it_reaches_finance(works: Works, client: Client) -> None:
     assert raising not in client.get(page).text
 
 
-def test_only_about_a_payment_that_is_there(works: Works) -> None:
+def test_finding_on_unknown_payment_is_rejected(works: Works) -> None:
     works.to_execution().requested("advance", 4_000)
     about = db.session.get_one(SubjectRow, works.project.id)
     with pytest.raises(Refused, match="no_such_part"), begin_write() as now:

@@ -11,7 +11,7 @@ from micro_projects.disclosure.log import queries as log
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_only_a_contract_that_was_carried_out_is_paid_in_full(works: Works, pages: ProjectPages) -> None:
+def test_paid_in_full_is_shown_only_for_completed_contract(works: Works, pages: ProjectPages) -> None:
     works.born()
     assert "付清" not in pages.read("", "/payments")
     works.to_execution().replaced()
@@ -20,7 +20,7 @@ def test_only_a_contract_that_was_carried_out_is_paid_in_full(works: Works, page
     assert "合同款已经付清" in pages.read("", "/payments")
 
 
-def test_the_firm_is_told_the_sum_that_it_gets(works: Works, pages: ProjectPages) -> None:
+def test_release_notification_states_net_amount(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     notifications = pages.letters("contractor1")
     assert "第1号已拨付¥4,000.00。" in notifications
@@ -28,7 +28,7 @@ def test_the_firm_is_told_the_sum_that_it_gets(works: Works, pages: ProjectPages
 
 
 @pytest.mark.parametrize("cause", ["bank", "mistake"])
-def test_a_reversal_tells_everybody_the_sum_that_came_back(
+def test_reversal_disclosure_states_net_amount_and_retention(
     works: Works, pages: ProjectPages, cause: str
 ) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1)

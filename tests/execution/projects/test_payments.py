@@ -30,7 +30,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.supervision.oversight.findings import actions as finding_actions
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
@@ -50,21 +50,21 @@ def not_payable(works: Works, yuan: int) -> str:
     return str(caught.value.facts["conditions"])
 
 
-def unmet(works: Works, number: int, login: str = "finance") -> list[str]:
+def list_unmet_conditions(works: Works, number: int, login: str = "finance") -> list[str]:
     """What the payment's page says is missing."""
     request = queries.payment(works.project.id, number)
     conditions = payment_conditions.to_release(works.project, request, works.as_(login), works.now)
-    return [payment_conditions.shown(condition) for condition in payment_rules.unmet(conditions)]
+    return [payment_conditions.format_condition(condition) for condition in payment_rules.unmet(conditions)]
 
 
-def verified(works: Works, number: int, login: str = "worker1") -> None:
+def verify_payment(works: Works, number: int, login: str = "worker1") -> None:
     with begin_write() as now:
         payment_actions.verify_payment(
             works.as_(login), works.project, queries.payment(works.project.id, number), now
         )
 
 
-def released(works: Works, now: Any, number: int, login: str = "finance") -> None:
+def release_payment(works: Works, now: Any, number: int, login: str = "finance") -> None:
     request = queries.payment(works.project.id, number)
     payment_actions.release_payment(works.as_(login), works.project, request, now)
 
@@ -72,77 +72,79 @@ def released(works: Works, now: Any, number: int, login: str = "finance") -> Non
 # -- conditions -----------------------------------------------------------------------------------------
 
 
-def test_an_unchecked_request_is_not_paid(works: Works) -> None:
+def test_unverified_request_cannot_be_released(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
-    assert unmet(works, number) == ["还没有由监督员或社区工作者核对。"]
-    assert "还没有由监督员" in refused("payment_blocked", lambda now: released(works, now, number))
-    verified(works, number)
-    assert unmet(works, number) == []
+    assert list_unmet_conditions(works, number) == ["还没有由监督员或社区工作者核对。"]
+    assert "还没有由监督员" in refused("payment_blocked", lambda now: release_payment(works, now, number))
+    verify_payment(works, number)
+    assert list_unmet_conditions(works, number) == []
 
 
-def test_a_hold_alone_stops_a_payment(works: Works) -> None:
+def test_finding_with_payment_hold_blocks_release(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
-    verified(works, number)
+    verify_payment(works, number)
     with begin_write() as now:
         by = works.as_(SUPERVISOR)
         finding = finding_actions.raise_finding(by, works.project.subject, "defect", "椅背松动", now)
         finding_actions.hold_payments(by, finding, now)
-    (held,) = unmet(works, number)
+    (held,) = list_unmet_conditions(works, number)
     assert f"{finding.code}“椅背松动”暂缓付款" in held
-    assert refused("payment_blocked", lambda now: released(works, now, number)) == held
+    assert refused("payment_blocked", lambda now: release_payment(works, now, number)) == held
 
 
-def test_who_had_a_hand_in_it_cannot_pay(works: Works) -> None:
+def test_verifier_cannot_release_same_payment(works: Works) -> None:
     number = works.to_execution().requested("advance", 4_000)
     with begin_write() as now:
         worker = works.as_("worker1").id
         people_actions.add_role_holding(
             works.as_("admin"), works.founded.subdistrict, worker, "finance", works.today(), None, now
         )
-    verified(works, number)
-    assert unmet(works, number, "worker1") == ["您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"]
-    assert unmet(works, number, "resident05") == []
-    refused("own_work", lambda now: released(works, now, number, "worker1"))
+    verify_payment(works, number)
+    assert list_unmet_conditions(works, number, "worker1") == [
+        "您已经经手过这笔款：请款、核对、拨付要由三个不同的人办理。"
+    ]
+    assert list_unmet_conditions(works, number, "resident05") == []
+    refused("own_work", lambda now: release_payment(works, now, number, "worker1"))
 
 
-def test_who_is_tied_to_the_firm_cannot_pay_it(works: Works) -> None:
+def test_conflicted_officer_cannot_release_payment(works: Works) -> None:
     works.born().registered()
     with begin_write() as now:
         details = works.firm(1, holders=(works.as_("finance").name,))
         firm_actions.register_contractor(works.as_("contractor1"), details, now)
     works.procuring().quoted().awarded().contracted().executing()
     number = works.requested("advance", 4_000)
-    verified(works, number)
-    refused("has_interest", lambda now: released(works, now, number))
+    verify_payment(works, number)
+    refused("has_interest", lambda now: release_payment(works, now, number))
 
 
-def test_who_gives_out_passwords_is_nobody_s_third_hand(works: Works) -> None:
+def test_admin_and_recently_reset_account_cannot_release_payment(works: Works) -> None:
     """The administrator could sign in as finance: everybody reads it, and the owner has a week to notice."""
     works.to_execution()
     number = works.requested("advance", 4_000)
-    verified(works, number)
+    verify_payment(works, number)
     with begin_write() as now:
         account = require_found(residents.account("finance"), NO_ACCOUNT)
         people_actions.reset_password(works.as_("admin"), works.founded.place(), account, "x", now)
     log_entry = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc()).limit(1)).one()
     assert log_entry.kind == "people.password_reset"
     assert works.as_("finance").name in log_entry.sentence_facts
-    refused("not_yet_theirs", lambda now: released(works, now, number))
+    refused("not_yet_theirs", lambda now: release_payment(works, now, number))
     with begin_write() as now:
         place_id, today = works.founded.community, works.today()
         people_actions.add_role_holding(
             works.as_("admin"), place_id, works.as_("admin").id, "finance", today, None, now
         )
-    refused("gives_accounts", lambda now: released(works, now, number, "admin"))
+    refused("gives_accounts", lambda now: release_payment(works, now, number, "admin"))
     works.pass_days(7)
     with begin_write() as now:
-        released(works, now, number)
+        release_payment(works, now, number)
 
 
-def test_what_was_checked_goes_back_by_finance_alone(works: Works) -> None:
+def test_only_finance_can_return_verified_request(works: Works) -> None:
     works.to_execution()
     number = works.requested("advance", 4_000)
-    verified(works, number)
+    verify_payment(works, number)
 
     def return_request_as(login: str) -> Callable[[Any], None]:
         request = queries.payment(works.project.id, number)
@@ -156,18 +158,18 @@ def test_what_was_checked_goes_back_by_finance_alone(works: Works) -> None:
     assert queries.payment(works.project.id, number).state == "returned"
 
 
-def test_no_more_than_the_contract_holds(works: Works) -> None:
+def test_payment_cannot_exceed_contract_balance(works: Works) -> None:
     left = payment_rules.money_there(Money.yuan(10), Money.yuan(9))
     assert not left.met
     assert payment_rules.money_there(Money.yuan(9), Money.yuan(9)).met
-    assert payment_conditions.shown(left) == "合同里只剩¥9.00没有付，不够付这笔¥10.00。"
+    assert payment_conditions.format_condition(left) == "合同里只剩¥9.00没有付，不够付这笔¥10.00。"
 
 
-def test_the_form_asks_once_for_the_open_variation(works: Works, pages: ProjectPages) -> None:
+def test_payment_form_queries_open_variation_once(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1)
     pages.vary(-500)
     works.verified(2)
-    with counted() as statements:
+    with record_statements() as statements:
         form = pages.read("contractor1", "/payments/new")
     assert "节点“第1步”，还可请¥3,000.00" in form
     assert "节点“第2步”，还可请¥6,500.00" in form
@@ -177,7 +179,7 @@ def test_the_form_asks_once_for_the_open_variation(works: Works, pages: ProjectP
     )
 
 
-def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> None:
+def test_retention_is_payable_only_after_warranty_with_no_open_findings(works: Works) -> None:
     works.to_execution().verified(1, 2).paid("milestone", 3_000, 1).paid("milestone", 7_000, 2)
     early = not_payable(works, 300)
     assert early == "项目还没有验收，质保期还没有开始。"
@@ -201,61 +203,61 @@ def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> 
 # -- invoices -------------------------------------------------------------------------------------------
 
 
-def asked(works: Works, invoice: tuple[str, str], yuan: int = 500) -> None:
+def request_advance(works: Works, invoice: tuple[str, str], yuan: int = 500) -> None:
     with begin_write() as now:
         payment_actions.request_payment(
             works.as_("contractor1"), works.project, "advance", None, Money.yuan(yuan), invoice, now
         )
 
 
-def test_an_invoice_is_the_same_with_what_is_printed_before_its_number(works: Works) -> None:
+def test_duplicate_invoice_check_ignores_number_prefix(works: Works) -> None:
     works.to_execution()
-    asked(works, (credit(1), "No. 26442000000012345678"))
+    request_advance(works, (credit(1), "No. 26442000000012345678"))
     for typed in ("26442000000012345678", "№26442000000012345678", "2644-2000-0000-1234-5678"):
         with pytest.raises(Refused, match="invoice_used"):
-            asked(works, (credit(1), typed), 600)
+            request_advance(works, (credit(1), typed), 600)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(
     "kept", ["NO.26442000000012345678", "2644-2000-0000-1234-5678", "26442000000012345678号"]
 )
-def test_so_is_one_that_an_older_version_kept_as_it_was_typed(works: Works, kept: str) -> None:
-    asked(works.to_execution(), (credit(1), "A-1"))
+def test_duplicate_invoice_check_covers_legacy_numbers(works: Works, kept: str) -> None:
+    request_advance(works.to_execution(), (credit(1), "A-1"))
     with begin_write():
         row = db.session.execute(select(PaymentRequest.__table__)).mappings().one()
         older = {name: row[name] for name in row if name != "id"} | {"number": 2, "invoice_number": kept}
         db.session.execute(insert(PaymentRequest).values(older))
     with pytest.raises(Refused, match="invoice_used"):
-        asked(works, (credit(1), "26442000000012345678"), 600)
-    asked(works, (credit(1), "12345678"), 600)
+        request_advance(works, (credit(1), "26442000000012345678"), 600)
+    request_advance(works, (credit(1), "12345678"), 600)
 
 
-def test_an_invoice_is_known_however_it_is_typed(works: Works) -> None:
+def test_invoice_number_is_normalized_before_duplicate_check(works: Works) -> None:
     works.to_execution()
     own = credit(1)
-    asked(works, (own, "０４４ab 001"))
+    request_advance(works, (own, "０４４ab 001"))
     assert queries.payment(works.project.id, 1).invoice_number == "044AB001"
     with pytest.raises(Refused) as again:
-        asked(works, (own.lower(), "044AB001"), 600)
+        request_advance(works, (own.lower(), "044AB001"), 600)
     assert again.value.refusal.code == "invoice_used"
     assert (again.value.facts["code"], again.value.facts["number"]) == (works.code, 1)
     with pytest.raises(Refused) as missing:
-        asked(works, (own, "　 "))
+        request_advance(works, (own, "　 "))
     assert missing.value.refusal.code == "invoice_missing"
 
 
-def test_an_invoice_of_another_firm_is_refused(works: Works) -> None:
+def test_invoice_issued_by_another_contractor_is_refused(works: Works) -> None:
     works.to_execution()
     with pytest.raises(Refused) as other:
-        asked(works, (credit(2), "1"))
+        request_advance(works, (credit(2), "1"))
     assert other.value.refusal.code == "invoice_not_theirs"
 
 
 # -- reversals ------------------------------------------------------------------------------------------
 
 
-def proposed(works: Works, number: int, cause: str = "bank", login: str = "finance") -> None:
+def propose_reversal(works: Works, number: int, cause: str = "bank", login: str = "finance") -> None:
     with begin_write() as now:
         request = queries.payment(works.project.id, number)
         reversals.propose_reversal(works.as_(login), works.project, request, cause, "账号写错，当天退回", now)
@@ -267,112 +269,112 @@ def confirm(works: Works, now: Any, number: int, login: str = "officer") -> None
     )
 
 
-def held(works: Works) -> dict[str, int]:
+def get_project_balances(works: Works) -> dict[str, int]:
     balances = ledger.balances(works.project.id)
     return {kind: balances.get(kind, Money(0)).fen // 100 for kind in ("contracted", "retention", "paid")}
 
 
-def test_a_payment_that_came_back_is_taken_back_and_asked_for_again(works: Works) -> None:
+def test_reversed_payment_can_be_requested_again(works: Works) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1)
     before = {"contracted": 13_000, "retention": 90, "paid": 2_910}
-    assert held(works) == before
+    assert get_project_balances(works) == before
     refused("no_reversal", lambda now: confirm(works, now, 1))
-    proposed(works, 1)
-    assert held(works) == before
+    propose_reversal(works, 1)
+    assert get_project_balances(works) == before
     refused("reversal_same_person", lambda now: confirm(works, now, 1, "finance"))
     with pytest.raises(Refused, match="reversal_open"):
-        proposed(works, 1)
+        propose_reversal(works, 1)
     with begin_write() as now:
         confirm(works, now, 1)
-    assert held(works) == {"contracted": 16_000, "retention": 0, "paid": 0}
+    assert get_project_balances(works) == {"contracted": 16_000, "retention": 0, "paid": 0}
     assert queries.payment(works.project.id, 1).state == "reversed"
-    assert [w.what for w in queries.waits(works.project.id) if w.holder == "contractor"].count(
+    assert [w.what for w in queries.list_open_tasks(works.project.id) if w.holder == "contractor"].count(
         "request_again"
     ) == 1
     with pytest.raises(Refused, match="not_released"):
-        proposed(works, 1)
+        propose_reversal(works, 1)
     works.paid("milestone", 3_000, 1)  # with the same invoice
-    assert held(works) == before
-    assert "request_again" not in {w.what for w in queries.waits(works.project.id)}
+    assert get_project_balances(works) == before
+    assert "request_again" not in {w.what for w in queries.list_open_tasks(works.project.id)}
     assert ledger.reconcile() == []
 
 
-def test_whoever_confirms_looks_for_the_sum_that_left_the_account(works: Works, pages: ProjectPages) -> None:
+def test_reversal_confirmation_shows_net_amount(works: Works, pages: ProjectPages) -> None:
     """Of ¥3,000 the retention of ¥90 never went to the firm."""
-    proposed(works.to_execution().verified(1).paid("milestone", 3_000, 1), 1)
+    propose_reversal(works.to_execution().verified(1).paid("milestone", 3_000, 1), 1)
     assert "¥2,910.00确实回来了" in pages.read("officer", "/payments/1/reverse/confirm")
 
 
-def test_a_payment_that_is_reversed_is_not_said_to_be_unpaid(works: Works) -> None:
-    proposed(works.to_execution().paid("advance", 4_000), 1)
+def test_reversing_twice_reports_payment_already_reversed(works: Works) -> None:
+    propose_reversal(works.to_execution().paid("advance", 4_000), 1)
     with begin_write() as now:
         confirm(works, now, 1)
     with pytest.raises(Refused, match="not_released") as error:
-        proposed(works, 1)
+        propose_reversal(works, 1)
     assert "已经冲回" in error.value.refusal.why
 
 
-def test_what_did_not_come_back_stands(works: Works) -> None:
+def test_declined_reversal_leaves_payment_released(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
-    proposed(works, 1)
+    propose_reversal(works, 1)
     with begin_write() as now:
         request = queries.payment(works.project.id, 1)
         reversals.decline_reversal(works.as_("officer"), works.project, request, "账上没有", now)
     assert queries.payment(works.project.id, 1).state == "released"
-    proposed(works, 1, "mistake")
+    propose_reversal(works, 1, "mistake")
     with begin_write() as now:
         confirm(works, now, 1)
-    assert held(works)["contracted"] == 16_000
+    assert get_project_balances(works)["contracted"] == 16_000
 
 
-def finished(works: Works) -> Works:
+def advance_to_settled(works: Works) -> Works:
     works.to_execution().paid("advance", 4_000).verified(1, 2)
     return works.paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
 
 
-def test_after_the_settlement_what_is_owed_waits_in_the_contract(works: Works) -> None:
-    finished(works)
-    proposed(works, 3)
+def test_payment_returned_by_bank_after_settlement_stays_claimable(works: Works) -> None:
+    advance_to_settled(works)
+    propose_reversal(works, 3)
     with begin_write() as now:
         confirm(works, now, 3)
-    assert held(works) == {"contracted": 7_000, "retention": 90, "paid": 6_910}
+    assert get_project_balances(works) == {"contracted": 7_000, "retention": 90, "paid": 6_910}
     works.paid("milestone", 7_000, 2)
-    assert held(works) == {"contracted": 0, "retention": 300, "paid": 13_700}
+    assert get_project_balances(works) == {"contracted": 0, "retention": 300, "paid": 13_700}
 
 
-def test_after_the_settlement_what_is_not_owed_goes_to_the_pool(works: Works) -> None:
-    finished(works)
+def test_mistaken_payment_reversed_after_settlement_returns_to_budget(works: Works) -> None:
+    advance_to_settled(works)
     pool = ledger.balance(works.cycle_id, "pool")
-    proposed(works, 1, "mistake")
+    propose_reversal(works, 1, "mistake")
     with begin_write() as now:
         confirm(works, now, 1)
-    assert held(works)["contracted"] == 0
+    assert get_project_balances(works)["contracted"] == 0
     assert ledger.balance(works.cycle_id, "pool") == pool + Money.yuan(4_000)
     db.session.rollback()
     assert ledger.reconcile() == []
 
 
-def test_retention_paid_out_since_is_reversed_first(works: Works) -> None:
-    finished(works).pass_days(400)
+def test_retention_payout_must_be_reversed_before_its_source_payment(works: Works) -> None:
+    advance_to_settled(works).pass_days(400)
     works.paid("retention", 300)
     with pytest.raises(Refused, match="retention_gone"):
-        proposed(works, 3)
-    proposed(works, 4)
+        propose_reversal(works, 3)
+    propose_reversal(works, 4)
     with begin_write() as now:
         confirm(works, now, 4)
-    assert held(works)["retention"] == 300
+    assert get_project_balances(works)["retention"] == 300
 
 
-def test_nothing_is_settled_while_a_payment_may_come_back(works: Works) -> None:
+def test_pending_reversal_counts_as_open_payment(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
-    proposed(works, 1)
+    propose_reversal(works, 1)
     assert queries.open_payments(works.project.id) == 1
 
 
 # -- a firm that was replaced ----------------------------------------------------------------------------
 
 
-def test_a_replaced_firm_owes_back_what_it_did_not_earn(works: Works) -> None:
+def test_replaced_contractor_must_repay_unearned_advance(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1).replaced()
     owed = payment_queries.advance_owed(works.project.id)
     assert owed is not None
@@ -385,7 +387,7 @@ def test_a_replaced_firm_owes_back_what_it_did_not_earn(works: Works) -> None:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.balance(works.project.id, "paid") == paid - Money.yuan(2_800)
     with pytest.raises(Refused, match="advance_reclaimed"):
-        proposed(works, 1)
+        propose_reversal(works, 1)
     with pytest.raises(Refused, match="nothing_to_reclaim"), begin_write() as now:
         advance_actions.record_advance(works.as_("finance"), works.project, now)
     assert ledger.reconcile() == []

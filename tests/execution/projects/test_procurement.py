@@ -24,7 +24,7 @@ from micro_projects.execution.procurement import keys as procurement_keys
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.procurement import queries as procurement_queries
 from micro_projects.execution.procurement import rescope_actions as procurement_rescope_actions
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -47,7 +47,7 @@ def refused(code: str, action: Callable[[Any], Any]) -> None:
     assert caught.value.refusal.code == code
 
 
-def quotes(works: Works, login: str, yuan: int, text: str = "含安装") -> Any:
+def submit_quotation(works: Works, login: str, yuan: int, text: str = "含安装") -> Any:
     with begin_write() as now:
         quotation = procurement_actions.quote(
             works.as_(login), works.project, Money.yuan(yuan), 30, text, now
@@ -55,18 +55,18 @@ def quotes(works: Works, login: str, yuan: int, text: str = "含安装") -> Any:
         return quotation.receipt
 
 
-def stands(value: str, text: str) -> bool:
+def contains_value(value: str, text: str) -> bool:
     """A number counts as a whole: a long fingerprint may hold any digits."""
     return re.search(rf"(?<!\d){value}(?!\d)", text) is not None
 
 
-def everything() -> str:
+def dump_database() -> str:
     """Every row of every table, as whoever has the database reads it."""
     tables = db.metadata.sorted_tables
     return "\n".join(repr(tuple(row)) for table in tables for row in db.session.execute(sa.select(table)))
 
 
-def firm_id(works: Works, login: str) -> int:
+def get_contractor_id(works: Works, login: str) -> int:
     contractor = queries.contractor_of(works.as_(login).id)
     assert contractor is not None
     return contractor.id
@@ -75,13 +75,13 @@ def firm_id(works: Works, login: str) -> int:
 # -- sealed -------------------------------------------------------------------------------------------
 
 
-def test_who_reads_the_database_before_the_opening_learns_no_amount(works: Works) -> None:
+def test_sealed_amounts_are_unreadable_in_database(works: Works) -> None:
     works.born().registered().procuring()
-    short = quotes(works, "contractor1", 13_579, "独家秘方")
-    quotes(works, "contractor2", 15_999, "含材料、人工、运输和两年质保。" * 40)
-    dump = everything()
+    short = submit_quotation(works, "contractor1", 13_579, "独家秘方")
+    submit_quotation(works, "contractor2", 15_999, "含材料、人工、运输和两年质保。" * 40)
+    dump = dump_database()
     for secret in ("1357900", "13579", "1599900", "独家秘方", "两年质保"):
-        assert not stands(secret, dump), secret
+        assert not contains_value(secret, dump), secret
     lengths = {len(q.sealed or b"") for q, _ in procurement_queries.sealed(_invitation(works).id)}
     assert len(lengths) == 1
     assert short in dump
@@ -93,7 +93,7 @@ def _invitation(works: Works) -> Any:
     return invitation
 
 
-def test_the_key_is_a_file_that_goes_with_the_opening(works: Works) -> None:
+def test_sealing_key_file_is_deleted_at_opening(works: Works) -> None:
     works.born().registered().procuring()
     file = procurement_keys.pairs().path(_invitation(works).public_key)
     assert file.stat().st_mode & 0o777 == 0o600
@@ -109,22 +109,22 @@ def test_the_key_is_a_file_that_goes_with_the_opening(works: Works) -> None:
     assert list(file.parent.iterdir()) == []
 
 
-def test_a_receipt_says_that_what_was_opened_is_what_was_quoted(works: Works) -> None:
+def test_receipt_matches_opened_quotation(works: Works) -> None:
     works.born().registered().procuring()
-    first = quotes(works, "contractor1", 16_000)
-    second = quotes(works, "contractor1", 15_000)
+    first = submit_quotation(works, "contractor1", 16_000)
+    second = submit_quotation(works, "contractor1", 15_000)
     assert first != second
     works.opened()
     ((quotation, _),) = queries.quotations(_invitation(works).id)
     assert (quotation.amount, quotation.days, quotation.text) == (Money.yuan(15_000), 30, "含安装")
-    quoted = Quoted(works.code, 1, credit(1), 1_500_000, 30, "含安装", str(quotation.salt))
+    quoted = QuotationContent(works.code, 1, credit(1), 1_500_000, 30, "含安装", str(quotation.salt))
     assert quoted.receipt() == quotation.receipt == second
 
 
-def test_a_firm_takes_its_own_back_until_the_opening(works: Works) -> None:
+def test_quotation_can_be_withdrawn_before_opening(works: Works) -> None:
     works.born().registered().procuring()
-    quotes(works, "contractor1", 16_000)
-    quotes(works, "contractor2", 17_000)
+    submit_quotation(works, "contractor1", 16_000)
+    submit_quotation(works, "contractor2", 17_000)
     with begin_write() as now:
         procurement_actions.withdraw_quotation(works.as_("contractor1"), works.project, now)
     refused(
@@ -137,17 +137,17 @@ def test_a_firm_takes_its_own_back_until_the_opening(works: Works) -> None:
     ]
 
 
-def test_if_one_cannot_be_read_none_is_and_firms_are_invited_anew(works: Works) -> None:
+def test_unreadable_quotation_voids_invitation(works: Works) -> None:
     works.born(LARGE).registered().procuring()
     for n in (1, 2, 3):
-        quotes(works, f"contractor{n}", 50_000 + n)
+        submit_quotation(works, f"contractor{n}", 50_000 + n)
     db.session.rollback()
     db.session.execute(sa.text("UPDATE quotation SET sealed = :bad WHERE id = 1"), {"bad": b"\x00" * 64})
     db.session.commit()
     works.opened()
     assert queries.quotations(_invitation(works).id) == []
-    assert not stands("5000200", everything())
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor2")
+    assert not contains_value("5000200", dump_database())
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor2")
     refused(
         "invitation_void",
         lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "", now),
@@ -158,7 +158,7 @@ def test_if_one_cannot_be_read_none_is_and_firms_are_invited_anew(works: Works) 
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000).awarded()
 
 
-def test_nobody_opens_early_and_firms_have_time_to_quote(works: Works) -> None:
+def test_invitation_with_too_short_quoting_period_is_refused(works: Works) -> None:
     works.born(LARGE).registered()
     officer = works.as_("officer")
     refused(
@@ -169,10 +169,10 @@ def test_nobody_opens_early_and_firms_have_time_to_quote(works: Works) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(works: Works) -> None:
+def test_concurrent_requote_and_opening_are_atomic(works: Works) -> None:
     """Two presses at once: the one that comes second finds the first done."""
     works.born().registered().procuring()
-    quotes(works, "contractor1", 16_000)
+    submit_quotation(works, "contractor1", 16_000)
     works.clock.forward(timedelta(days=1) - timedelta(milliseconds=1))
     contractor, worker, code = works.as_("contractor1"), works.as_("worker1"), works.code
     db.session.rollback()
@@ -214,7 +214,7 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
 # -- who belongs together -----------------------------------------------------------------------------
 
 
-def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works: Works) -> None:
+def test_single_source_award_is_refused_after_budget_exceeds_threshold(works: Works) -> None:
     works.born(Money.yuan(49_000)).registered().procuring()
     with begin_write() as now:
         terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(9_000), "", "协议 1 号")
@@ -224,7 +224,7 @@ def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works:
             works.as_("finance"), works.project.subject, 1, Money.yuan(9_000), "回单", now
         )
     works.quoted(contractor1=52_000)
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor1")
     refused(
         "asked_alone",
         lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "只有一家", now),
@@ -234,9 +234,11 @@ def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works:
 
 
 @pytest.mark.parametrize("asked_alone", [1, 2])
-def test_the_first_invitation_to_several_is_a_first_one(works: Works, asked_alone: int) -> None:
+def test_single_source_invitations_do_not_count_as_competitive_attempts(
+    works: Works, asked_alone: int
+) -> None:
     works.born(Money.yuan(49_000)).registered().procuring().opened()
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor1")
 
     def invite() -> Works:
         with begin_write() as now:
@@ -258,7 +260,7 @@ def test_the_first_invitation_to_several_is_a_first_one(works: Works, asked_alon
         procurement_award_actions.award(officer, works.project, bidder_id, "两次都只有一家", now)
 
 
-def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works) -> None:
+def test_contractors_that_shared_an_address_count_as_one_bidder(works: Works) -> None:
     works.born(LARGE).registered()
     with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor2"), works.firm(2, address="青禾路１号"), now)
@@ -266,14 +268,14 @@ def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works
     with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor2"), works.firm(2), now)
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000)
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor1")
     refused(
         "too_few_independent",
         lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "最低", now),
     )
 
 
-def test_a_firm_is_not_awarded_by_who_is_tied_to_it(works: Works) -> None:
+def test_officer_tied_to_bidder_cannot_award_to_it(works: Works) -> None:
     works.born().registered()
     officer = works.as_("officer")
     with begin_write() as now:
@@ -281,13 +283,13 @@ def test_a_firm_is_not_awarded_by_who_is_tied_to_it(works: Works) -> None:
             works.as_("contractor1"), works.firm(1, holders=(officer.name,)), now
         )
     works.procuring().quoted(contractor1=16_000, contractor2=17_000)
-    bidder_id = firm_id(works, "contractor1")
+    bidder_id = get_contractor_id(works, "contractor1")
     refused("tied", lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "低", now))
     with begin_write() as now:
         procurement_award_actions.award(works.as_("officer2"), works.project, bidder_id, "低", now)
 
 
-def test_a_members_declared_firm_and_kin_are_told_with_the_award(works: Works, client: Client) -> None:
+def test_council_members_declared_interest_is_published_with_award(works: Works, client: Client) -> None:
     from micro_projects.deliberation.council.recusals import interest_actions
 
     works.born().registered()
@@ -320,9 +322,9 @@ def rescoped(works: Works, yuan: int, *, scope: bool) -> None:
     works.pass_days(14)
 
 
-def test_too_dear_for_what_was_approved_the_council_adds_money(works: Works) -> None:
+def test_over_budget_award_succeeds_after_council_adds_funds(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=19_000)
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor1")
     refused(
         "too_dear",
         lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "唯一", now),
@@ -341,10 +343,10 @@ def test_too_dear_for_what_was_approved_the_council_adds_money(works: Works) -> 
     assert list(checks.money()) == []
 
 
-def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> None:
+def test_scope_change_voids_quotations(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=19_000)
     rescoped(works, 0, scope=True)
-    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), get_contractor_id(works, "contractor1")
     refused(
         "invitation_void",
         lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "", now),
@@ -357,11 +359,11 @@ def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> No
 # -- a complaint --------------------------------------------------------------------------------------
 
 
-def test_a_supplier_from_elsewhere_complains_and_the_award_falls(works: Works, client: Client) -> None:
+def test_upheld_bidder_objection_cancels_award(works: Works, client: Client) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=17_000)
     with begin_write() as now:
         procurement_award_actions.award(
-            works.as_("officer"), works.project, firm_id(works, "contractor1"), "低", now
+            works.as_("officer"), works.project, get_contractor_id(works, "contractor1"), "低", now
         )
     base = f"/projects/{works.code}/procurement"
 
@@ -381,9 +383,9 @@ def test_a_supplier_from_elsewhere_complains_and_the_award_falls(works: Works, c
     assert decided.status_code == 303
     assert "异议成立，取消中选" in client.get(base).get_data(as_text=True)
     signed_in("officer")
-    chosen = {"contractor": firm_id(works, "contractor1"), "reason": "还是它"}
+    chosen = {"contractor": get_contractor_id(works, "contractor1"), "reason": "还是它"}
     assert "不能再次选它" in client.post(f"/projects/{works.code}/award", data=chosen).get_data(as_text=True)
-    chosen = {"contractor": firm_id(works, "contractor2"), "reason": "第二低，有资质"}
+    chosen = {"contractor": get_contractor_id(works, "contractor2"), "reason": "第二低，有资质"}
     assert client.post(f"/projects/{works.code}/award", data=chosen).status_code == 303
     award = queries.award(works.project.id)
     assert award is not None

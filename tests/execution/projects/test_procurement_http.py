@@ -14,7 +14,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.preview import BACK, SEEN
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -39,7 +39,9 @@ def post(client: Client, path: str, status: int = 303, **data: Any) -> str:
     return str(answer.get_data(as_text=True))
 
 
-def test_a_firm_registers_quotes_replaces_and_withdraws(works: Works, client: Client) -> None:
+def test_contractor_registers_then_submits_replaces_and_withdraws_quotation(
+    works: Works, client: Client
+) -> None:
     works.born().procuring()
     base = f"/projects/{works.code}"
     sign_in(client, "contractor1")
@@ -74,9 +76,7 @@ def test_a_firm_registers_quotes_replaces_and_withdraws(works: Works, client: Cl
     assert "没有找到" in page(client, "/contractors?q=没有这家")
 
 
-def test_a_quotation_is_read_once_more_and_shown_for_the_last_time_when_sealed(
-    works: Works, client: Client
-) -> None:
+def test_quotation_is_previewed_then_hidden_after_sealing(works: Works, client: Client) -> None:
     works.born().registered().procuring()  # 40,000 yuan
     quote, typed = f"/projects/{works.code}/quote", {"days": "20", "text": "含安装"}
     sign_in(client, "contractor1")
@@ -102,7 +102,7 @@ def test_a_quotation_is_read_once_more_and_shown_for_the_last_time_when_sealed(
         assert "16,000" not in page(client, path)
 
 
-def test_a_page_sent_again_brings_no_old_quotation_back(works: Works, client: Client) -> None:
+def test_replayed_quotation_form_is_rejected(works: Works, client: Client) -> None:
     works.born().registered().procuring()
     quote, old = f"/projects/{works.code}/quote", {"amount": "9000", "days": "20", SEEN: ""}
     sign_in(client, "contractor1")
@@ -113,7 +113,7 @@ def test_a_page_sent_again_brings_no_old_quotation_back(works: Works, client: Cl
     assert "这一次没有再收" in post(client, quote, 409, **old)
 
 
-def test_nobody_sees_who_quoted_or_opens_before_the_hour(works: Works, client: Client) -> None:
+def test_bidders_and_amounts_are_hidden_until_opening_time(works: Works, client: Client) -> None:
     works.born(Money.yuan(60_000)).registered().procuring()
     base = f"/projects/{works.code}"
     sign_in(client, "contractor1")
@@ -126,7 +126,7 @@ def test_nobody_sees_who_quoted_or_opens_before_the_hour(works: Works, client: C
         assert client.post(f"{base}/procurement/open").status_code in (403, 409)
 
 
-def test_who_was_not_chosen_is_told_and_can_object_at_once(works: Works, client: Client) -> None:
+def test_losing_bidder_is_notified_and_can_object(works: Works, client: Client) -> None:
     works.born(Money.yuan(60_000)).registered().procuring()
     works.quoted(contractor1=52_000, contractor2=49_000, contractor3=55_000)
     chosen = queries.contractor(credit(2))
@@ -140,18 +140,18 @@ def test_who_was_not_chosen_is_told_and_can_object_at_once(works: Works, client:
     post(client, path, about=works.code, text="比较时漏了运输费")
 
 
-def test_the_comparison_costs_no_more_for_more_firms(works: Works, client: Client) -> None:
+def test_procurement_pages_stay_within_query_budget(works: Works, client: Client) -> None:
     works.born(Money.yuan(60_000)).registered(1, 2, 3, 4).procuring()
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000, contractor4=53_000)
     path = f"/projects/{works.code}/procurement"
     page(client, path)
     for address, most in ((path, 8), ("/contractors", 4), (f"/contractors/{credit(1)}", 6)):
-        with counted() as asked:
+        with record_statements() as asked:
             page(client, address)
         assert len(asked) <= most, asked
 
 
-def test_a_contract_begins_filled_in_and_is_printed_before_it_is_signed(works: Works, client: Client) -> None:
+def test_contract_form_is_prefilled_and_printable_before_signing(works: Works, client: Client) -> None:
     works.born(Money.yuan(40_000), "works").registered().procuring().quoted(contractor1=30_000).awarded()
     base = f"/projects/{works.code}"
     assert "公示期满后签合同" in page(client, base)
@@ -177,7 +177,7 @@ def test_a_contract_begins_filled_in_and_is_printed_before_it_is_signed(works: W
     assert "每迟一天扣合同金额的0.05%，最多扣5%" in page(client, f"{base}/plan")
 
 
-def test_less_content_is_put_to_the_council(works: Works, client: Client) -> None:
+def test_scope_reduction_requires_council_vote(works: Works, client: Client) -> None:
     works.born().registered().procuring().quoted(contractor1=30_000)
     base = f"/projects/{works.code}"
     sign_in(client, "worker1")
@@ -191,7 +191,7 @@ def test_less_content_is_put_to_the_council(works: Works, client: Client) -> Non
     assert "不确认" not in waiting
 
 
-def test_an_invitation_begins_with_what_was_resolved(works: Works, client: Client) -> None:
+def test_invitation_form_is_prefilled_with_text_and_opening_time(works: Works, client: Client) -> None:
     works.born()
     sign_in(client, "officer")
     form = page(client, f"/projects/{works.code}/procure")

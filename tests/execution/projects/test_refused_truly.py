@@ -19,7 +19,7 @@ def visits(works: Works) -> Visits:
     return Visits(works.app, works.clock)
 
 
-def test_what_was_written_comes_back_when_the_project_has_gone_on(works: Works, visits: Visits) -> None:
+def test_stale_form_error_preserves_input(works: Works, visits: Visits) -> None:
     at = f"/projects/{works.to_execution().code}/replace"
     tab = visits.opens("officer", at)
     works.verified(1, 2).asked_to_accept()
@@ -29,9 +29,7 @@ def test_what_was_written_comes_back_when_the_project_has_gone_on(works: Works, 
     assert "没有保存" not in visits.sees("officer", at, 409)
 
 
-def test_the_second_variation_comes_back_and_the_first_sent_again_leads_on(
-    works: Works, visits: Visits
-) -> None:
+def test_competing_variation_is_rejected_and_resubmission_is_idempotent(works: Works, visits: Visits) -> None:
     at = f"/projects/{works.to_execution().code}/vary"
     typed = {"milestone": queries.milestone(works.project.id, 2).id, "direction": "more", "amount": "100"}
     first, second = visits.opens("worker1", at), visits.opens("worker2", at)
@@ -45,7 +43,7 @@ def test_the_second_variation_comes_back_and_the_first_sent_again_leads_on(
     assert visits.sends("worker1", at, **sent) == led
 
 
-def test_a_variation_decided_meanwhile_is_not_called_unknown(pages: ProjectPages, visits: Visits) -> None:
+def test_confirming_decided_variation_reports_none_pending(pages: ProjectPages, visits: Visits) -> None:
     at = f"/projects/{pages.works.to_execution().code}/variation"
     pages.vary(100)
     tab = visits.opens("officer", at)
@@ -53,14 +51,12 @@ def test_a_variation_decided_meanwhile_is_not_called_unknown(pages: ProjectPages
     assert "没有等着确认的变更" in visits.presses("officer", tab, "/variation", 404).text
 
 
-def test_who_withdraws_too_late_is_not_told_that_the_quotation_never_came(
-    works: Works, visits: Visits
-) -> None:
+def test_late_quotation_withdrawal_gets_accurate_error(works: Works, visits: Visits) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000)
     page = visits.sends("contractor1", f"/projects/{works.code}/quote/withdraw", 409)
     assert "不能再撤回" in page
     assert "没有收下" not in page
 
 
-def test_an_unknown_firm_is_not_looked_for_in_a_project(works: Works, visits: Visits) -> None:
+def test_unknown_contractor_gets_specific_404_message(works: Works, visits: Visits) -> None:
     assert "没有这家单位" in visits.sees("", "/contractors/91440300000000000X", 404)

@@ -30,9 +30,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_a_firm_that_finishes_while_its_replacement_is_proposed_is_kept(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_contractor_cannot_be_replaced_after_requesting_acceptance(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2)
     pages.press("officer", "/replace", reason="停工四十天", fault="contractor")
     works.asked_to_accept().looked_at().pass_days(20)
@@ -42,7 +40,7 @@ def test_a_firm_that_finishes_while_its_replacement_is_proposed_is_kept(
     assert works.accepted().project.state == "accepted"
 
 
-def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, pages: ProjectPages) -> None:
+def test_second_replacement_keeps_amount_owed_to_first_contractor(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).replaced()
     pages.next_firm("contractor2", 11_000)
     pages.press("officer", "/replace", reason="又停工了", fault="nobody")
@@ -54,7 +52,7 @@ def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, page
     pages.press("contractor1", "/payments/new", what="milestone:1", amount="3000", number="A1")
 
 
-def paid(works: Works, pages: ProjectPages, **asked: str) -> None:
+def request_and_pay(works: Works, pages: ProjectPages, **asked: str) -> None:
     """The first firm asks on its page; two others check and release."""
     pages.press("contractor1", "/payments/new", **asked)
     for login, action in (
@@ -65,26 +63,26 @@ def paid(works: Works, pages: ProjectPages, **asked: str) -> None:
             action(works.as_(login), works.project, queries.payments(works.project.id)[-1], now)
 
 
-def test_a_replaced_firm_that_wins_again_is_paid_under_both_contracts(
+def test_replaced_contractor_winning_again_is_paid_under_both_contracts(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().verified(1).replaced()
     pages.next_firm("contractor1", 11_000)
     assert "原合同HT-2026-01：节点“第1步”，还可请¥3,000.00" in pages.read("contractor1", "/payments/new")
-    paid(works, pages, what="milestone:1@1", amount="3000", number="A1")
-    paid(works, pages, what="advance@1", amount="1200", number="A2")
+    request_and_pay(works, pages, what="milestone:1@1", amount="3000", number="A1")
+    request_and_pay(works, pages, what="advance@1", amount="1200", number="A2")
     assert "ask_rest" not in pages.waits()
     works.verified(1).accepted()
-    paid(works, pages, what="milestone:1", amount="11000", number="A3")
+    request_and_pay(works, pages, what="milestone:1", amount="11000", number="A3")
     works.settled().pass_days(400)
     assert "它扣自发票A1、A3" in pages.read("contractor1", "/payments/new")
-    paid(works, pages, what="retention@1", amount="90", number="")
-    paid(works, pages, what="retention", amount="330", number="")
+    request_and_pay(works, pages, what="retention@1", amount="90", number="")
+    request_and_pay(works, pages, what="retention", amount="330", number="")
     balances = ledger.balances(works.project.id)
     assert [balances[kind].fen for kind in ("contracted", "retention", "paid")] == [0, 0, 15_200_00]
 
 
-def test_a_replaced_firm_is_offered_its_money_while_firms_quote(works: Works, pages: ProjectPages) -> None:
+def test_replaced_contractor_can_claim_during_new_procurement(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).replaced()
     with begin_write() as now:
         rest = ("余下的工作", now + timedelta(days=1), now)
@@ -100,7 +98,7 @@ def waived_and_replaced(works: Works, pages: ProjectPages) -> None:
     pages.next_firm("contractor1", 15_000)
 
 
-def test_a_waiver_is_of_the_contract_it_was_given_for(works: Works, pages: ProjectPages) -> None:
+def test_penalty_waiver_applies_only_to_its_contract(works: Works, pages: ProjectPages) -> None:
     waived_and_replaced(works, pages)
     works.pass_days(70)
     assert "到今天要扣违约金¥75.00" in pages.read("")
@@ -112,33 +110,31 @@ def test_a_waiver_is_of_the_contract_it_was_given_for(works: Works, pages: Proje
     assert "连日暴雨" not in pages.read("", "/account")
 
 
-def due_later(works: Works, days: int) -> None:
+def shift_contract_end(works: Works, days: int) -> None:
     with begin_write():
         contract = queries.contracts(works.project.id)[-1]
         contract.planned_on = contract.planned_on or contract.ends_on
         contract.ends_on += timedelta(days=days)
 
 
-def test_an_account_settled_with_an_earlier_waiver_reads_as_it_was_settled(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_legacy_settlement_still_shows_previous_contracts_waiver(works: Works, pages: ProjectPages) -> None:
     """As an earlier release left it: ten days late, paid whole, and no waiver but the first contract's."""
     waived_and_replaced(works, pages)
     works.pass_days(70)
-    due_later(works, 10)
+    shift_contract_end(works, 10)
     works.verified(1).accepted().paid("milestone", 15_000, 1).settled()
-    due_later(works, -10)
+    shift_contract_end(works, -10)
     account = pages.read("", "/account")
     assert "连日暴雨" in account
     assert "¥75.00" not in account
 
 
-def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works, pages: ProjectPages) -> None:
+def test_reversal_cannot_draw_on_another_contracts_retention(works: Works, pages: ProjectPages) -> None:
     """The ¥90 of the first contract are paid out; the ¥330 that are left belong to the second."""
     works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
     pages.next_firm("contractor1", 11_000)
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
-    paid(works, pages, what="retention@1", amount="90", number="")
+    request_and_pay(works, pages, what="retention@1", amount="90", number="")
     fields = {"cause": "mistake", "reason": "付错了"}
     refusal = pages.press("finance", "/payments/1/reverse", 409, **fields)
     assert "质保金¥90.00已经退还" in refusal
@@ -146,14 +142,12 @@ def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works,
     pages.press("finance", "/payments/3/reverse", **fields)
 
 
-def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_legacy_overpaid_retention_can_be_reversed(works: Works, pages: ProjectPages) -> None:
     """There the payment it was kept from could be reversed first."""
     works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
     pages.next_firm("contractor1", 11_000)
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
-    paid(works, pages, what="retention@1", amount="90", number="")
+    request_and_pay(works, pages, what="retention@1", amount="90", number="")
     with begin_write() as now:
         finance, first = works.as_("finance"), queries.payment(works.project.id, 1)
         fields = {"cause": "mistake", "reason": "付错了", "proposed_by": finance.id, "proposed_at": now}
@@ -165,7 +159,7 @@ def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
     pages.press("finance", "/payments/4/reverse", cause="mistake", reason="多付了")
 
 
-def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages) -> None:
+def test_repayment_must_name_contract_when_several_owe(works: Works, pages: ProjectPages) -> None:
     """The replaced firm owes ¥4,000 and is silent; the next owes ¥2,000 at the termination, and pays."""
     works.to_execution().paid("advance", 4_000).replaced()
     with begin_write() as now:
@@ -181,13 +175,15 @@ def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages)
     assert ledger.total(works.project.id, "reclaim") == Money.yuan(2_000)
     page = visits.presses("finance", tab, "/reclaim", 409, contract=last.id)
     assert "¥4,000.00" in page.text
-    assert [(wait.what, wait.ref_id) for wait in queries.waits(works.project.id)] == [("reclaim", first.id)]
+    assert [(wait.what, wait.ref_id) for wait in queries.list_open_tasks(works.project.id)] == [
+        ("reclaim", first.id)
+    ]
     pages.press("finance", "/reclaim")
     assert ledger.total(works.project.id, "reclaim") == Money.yuan(6_000)
 
 
 @pytest.mark.parametrize("advanced", [True, False])
-def test_a_replaced_firm_hears_that_its_contract_ended_and_not_the_project(
+def test_replaced_contractor_is_notified_of_replacement_not_termination(
     works: Works, pages: ProjectPages, advanced: bool
 ) -> None:
     works.to_execution()
@@ -201,9 +197,7 @@ def test_a_replaced_firm_hears_that_its_contract_ended_and_not_the_project(
     assert ("没有挣得的预付款¥4,000.00" in notifications) is advanced
 
 
-def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_repayment_disclosure_identifies_contract(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).replaced()
     with begin_write() as now:
         rest = ("余下的工作", now + timedelta(days=1), now)
@@ -222,7 +216,7 @@ def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
 
 
 @pytest.mark.parametrize(("done", "kind"), [((1,), "money.replace"), ((1, 2), "project.moved")])
-def test_open_data_ends_a_replaced_firms_contract_once(
+def test_ocds_has_one_termination_release_for_replaced_contract(
     works: Works, done: tuple[int, ...], kind: str
 ) -> None:
     works.to_execution(amount=14_000).paid("advance", 4_000).verified(*done).replaced()
@@ -232,7 +226,7 @@ def test_open_data_ends_a_replaced_firms_contract_once(
     assert ended.endswith(producing.dataset(places.community("FT-LH"), 2026).of(kind)[-1].id)
 
 
-def next_is_chosen(works: Works) -> None:
+def award_to_successor(works: Works) -> None:
     with begin_write() as now:
         procurement_actions.reinvite(
             works.as_("officer"), works.project, "余下的工作", now + timedelta(days=1), now
@@ -240,14 +234,14 @@ def next_is_chosen(works: Works) -> None:
     works.quoted(contractor2=11_000).awarded("contractor2")
 
 
-def test_the_milestones_that_a_page_lists_open_after_a_replacement(works: Works, pages: ProjectPages) -> None:
+def test_milestone_links_still_work_after_replacement(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).replaced()
     assert f"/projects/{works.code}/milestones/1" in pages.opens("", "/plan").html
     assert "已完成" in pages.read("", "/milestones/1")
 
 
-def test_the_firm_chosen_next_is_not_said_to_have_signed_or_worked(works: Works, pages: ProjectPages) -> None:
-    next_is_chosen(works.to_execution().verified(1).replaced())
+def test_unsigned_successor_is_not_shown_as_contract_holder(works: Works, pages: ProjectPages) -> None:
+    award_to_successor(works.to_execution().verified(1).replaced())
     sent = works.app.test_client().get(f"/projects/{works.code}/contract.pdf")
     printed = "".join(PdfReader(BytesIO(sent.data)).pages[0].extract_text().split())
     assert ("青禾1号" in printed, "青禾2号" in printed) == (True, False)
@@ -258,7 +252,7 @@ def test_the_firm_chosen_next_is_not_said_to_have_signed_or_worked(works: Works,
     assert "由青禾1号工程有限公司做了一部分" in pages.read("")
 
 
-def test_a_replaced_firm_is_offered_what_the_bank_sent_back(works: Works, pages: ProjectPages) -> None:
+def test_replaced_contractor_can_claim_returned_payment(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1).paid("advance", 1_200).replaced()
     pages.next_firm("contractor2", 11_000)
     assert "/payments/new" not in pages.opens("contractor1").html

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from makers import outages
 from micro_projects.app import create_app
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.execution.procurement import actions, keys
 from micro_projects.execution.project import queries
 from micro_projects.extensions import db
@@ -23,11 +23,13 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize(("meanwhile", "told"), [("", "再办一次"), ("over", "不能补办"), ("key", "不能补办")])
-def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind, tmp_path, meanwhile, told):
+def test_invited_contractor_is_notified_after_backup_restore(
+    works, settings, databases, database_kind, tmp_path, meanwhile, told
+):
     works.born().registered().procuring()
     invitation, contractor = queries.procurement(works.project.id), works.as_("contractor1")
-    ballot.stamp(settings.database_url)
-    outages.look(served=True)
+    ballot.stamp_newest_migration(settings.database_url)
+    outages.record_heartbeat(served=True)
     backup.back_up(works.app, tmp_path / "copy")
     works.clock.forward(timedelta(hours=1))
     with begin_write() as now:
@@ -41,8 +43,8 @@ def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind
     with app.app_context():
         try:
             backup.restore(app, tmp_path / "copy")
-            query = select(Letter.msgid).where(
-                Letter.person_id == contractor.id, Letter.msgid.contains("备份")
+            query = select(Notification.msgid).where(
+                Notification.person_id == contractor.id, Notification.msgid.contains("备份")
             )
             assert [told in msgid for msgid in db.session.scalars(query)] == [True]
         finally:

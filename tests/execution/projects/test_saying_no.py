@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.pressing import Pressing, published
+from makers.pressing import PageNavigator, published_facts
 from makers.project_pages import ProjectPages
 from makers.projects import SUPERVISOR, Works
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -21,16 +21,16 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WITH_PHONE = "请打13800138000"
 
 
-def council(works: Works, outcome: str) -> None:
+def decide_termination_motion(works: Works, outcome: str) -> None:
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "project.terminate", works.project.id, outcome, works.as_("moderator"), now
         )
 
 
-def test_a_request_goes_back_and_a_payment_said_to_be_back_stands(works: Works, client: Client) -> None:
+def test_returned_request_and_declined_reversal_send_notifications(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 4_000)
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     form = people.as_("worker1").follow(base, "核对第1号请款", "退回")
     assert WITH_PHONE in people.send(form, status=422, reason=WITH_PHONE).text
     assert "退回理由抬头不对" in people.send(form, reason="抬头不对").text
@@ -43,12 +43,12 @@ def test_a_request_goes_back_and_a_payment_said_to_be_back_stands(works: Works, 
     assert "没有冲回，付款照旧有效" in people.send(form, reason="账上没有").text
     assert "已经冲回" not in people.get("/desk")
     assert "照旧有效。理由：账上没有" in people.as_("finance").get("/letters")
-    assert not published("money.reverse")
+    assert not published_facts("money.reverse")
 
 
-def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works, client: Client) -> None:
+def test_contractor_is_notified_of_inspection_and_variation_results(works: Works, client: Client) -> None:
     works.to_execution().delivered(1)
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     form = people.as_(SUPERVISOR).follow(base, "查验节点")
     assert "查验不合格，退回" in people.send(form, passed="no", text="少一张。").text
     form = people.as_("contractor1").follow(base, "提出变更")
@@ -56,7 +56,7 @@ def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works,
     assert "请在下面填变化金额" in unsaid
     people.send(form, direction="more", amount="100", reason="加扶手")
     people.send(people.as_("officer").follow(base, "确认变更", "不确认"), reason="报价里已经有")
-    assert "报价里已经有" in published("project.variation_ended")[0]
+    assert "报价里已经有" in published_facts("project.variation_ended")[0]
     form = people.as_("worker1").follow(base, "提出变更")
     people.send(form, direction="less", amount="100", reason="少一张")
     assert "合同金额1.59万元" in people.send(people.as_("officer").follow(base, "确认变更")).text
@@ -66,9 +66,11 @@ def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works,
     assert ledger.reconcile() == []
 
 
-def test_a_firm_hears_that_it_stays_and_that_the_project_ends(works: Works, client: Client) -> None:
+def test_contractor_is_notified_of_replacement_and_termination_decisions(
+    works: Works, client: Client
+) -> None:
     works.to_execution()
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     people.send(people.as_("officer").follow(base, "提请更换承接单位"), fault="nobody", reason="太慢")
     people.send(people.as_("contractor1").follow(base, "说明情况"), text="连日下雨")
     people.send(people.as_("finance").follow(base, "决定要不要更换"), replace="no", reason="雨停就能做")
@@ -78,30 +80,30 @@ def test_a_firm_hears_that_it_stays_and_that_the_project_ends(works: Works, clie
         )
         assert "议事会等待表决" in page.text
         people.send(people.as_("contractor1").follow(base, "说明情况"), text="没有意见")
-        council(works, outcome)
+        decide_termination_motion(works, outcome)
     assert "后来终止了，没有花钱" in people.send(people.as_("officer").follow(base, "确认终止")).text
-    assert len(published("money.terminate")) == 1
+    assert len(published_facts("money.terminate")) == 1
     notifications = people.as_("contractor1").get("/letters")
     for phrase in ("财务的理由：雨停就能做", "没有同意终止", "请不要再做"):
         assert phrase in notifications
 
 
-def test_an_advance_that_is_owed_back_is_not_called_work(works: Works, client: Client) -> None:
+def test_terminated_project_does_not_show_unearned_advance_as_spent(works: Works, client: Client) -> None:
     works.to_execution().paid("advance", 4_000).terminating()
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     page = people.send(people.as_("officer").follow(base, "确认终止"))
     assert "花了¥0.00；另有预付款¥4,000.00还没有退回" in page.text
     assert "已经做的工作和要退回的预付款¥4,000.00" in page.text
     assert "没有花钱" in people.send(people.as_("finance").follow(base, "登记收回的预付款")).text
 
 
-def test_firms_are_invited_twice_and_only_a_possible_contract_is_printed(
+def test_reinvitation_is_offered_once_and_invalid_contract_is_not_printed(
     works: Works, client: Client
 ) -> None:
     works.born().registered().procuring().quoted()
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     people.send(people.as_("officer").follow(base, "看报价", "再邀请一次"), text="再问一次")
-    assert len(published("project.invite")) == 2
+    assert len(published_facts("project.invite")) == 2
     works.quoted()
     assert "再邀请一次" not in people.as_("officer").follow(base, "看报价").text
 
@@ -114,9 +116,9 @@ def test_firms_are_invited_twice_and_only_a_possible_contract_is_printed(
         assert why in client.post(text, data=typed | wrong).text
 
 
-def test_a_penalty_is_waived_and_the_officer_finds_a_fault(works: Works, client: Client) -> None:
+def test_officer_can_waive_penalty_and_reject_acceptance_over_http(works: Works, client: Client) -> None:
     works.to_execution().pass_days(70)
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     form = people.as_("officer").follow(base, "到今天要扣违约金¥80.00", "减免违约金")
     assert "由¥80.00减为¥30.00" in people.send(form, penalty="30", reason="雨季").text
     form = people.follow(base, "到今天要扣违约金¥30.00", "减免违约金")
@@ -126,22 +128,22 @@ def test_a_penalty_is_waived_and_the_officer_finds_a_fault(works: Works, client:
     works.verified(1, 2).asked_to_accept().looked_at()
     people.send(people.follow(base, "确认验收", "不合格，退回整改"), number="0", text="没有保修卡")
     assert works.project.state == "rectifying"
-    assert len(published("project.rectify")) == 1
+    assert len(published_facts("project.rectify")) == 1
     assert "整改" in people.as_("contractor1").get("/desk")
 
 
-def test_an_account_that_the_firm_left_unanswered_is_settled_as_drafted(works: Works, client: Client) -> None:
+def test_unanswered_final_account_is_settled_as_drafted(works: Works, client: Client) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
     works.accepted().paid("milestone", 7_000, 2).pass_days(14)
     works.pass_days(30)
-    people, base = Pressing(client), f"/projects/{works.code}"
+    people, base = PageNavigator(client), f"/projects/{works.code}"
     assert "已决算" in people.send(people.as_("finance").follow(base, "办理决算"), text="核对一致").text
     draft = settlement_queries.draft(works.project.id)
     assert draft is not None
     assert draft.state == "unanswered"
 
 
-def test_a_reply_to_the_account_is_offered_only_while_it_is_taken(works: Works, pages: ProjectPages) -> None:
+def test_final_account_reply_links_disappear_after_deadline(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2).accepted().pass_days(14)
     assert "/account/agree" in pages.opens("contractor1", "/account").html
     works.pass_days(30)

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.project_pages import ProjectPages
 from makers.projects import Works
-from makers.warranty import firm
+from makers.warranty import get_contractor
 from micro_projects.community.places import queries as places
 from micro_projects.compat.legacy import supervision
 from micro_projects.disclosure.desk_queries import is_wanted
@@ -22,7 +22,7 @@ from micro_projects.execution.firms import records
 from micro_projects.execution.funds import checks as ledger_checks
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.project import queries
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.settlement import reply_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -34,19 +34,19 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def drafted(works: Works) -> Works:
+def advance_to_draft_account(works: Works) -> Works:
     """Ten days late, which costs ¥80; the rest is paid."""
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).pass_days(70)
     works.accepted().paid("milestone", 6_920, 2).pass_days(14)
     return works
 
 
-def sent_back(works: Works, outcome: str = "substance") -> None:
+def uphold_acceptance_objection(works: Works, outcome: str = "substance") -> None:
     people = Objecting(works)
-    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), outcome)
+    people.decides(people.takes_up(people.letter(latest_notice(works.project, "E3"), "procedure")), outcome)
 
 
-def all_holds(works: Works, folder: Path) -> None:
+def assert_records_verify(works: Works, folder: Path) -> None:
     works.pass_days(1)
     assert [found for check in (*checks.CHECKS, *ledger_checks.CHECKS) for found in check()] == []
     year, output = folder / "year.zip", io.StringIO()
@@ -55,10 +55,10 @@ def all_holds(works: Works, folder: Path) -> None:
     assert json.loads(output.getvalue())["findings"] == []
 
 
-def test_the_draft_rests_and_is_settled_with_the_delay_it_had(
+def test_draft_account_pauses_and_keeps_original_penalty(
     works: Works, pages: ProjectPages, tmp_path: Path
 ) -> None:
-    sent_back(drafted(works))
+    uphold_acceptance_objection(advance_to_draft_account(works))
     with pytest.raises(Refused, match="wrong_state"), begin_write() as now:
         reply_actions.dispute(works.as_("contractor1"), works.project, {"delay": "有五天停电"}, now)
     works.pass_days(30)
@@ -67,23 +67,23 @@ def test_the_draft_rests_and_is_settled_with_the_delay_it_had(
     assert "等承接单位核对" not in account
     works.accepted().settled()
     assert ledger.total(works.project.id, "penalty") == Money.yuan(80)
-    all_holds(works, tmp_path)
+    assert_records_verify(works, tmp_path)
 
 
-def test_the_draft_ends_with_a_project_terminated_meanwhile(
+def test_termination_after_overturned_acceptance_voids_draft_account(
     works: Works, pages: ProjectPages, tmp_path: Path
 ) -> None:
-    sent_back(drafted(works))
+    uphold_acceptance_objection(advance_to_draft_account(works))
     works.terminating().paid("milestone", 80, 2, "rest")
     pages.press("officer", "/terminate")
-    all_holds(works, tmp_path)
+    assert_records_verify(works, tmp_path)
     account = pages.read("", "/account")
     assert "决算草案不再有效" in account
     assert "等承接单位核对" not in account
 
 
-def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, pages: ProjectPages) -> None:
-    sent_back(drafted(works))
+def test_retention_is_not_payable_until_work_is_accepted_again(works: Works, pages: ProjectPages) -> None:
+    uphold_acceptance_objection(advance_to_draft_account(works))
     works.pass_days(370)
     with pytest.raises(Refused, match="not_payable"):
         works.requested("retention", 200)
@@ -94,13 +94,15 @@ def test_no_retention_goes_back_before_the_work_is_accepted_anew(works: Works, p
     works.paid("retention", 200)
 
 
-def test_a_meeting_held_before_still_ends_the_disagreement(works: Works, pages: ProjectPages) -> None:
-    drafted(works)
+def test_meeting_before_overturned_acceptance_can_still_resolve_dispute(
+    works: Works, pages: ProjectPages
+) -> None:
+    advance_to_draft_account(works)
     pages.press("contractor1", "/account/dispute", delay="有五天停电")
     pages.press("officer", "/account/answer", delay="没有停电")
     pages.press("contractor1", "/account/insist", text="有证明")
     met = works.today()
-    sent_back(works, "procedure")
+    uphold_acceptance_objection(works, "procedure")
     works.accepted().pass_days(14)
     notifications = pages.letters("district")
     assert "裁定的不记这个日期" in pages.read("district", "/account/decide")
@@ -109,40 +111,42 @@ def test_a_meeting_held_before_still_ends_the_disagreement(works: Works, pages: 
     assert "请您在" in notifications  # the second officer took part by upholding the objection
 
 
-def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
-    sent_back(drafted(works))
+def test_overturned_acceptance_counts_as_failed_in_track_record(works: Works) -> None:
+    uphold_acceptance_objection(advance_to_draft_account(works))
     works.accepted()
-    assert records.records([firm(works, 1).id])[firm(works, 1).id].failed == 1
+    assert records.records([get_contractor(works, 1).id])[get_contractor(works, 1).id].failed == 1
     assert [project.failed for project in supervision.projects([places.place("FT-LH").path], {})] == [1]
 
 
-def test_no_progress_is_told_of_months_at_whose_end_the_work_stood_accepted(works: Works) -> None:
+def test_no_progress_reports_for_months_spent_accepted(works: Works) -> None:
     def months() -> int:
         return db.session.scalar(sa.select(sa.func.count()).where(Notice.kind == "E2")) or 0
 
-    drafted(works).pass_days(62)
+    advance_to_draft_account(works).pass_days(62)
     before = months()
-    sent_back(works)
+    uphold_acceptance_objection(works)
     works.pass_days(0.01)
     assert months() == before
     works.pass_days(31)
     assert months() > before
 
 
-def test_finance_is_not_late_while_a_corrected_notice_hangs(works: Works, pages: ProjectPages) -> None:
-    drafted(works)
+def test_settlement_is_not_overdue_while_corrected_notice_is_posted(
+    works: Works, pages: ProjectPages
+) -> None:
+    advance_to_draft_account(works)
     pages.press("contractor1", "/account/agree")
-    sent_back(works, "fact")
+    uphold_acceptance_objection(works, "fact")
     assert pages.waits() == []
     assert "验收公示还没有结束" in pages.read("finance")
     works.pass_days(14)
-    (wait,) = queries.waits(works.project.id)
+    (wait,) = queries.list_open_tasks(works.project.id)
     assert (wait.what, wait.overdue_at) == ("settle", None)
     pages.press("finance", "/settle", text="账目核对一致")
 
 
-def test_nobody_is_to_be_drawn_for_a_project_terminated_meanwhile(works: Works, pages: ProjectPages) -> None:
-    sent_back(drafted(works))
+def test_termination_cancels_evaluation_draw(works: Works, pages: ProjectPages) -> None:
+    uphold_acceptance_objection(advance_to_draft_account(works))
     (draw,) = works.lots()
     assert is_wanted(draw)
     assert "最早这一天" in pages.read("", "/evaluation")
@@ -156,16 +160,16 @@ def test_nobody_is_to_be_drawn_for_a_project_terminated_meanwhile(works: Works, 
 
 
 @pytest.mark.each_database
-def test_nor_while_an_objection_holds_the_account(works: Works, pages: ProjectPages) -> None:
-    def settling() -> Wait:
-        (wait,) = queries.waits(works.project.id)
+def test_settlement_is_not_overdue_during_objection(works: Works, pages: ProjectPages) -> None:
+    def settling() -> ProjectTask:
+        (wait,) = queries.list_open_tasks(works.project.id)
         return wait
 
-    drafted(works)
+    advance_to_draft_account(works)
     pages.press("contractor1", "/account/agree")
     works.pass_days((settling().due_at - works.now).days - 1)
     people = Objecting(works)
-    at = people.takes_up(people.letter(newest(works.project, "E3"), "procedure"))
+    at = people.takes_up(people.letter(latest_notice(works.project, "E3"), "procedure"))
     assert settling().due_at is None
     works.pass_days(3)
     assert settling().overdue_at is None
@@ -178,8 +182,8 @@ def test_nor_while_an_objection_holds_the_account(works: Works, pages: ProjectPa
     assert settling().overdue_at is not None
 
 
-def test_what_is_not_accepted_is_not_in_use_and_under_no_warranty(works: Works, pages: ProjectPages) -> None:
-    sent_back(drafted(works))
+def test_overturned_acceptance_clears_in_use_date_and_warranty(works: Works, pages: ProjectPages) -> None:
+    uphold_acceptance_objection(advance_to_draft_account(works))
     assert works.project.in_use_on is None
     assert "还没有验收移交" in pages.read("", "/warranty")
     works.terminating().paid("milestone", 80, 2, "rest")

@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.each_database
-def test_the_library_counts_it_in_what_the_project_cost(works: Works) -> None:
+def test_library_cost_includes_payment_after_settlement(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).accepted()
     works.pass_days(14)
     works.pass_days(40)
@@ -34,7 +34,7 @@ def test_the_library_counts_it_in_what_the_project_cost(works: Works) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("back_in_time", [True, False])
-def test_an_advance_that_bought_nothing_is_no_part_of_it(
+def test_library_cost_excludes_unearned_advance(
     works: Works, pages: ProjectPages, back_in_time: bool
 ) -> None:
     works.to_execution().paid("advance", 4_000).replaced()

@@ -20,7 +20,7 @@ from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.execution.settlement import queries as settlement_queries
 from micro_projects.execution.settlement import reply_actions as replies
 from micro_projects.execution.settlement import rules as settlement_rules
-from micro_projects.execution.settlement.rules import Delay, Showing
+from micro_projects.execution.settlement.rules import AcceptanceAttempt, Delay
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.supervision.oversight.findings import actions as finding_actions
@@ -44,27 +44,32 @@ def penalty(works: Works) -> settlement_queries.Penalty:
 # -- delay ------------------------------------------------------------------------------------------------
 
 
-def test_what_a_delay_costs() -> None:
+def test_delay_penalty_is_computed_and_capped() -> None:
     first, last = date(2026, 5, 1), date(2026, 5, 8)
     assert Delay(first, last, date(2026, 5, 18), True).days == 10
     assert Delay(first, last, first, True).days == 0
     assert settlement_rules.penalty(Money.yuan(16_000), 5, 500, 10) == Money.yuan(80)
     assert settlement_rules.penalty(Money.yuan(16_000), 5, 500, 1_000) == Money.yuan(800)
-    assert settlement_rules.last_part(Money.yuan(16_000), 0, 500) == Money(0)
+    assert settlement_rules.compute_penalty_holdback(Money.yuan(16_000), 0, 500) == Money(0)
 
 
-def test_finished_is_the_showing_that_passed() -> None:
+def test_completion_date_is_that_of_passing_submission() -> None:
     earlier, later = (datetime(2026, 5, day, tzinfo=UTC) for day in (1, 9))
-    assert settlement_rules.shown_at([]) is None
+    assert settlement_rules.find_completion_time([]) is None
     assert (
-        settlement_rules.shown_at([Showing(False, earlier, True)]) is None
+        settlement_rules.find_completion_time([AcceptanceAttempt(False, earlier, True)]) is None
     )  # something is still to be mended
-    assert settlement_rules.shown_at([Showing(False, earlier, False)]) == earlier
+    assert settlement_rules.find_completion_time([AcceptanceAttempt(False, earlier, False)]) == earlier
     # an objection upheld later does not make it late
-    assert settlement_rules.shown_at([Showing(True, earlier, False), Showing(False, later, True)]) == earlier
+    assert (
+        settlement_rules.find_completion_time(
+            [AcceptanceAttempt(True, earlier, False), AcceptanceAttempt(False, later, True)]
+        )
+        == earlier
+    )
 
 
-def test_days_late_leave_out_what_was_given_and_what_stood_still(works: Works) -> None:
+def test_days_late_exclude_extensions_and_suspensions(works: Works) -> None:
     works.to_execution()
     works.pass_days(30)
     with begin_write() as now:
@@ -94,24 +99,24 @@ def test_days_late_leave_out_what_was_given_and_what_stood_still(works: Works) -
     assert penalty(works).delay.days == accrued.delay.days + 2  # it is the supervisor's turn
 
 
-def late(works: Works) -> Works:
+def accept_ten_days_late(works: Works) -> Works:
     """Ten days late, accepted, on the way to the final account."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     works.pass_days(70)
     return works.verified(2).accepted()
 
 
-def test_the_last_part_waits_for_the_acceptance_and_is_lowered_by_the_penalty(works: Works) -> None:
+def test_final_payment_waits_for_acceptance_and_is_reduced_by_penalty(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     works.pass_days(70)
     works.verified(2)
-    refused("not_payable", lambda now: _ask(works, now, 7_000))
+    refused("not_payable", lambda now: _request_final_payment(works, now, 7_000))
     works.requested("milestone", 6_200, 2)  # all but the most a delay can cost
     works.accepted()
-    refused("not_payable", lambda now: _ask(works, now, 800))
+    refused("not_payable", lambda now: _request_final_payment(works, now, 800))
 
 
-def _ask(works: Works, now: datetime, yuan: int) -> None:
+def _request_final_payment(works: Works, now: datetime, yuan: int) -> None:
     milestone = queries.milestone(works.project.id, 2)
     payment_actions.request_payment(
         works.as_("contractor1"),
@@ -124,8 +129,8 @@ def _ask(works: Works, now: datetime, yuan: int) -> None:
     )
 
 
-def test_the_penalty_goes_to_the_pool_and_the_rest_to_the_contractor(works: Works) -> None:
-    late(works)
+def test_settlement_returns_penalty_and_remainder_to_budget(works: Works) -> None:
+    accept_ten_days_late(works)
     penalty_amount = penalty(works).stands
     assert penalty_amount == Money.yuan(80)
     works.paid("milestone", 6_920, 2)
@@ -140,8 +145,8 @@ def test_the_penalty_goes_to_the_pool_and_the_rest_to_the_contractor(works: Work
     assert ledger.reconcile() == []
 
 
-def test_a_penalty_is_waived_only_downwards_with_a_reason_and_the_council_is_told(works: Works) -> None:
-    late(works)
+def test_penalty_waiver_requires_officer_reason_and_lower_amount(works: Works) -> None:
+    accept_ten_days_late(works)
     officer, was = works.as_("officer"), Money.yuan(80)
     refused("reason_needed", lambda now: replies.waive_penalty(officer, works.project, Money(0), " ", now))
     refused("penalty_not_less", lambda now: replies.waive_penalty(officer, works.project, was, "雨", now))
@@ -158,8 +163,8 @@ def test_a_penalty_is_waived_only_downwards_with_a_reason_and_the_council_is_tol
 # -- agreeing on it ---------------------------------------------------------------------------------------
 
 
-def settling(works: Works) -> Works:
-    late(works).paid("milestone", 6_920, 2)
+def advance_to_settling(works: Works) -> Works:
+    accept_ten_days_late(works).paid("milestone", 6_920, 2)
     works.pass_days(14)
     assert works.project.state == "settling"
     return works
@@ -169,8 +174,8 @@ def settle(works: Works) -> Callable[[Any], Any]:
     return lambda now: settlement_actions.settle(works.as_("finance"), works.project, "账目核对一致", now)
 
 
-def test_silence_lets_the_draft_stand_but_settles_nothing(works: Works) -> None:
-    settling(works)
+def test_unanswered_draft_still_needs_explicit_settlement(works: Works) -> None:
+    advance_to_settling(works)
     refused("account_not_replied", settle(works))
     works.pass_days(20)
     assert works.project.state == "settling"  # the clock decided nothing
@@ -182,7 +187,7 @@ def test_silence_lets_the_draft_stand_but_settles_nothing(works: Works) -> None:
     assert draft.state == "unanswered"
 
 
-def test_an_advance_that_was_never_asked_for_is_still_owed(works: Works) -> None:
+def test_unclaimed_advance_blocks_settlement_until_paid(works: Works) -> None:
     works.to_execution().verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2)
     works.pass_days(14)
     with begin_write() as now:
@@ -193,8 +198,8 @@ def test_an_advance_that_was_never_asked_for_is_still_owed(works: Works) -> None
         settle(works)(now)
 
 
-def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(works: Works) -> None:
-    settling(works)
+def test_escalated_account_dispute_is_decided_by_uninvolved_officer(works: Works) -> None:
+    advance_to_settling(works)
     contractor, officer = works.as_("contractor1"), works.as_("officer")
     refused("no_point", lambda now: replies.dispute(contractor, works.project, {"delay": " "}, now))
     refused("not_allowed", lambda now: replies.dispute(officer, works.project, {"delay": "雨"}, now))
@@ -230,7 +235,7 @@ def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(wor
 # -- an end before the end --------------------------------------------------------------------------------
 
 
-def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
+def test_termination_motion_waits_for_contractor_response(works: Works) -> None:
     works.born().registered()
     worker, contractor = works.as_("worker1"), works.as_("contractor1")
 
@@ -244,9 +249,10 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
     place = works.founded.community
     assert cycle_hooks.list_due_motions("project.terminate", place, works.now) == []
     with begin_write() as now:
-        termination_actions.say_its_side(contractor, works.project, "工人生病，下周复工", now)
+        termination_actions.record_contractor_response(contractor, works.project, "工人生病，下周复工", now)
     refused(
-        "firm_heard", lambda now: termination_actions.say_its_side(contractor, works.project, "还有", now)
+        "firm_heard",
+        lambda now: termination_actions.record_contractor_response(contractor, works.project, "还有", now),
     )
     [due] = cycle_hooks.list_due_motions("project.terminate", place, works.now)
     assert "责任在承接单位。承接单位的说明见项目页。" in due.text.chinese()
@@ -260,14 +266,16 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
     assert ended is not None
     assert (ended.fault, ended.reclaim) == ("contractor", Money.yuan(4_000))
     assert ended.reclaim_due_at == works.now + timedelta(days=30)
-    assert [(w.what, w.holder) for w in queries.waits(works.project.id)] == [("reclaim", "contractor")]
+    assert [(w.what, w.holder) for w in queries.list_open_tasks(works.project.id)] == [
+        ("reclaim", "contractor")
+    ]
     refused(
         "not_running",
         lambda now: replies.waive_penalty(works.as_("officer"), works.project, Money(0), "雨", now),
     )
 
 
-def test_a_silent_firm_does_not_stop_the_council(works: Works) -> None:
+def test_termination_motion_proceeds_if_contractor_does_not_respond(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         termination_actions.propose_termination(
@@ -280,7 +288,7 @@ def test_a_silent_firm_does_not_stop_the_council(works: Works) -> None:
 # -- what the contractor does not mend --------------------------------------------------------------------
 
 
-def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: Works) -> None:
+def test_third_party_repair_is_paid_from_retention_and_rest_is_released(works: Works) -> None:
     works.to_execution(advance=0)
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
     officer, other = works.as_("officer"), queries.contractor_of(works.as_("contractor2").id)
@@ -293,11 +301,11 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
 
     def order(yuan: int, contractor: Any = other) -> Callable[[Any], Any]:
         repair_args = (defect, contractor, Money.yuan(yuan), "催了三次没有修")
-        return lambda now: retention_actions.order_mending(officer, works.project, *repair_args, now)
+        return lambda now: retention_actions.order_repair(officer, works.project, *repair_args, now)
 
     refused(
         "no_such_defect",
-        lambda now: retention_actions.order_mending(officer, works.project, 0, other, Money(1), "x", now),
+        lambda now: retention_actions.order_repair(officer, works.project, 0, other, Money(1), "x", now),
     )
     refused("contractor_has_time", order(100))
     works.pass_days(20)
@@ -311,10 +319,10 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     with begin_write() as now:
         row = order(100)(now)
     refused("mending_ordered", order(100))
-    refused("not_your_contract", lambda now: _bill(works, "contractor3", row, 90, now))
-    refused("not_payable", lambda now: _bill(works, "contractor2", row, 101, now))
+    refused("not_your_contract", lambda now: _request_repair_payment(works, "contractor3", row, 90, now))
+    refused("not_payable", lambda now: _request_repair_payment(works, "contractor2", row, 101, now))
     with begin_write() as now:
-        _bill(works, "contractor2", row, 90, now)
+        _request_repair_payment(works, "contractor2", row, 90, now)
     number = queries.next_number(queries.PaymentRequest, works.project.id) - 1
     for login, action in (
         ("worker1", payment_actions.verify_payment),
@@ -332,7 +340,7 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     assert ledger.reconcile() == []
 
 
-def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
+def _request_repair_payment(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
     contractor = queries.contractor_of(works.as_(login).id)
     assert contractor is not None
     invoice = (contractor.credit_code, f"M{yuan}")
@@ -341,8 +349,8 @@ def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
     )
 
 
-def test_who_answered_or_lowered_the_penalty_took_part(works: Works) -> None:
-    settling(works)
+def test_dispute_cannot_be_decided_by_responder_or_waiver_author(works: Works) -> None:
+    advance_to_settling(works)
     contractor, other = works.as_("contractor1"), works.as_("officer2")
     with begin_write() as now:
         replies.dispute(contractor, works.project, {"delay": "有五天停电"}, now)

@@ -42,7 +42,7 @@ TURN = (
 )
 
 
-def test_nobody_signs_a_list_that_is_not_all_good(works: Works) -> None:
+def test_acceptance_cannot_be_signed_with_incomplete_checklist(works: Works) -> None:
     works.to_execution().verified(1, 2).asked_to_accept().looked_at(1)
     supervisor, contractor_id = works.as_(SUPERVISOR).id, works.as_("contractor1").id
     papers = works.items("passed")[-1]
@@ -62,7 +62,7 @@ def test_nobody_signs_a_list_that_is_not_all_good(works: Works) -> None:
     refused("acceptance_fixed", "UPDATE acceptance SET maintainer = 'x'")
 
 
-def test_what_residents_said_stays_and_is_said_in_time(works: Works) -> None:
+def test_resident_feedback_is_immutable_and_time_limited(works: Works) -> None:
     works.to_execution()
     at = works.now.strftime("%Y-%m-%d %H:%M:%S")
     insert_sql = (
@@ -80,7 +80,7 @@ def test_what_residents_said_stays_and_is_said_in_time(works: Works) -> None:
     )
 
 
-def test_no_account_is_closed_over_the_contractors_head(works: Works) -> None:
+def test_settlement_requires_resolved_contractor_reply(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).accepted()
     works.pass_days(14)
     close = (
@@ -97,7 +97,7 @@ def test_no_account_is_closed_over_the_contractors_head(works: Works) -> None:
     refused("settlement_point_fixed", "UPDATE settlement_point SET text = 'x'")
 
 
-def test_the_penalty_stays_within_the_contract(works: Works) -> None:
+def test_penalty_posting_cannot_exceed_contract_cap(works: Works) -> None:
     works.to_execution()
     take = (
         "INSERT INTO posting (cycle_id, number, debit_id, credit_id, amount, act, subject_id, at) "
@@ -112,7 +112,7 @@ def test_the_penalty_stays_within_the_contract(works: Works) -> None:
     refused("reason", waive, left=1, why="")
 
 
-def test_a_firm_is_heard_before_it_is_voted_on(works: Works) -> None:
+def test_termination_cannot_be_carried_before_contractor_hearing(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         termination_actions.propose_termination(
@@ -127,7 +127,7 @@ def test_a_firm_is_heard_before_it_is_voted_on(works: Works) -> None:
     )
 
 
-def test_only_another_firm_mends_and_only_from_what_is_kept(works: Works) -> None:
+def test_repair_order_requires_other_contractor_and_enough_retention(works: Works) -> None:
     works.to_execution().verified(1).paid("milestone", 3_000, 1)
     order = (
         "INSERT INTO mending (project_id, defect_id, contractor_id, amount, reason, by_id, at) "
@@ -138,7 +138,7 @@ def test_only_another_firm_mends_and_only_from_what_is_kept(works: Works) -> Non
     sql(order, fen=90_00, firm="青禾2号%")
 
 
-def test_nobody_is_paid_from_what_was_kept_of_another_contract(works: Works) -> None:
+def test_retention_payment_cannot_exceed_own_contracts_retention(works: Works) -> None:
     works.registered().born().to_the_end().pass_days(400)
     works.requested("retention", 300)
     more = {"amount": "amount + 1", "number": "number + 1", "invoice_number": "'B'"}

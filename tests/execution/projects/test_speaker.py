@@ -9,9 +9,9 @@ import pytest
 import sqlalchemy as sa
 
 from makers.pictures import PDF, picture
-from makers.projects import SUPERVISOR, credit, tied
+from makers.projects import SUPERVISOR, credit, link_to_bidder
 from makers.visits import Visits
-from micro_projects.community.files.exif import Told
+from micro_projects.community.files.exif import ExifData
 from micro_projects.community.files.preparing import prepare
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
@@ -38,19 +38,19 @@ def visits(works: Works) -> Visits:
     return Visits(works.app, works.clock)
 
 
-def named(visits: Visits, login: str = "contractor4", status: int = 200) -> Page:
+def propose_representative(visits: Visits, login: str = "contractor4", status: int = 200) -> Page:
     return visits.presses(
         "officer", PAGE, "/speaker", status, account=login, reason="原经办人离职，有书面委托"
     )
 
 
-def speaker() -> int:
+def get_representative_id() -> int:
     db.session.rollback()
     db.session.expire_all()
     return queries.contractor(credit(1)).person_id
 
 
-def may_contract(works: Works, login: str) -> None:
+def grant_contractor_role(works: Works, login: str) -> None:
     with begin_write() as now:
         person, place = works.as_(login).id, works.founded.community
         people_actions.add_role_holding(
@@ -59,7 +59,7 @@ def may_contract(works: Works, login: str) -> None:
 
 
 @pytest.mark.each_database
-def test_the_successor_goes_on_where_the_other_stopped(
+def test_new_representative_takes_over_after_finance_confirms(
     works: Works, visits: Visits, pages: ProjectPages
 ) -> None:
     works.to_execution().verified(1)
@@ -73,8 +73,8 @@ def test_the_successor_goes_on_where_the_other_stopped(
     )
     assert PAGE in visits.opens("officer", f"/contractors/{credit(1)}").html
     assert PAGE not in visits.opens("", f"/contractors/{credit(1)}").html
-    assert "/confirm" not in named(visits).html
-    assert speaker() == works.as_("contractor1").id
+    assert "/confirm" not in propose_representative(visits).html
+    assert get_representative_id() == works.as_("contractor1").id
     assert "请马上告诉街道财务" in pages.letters("contractor1")
     assert PAGE in visits.opens("finance", "/desk").html
     visits.presses("finance", PAGE, "/confirm")
@@ -91,10 +91,10 @@ def test_the_successor_goes_on_where_the_other_stopped(
     pages.press("contractor4", "/payments/new", what="milestone:1", amount="3000", number="N2")
 
 
-def test_not_everybody_can_be_named(works: Works, visits: Visits) -> None:
+def test_ineligible_people_cannot_be_proposed_as_representative(works: Works, visits: Visits) -> None:
     works.to_execution()
     for login in ("resident01", SUPERVISOR, "officer"):
-        may_contract(works, login)
+        grant_contractor_role(works, login)
     for login, status, why in (
         ("nobody", 422, "没有这个账号"),
         ("worker1", 422, "没有承接单位的岗位"),
@@ -103,30 +103,30 @@ def test_not_everybody_can_be_named(works: Works, visits: Visits) -> None:
         (SUPERVISOR, 422, "提案人或监督员"),
         ("officer", 403, "就是新的经办人"),
     ):
-        assert why in named(visits, login, status).text
+        assert why in propose_representative(visits, login, status).text
     visits.sees("contractor4", PAGE, 403)
     visits.sends("finance", PAGE, 403, account="contractor4", reason="换人")
 
 
-def test_finance_confirms_only_what_it_saw_and_what_still_holds(works: Works, visits: Visits) -> None:
+def test_stale_or_no_longer_eligible_representative_change_is_rejected(works: Works, visits: Visits) -> None:
     works.registered(1)
-    waiting = named(visits)
+    waiting = propose_representative(visits)
     seen = visits.opens("finance", PAGE)
     visits.presses("officer", waiting, "/decline")
-    named(visits, "contractor3")
+    propose_representative(visits, "contractor3")
     visits.presses("finance", seen, "/confirm", 409)
     visits.sends("officer2", f"{PAGE}/confirm", 403)
     works.registered(3)
     assert "已经是一家单位的经办人" in visits.presses("finance", PAGE, "/confirm", 422).text
     visits.presses("finance", PAGE, "/decline")
-    assert speaker() == works.as_("contractor1").id
+    assert get_representative_id() == works.as_("contractor1").id
 
 
-def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) -> None:
+def test_conflicted_finance_cannot_decide_representative_change(works: Works, visits: Visits) -> None:
     with begin_write() as now:
         details = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
         firm_actions.register_contractor(works.as_("contractor1"), details, now)
-    named(visits)
+    propose_representative(visits)
     page = visits.opens("finance", PAGE)
     assert "您与这家单位有关联" in page.text
     change = firm_queries.open_change(queries.contractor(credit(1)).id)
@@ -137,27 +137,31 @@ def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) 
 
 
 @pytest.mark.each_database
-def test_nor_is_asked_who_was_found_tied_at_the_opening(works: Works, visits: Visits) -> None:
+def test_staff_with_recorded_bidder_tie_cannot_change_representative(works: Works, visits: Visits) -> None:
     works.to_execution()
     for login in ("officer2", "finance"):
-        tied(works, login)
+        link_to_bidder(works, login)
     assert 'name="account"' not in visits.opens("officer2", PAGE).html
     visits.sends("officer2", PAGE, 403, account="contractor4", reason="原经办人离职")
-    named(visits)
+    propose_representative(visits)
     assert "更换经办人" not in visits.sees("finance", "/desk")
 
 
-def test_the_firm_is_compared_anew(works: Works, visits: Visits, pages: ProjectPages) -> None:
+def test_representative_change_rechecks_conflicts_of_interest(
+    works: Works, visits: Visits, pages: ProjectPages
+) -> None:
     works.to_execution().verified(1)
     number = works.requested("milestone", 3_000, 1)
-    may_contract(works, "worker1")
-    named(visits, "worker1")
+    grant_contractor_role(works, "worker1")
+    propose_representative(visits, "worker1")
     visits.presses("finance", PAGE, "/confirm")
     assert "由同一个人代表" in pages.read("", "/procurement")
     visits.sends("worker1", f"/projects/{works.code}/payments/{number}/verify", 403)
 
 
-def test_only_an_office_that_gave_it_work_names_who_speaks_for_a_firm(works: Works, visits: Visits) -> None:
+def test_officer_outside_contractors_project_areas_cannot_change_representative(
+    works: Works, visits: Visits
+) -> None:
     with begin_write() as now:
         person, place = works.as_("worker9").id, works.founded.other
         people_actions.add_role_holding(
@@ -172,17 +176,19 @@ def test_only_an_office_that_gave_it_work_names_who_speaks_for_a_firm(works: Wor
     assert "都不在您的辖区" in visits.sends("worker9", PAGE, 403, account="contractor4", reason="换人")
 
 
-def test_the_successor_hears_of_a_milestone_sent_back(works: Works, pages: ProjectPages) -> None:
+def test_new_representative_is_notified_of_failed_inspection(works: Works, pages: ProjectPages) -> None:
     works.to_execution().delivered(1)
     visits = Visits(works.app, works.clock)
-    named(visits)
+    propose_representative(visits)
     visits.presses("finance", PAGE, "/confirm")
     pages.press(SUPERVISOR, "/milestones/1/inspect", passed="no", text="螺丝没有拧紧")
     assert "螺丝没有拧紧" in pages.letters("contractor4")
 
 
 @pytest.mark.each_database
-def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, pages: ProjectPages) -> None:
+def test_contractor_file_access_moves_to_new_representative(
+    works: Works, visits: Visits, pages: ProjectPages
+) -> None:
     def opened(login: str) -> list[int]:
         return [visits.browser(login).get(at).status_code for at in addresses]
 
@@ -192,12 +198,19 @@ def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, page
     with begin_write() as now:
         milestone, photo = queries.milestone(works.project.id, 1), prepare(BytesIO(picture()))
         evidence_actions.add(
-            works.as_("contractor1"), works.project, milestone, photo, "地基", Told(None, None), False, now
+            works.as_("contractor1"),
+            works.project,
+            milestone,
+            photo,
+            "地基",
+            ExifData(None, None),
+            False,
+            now,
         )
     invoice, shown = community.of_subject(works.project.id, public_only=False)[-2:]
     addresses = (f"/files/{invoice.token}/document", f"/files/{shown.token}/480")
     assert (opened("contractor1"), opened("contractor4")) == ([200, 200], [404, 404])
-    named(visits)
+    propose_representative(visits)
     visits.presses("finance", PAGE, "/confirm")
     for login, status in (("contractor1", 404), ("contractor2", 404), ("contractor4", 200), ("finance", 200)):
         assert opened(login) == [status, status], login

@@ -8,8 +8,8 @@ from __future__ import annotations
 from io import BytesIO
 
 import pytest
-from execution.projects.test_advance_back import back
-from execution.projects.test_never_stuck import sum_of
+from execution.projects.test_advance_back import reverse_payment
+from execution.projects.test_never_stuck import read_account_amount
 from pypdf import PdfReader
 
 from makers.project_pages import ProjectPages
@@ -22,40 +22,43 @@ from support.notifications import count_notifications
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_a_firm_is_not_reminded_of_what_it_has_asked_for(works: Works, pages: ProjectPages) -> None:
+def test_claim_reminder_excludes_already_requested_amount(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).accepted().requested("milestone", 7_000, 2)
     works.pass_days(14)
     assert "还有¥3,000.00没有请款" in pages.letters("contractor1")
 
 
-def test_nor_is_that_said_to_be_left_for_a_replaced_one(works: Works, pages: ProjectPages) -> None:
+def test_replaced_contractor_reminder_excludes_requested_amount(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1).replaced().requested("advance", 1_200)
     works.pass_days(31)
     assert "有您单位的¥3,000.00，一直没有请款" in pages.letters("contractor1")
 
 
 @pytest.mark.parametrize("done", [(), (1,)])
-def test_of_a_returned_advance_a_replaced_firm_is_promised_only_what_it_earned(
+def test_replaced_contractor_is_reminded_of_returned_advance_only_if_earned(
     works: Works, pages: ProjectPages, done: tuple[int, ...]
 ) -> None:
     works.to_execution().paid("advance", 4_000).verified(*done)
-    back(pages, 1)
+    reverse_payment(pages, 1)
     works.replaced()
     assert "request_again" not in pages.waits()
     works.pass_days(31)
     assert count_notifications("contractor1", "一直没有请款") == len(done)
 
 
-def test_the_account_does_not_count_the_penalty_as_gone_back_at_signing(
+def test_final_account_separates_penalty_from_funds_returned_at_signing(
     works: Works, pages: ProjectPages
 ) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).pass_days(70)
     works.accepted().paid("milestone", 6_920, 2).settled()
     page = pages.opens("", "/account").html
-    assert (sum_of(page, "逾期违约金"), sum_of(page, "结余以外退回的")) == ("¥80.00", "¥2,000.00")
+    assert (read_account_amount(page, "逾期违约金"), read_account_amount(page, "结余以外退回的")) == (
+        "¥80.00",
+        "¥2,000.00",
+    )
 
 
-def test_a_project_ended_without_a_contract_gives_back_what_others_paid_too(
+def test_amount_returned_on_termination_without_contract_includes_contributions(
     works: Works, pages: ProjectPages
 ) -> None:
     project, gift = works.born().project.subject, Money.yuan(2_000)
@@ -68,7 +71,7 @@ def test_a_project_ended_without_a_contract_gives_back_what_others_paid_too(
     assert "没有签合同就终止了，¥20,000.00全部退回" in pages.press("officer", "/terminate")
 
 
-def test_a_contract_is_printed_with_its_own_variations(works: Works, pages: ProjectPages) -> None:
+def test_contract_pdf_lists_only_its_own_variations(works: Works, pages: ProjectPages) -> None:
     def printed() -> str:
         sent = works.app.test_client().get(f"/projects/{works.code}/contract.pdf")
         return "".join("".join(page.extract_text().split()) for page in PdfReader(BytesIO(sent.data)).pages)

@@ -7,7 +7,7 @@ from datetime import timedelta
 import pytest
 from sqlalchemy import select
 
-from makers.pressing import published
+from makers.pressing import published_facts
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.cycles import hookspecs as cycle_hooks
@@ -27,7 +27,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
-def test_an_objection_to_the_award_promises_no_other(works: Works, pages: ProjectPages, outcome: str) -> None:
+def test_upheld_award_objection_does_not_restart_terminated_project(
+    works: Works, pages: ProjectPages, outcome: str
+) -> None:
     works.born().registered().procuring().quoted()
     contractor = queries.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
@@ -42,7 +44,7 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
             "project", works.project.id, newest[0], outcome, works.as_("officer2"), now
         )
     assert pages.waits() == []
-    assert len(published("notice.E1")) == 1
+    assert len(published_facts("notice.E1")) == 1
     query = select(LogEntry.sentence).where(LogEntry.kind == "project.award_cancelled")
     assert list(db.session.scalars(query)) == (
         [] if outcome == "fact" else [award_actions.CANCELLED_FOR_GOOD]
@@ -50,7 +52,7 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
 
 
 @pytest.mark.parametrize("state", ["small", "proposed", "moved", "noticed"])
-def test_an_open_variation_lapses_with_its_project(works: Works, pages: ProjectPages, state: str) -> None:
+def test_open_variation_lapses_on_termination(works: Works, pages: ProjectPages, state: str) -> None:
     works.to_execution()
     pages.vary(1_000 if state == "small" else 5_000)
     if state in ("moved", "noticed"):
@@ -73,14 +75,14 @@ def paused(works: Works, pages: ProjectPages) -> None:
     pages.press("officer", "/suspend", reason="冬季停工", until_on=until.isoformat())
 
 
-def test_a_pause_ends_with_its_project(works: Works, pages: ProjectPages) -> None:
+def test_work_pause_ends_on_termination(works: Works, pages: ProjectPages) -> None:
     paused(works.to_execution(), pages)
     works.terminating()
     pages.press("officer", "/terminate")
     assert "没有恢复，合同提前结束" in pages.read("", "/plan")
 
 
-def left_running(works: Works) -> None:
+def insert_legacy_open_rows(works: Works) -> None:
     """The rows an earlier release left in a terminated project: a pause, a variation, a wait for an award."""
     project, milestone = works.project, queries.milestone(works.project.id, 2)
     with begin_write() as now:
@@ -107,14 +109,14 @@ def left_running(works: Works) -> None:
 
 
 @pytest.mark.each_database
-def test_the_clock_ends_what_an_earlier_release_left_running(works: Works, pages: ProjectPages) -> None:
+def test_scheduler_closes_legacy_open_items_of_terminated_project(works: Works, pages: ProjectPages) -> None:
     works.to_execution().terminating()
     pages.press("officer", "/terminate")
-    left_running(works)
+    insert_legacy_open_rows(works)
     assert "确认变更" not in pages.read("officer")
     assert "不能确认：项目已经终止" in pages.read("officer", "/variation")
     works.pass_days(2)
     assert queries.open_variation(works.project.id) is None
     assert "没有恢复，合同提前结束" in pages.read("", "/plan")
     assert pages.waits() == []
-    assert not published("project.overdue")
+    assert not published_facts("project.overdue")

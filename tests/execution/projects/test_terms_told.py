@@ -10,13 +10,13 @@ from pypdf import PdfReader
 
 from makers.projects import Works
 from makers.visits import Visits
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.execution.payments.rules import retention_over
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def drafted(works: Works, visits: Visits) -> str:
+def read_draft_contract_text(works: Works, visits: Visits) -> str:
     """The paper to be signed, of the form as it comes."""
     at = f"/projects/{works.code}/contract"
     form = visits.opens("officer", at).form("/contract")
@@ -25,20 +25,20 @@ def drafted(works: Works, visits: Visits) -> str:
     return "".join(text.replace("\u200b", "").split())
 
 
-def test_the_warranty_runs_from_the_day_of_first_use(works: Works) -> None:
+def test_contract_text_starts_warranty_on_day_of_first_use(works: Works) -> None:
     works.born().registered().procuring().quoted().awarded()
-    assert "留3%作质保金，预付款不留；质保期自启用之日起12个月" in drafted(
+    assert "留3%作质保金，预付款不留；质保期自启用之日起12个月" in read_draft_contract_text(
         works, Visits(works.app, works.clock)
     )
 
 
-def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded) -> None:
+def test_zero_retention_and_penalty_are_worded_as_none_not_zero_percent(inside, clock, founded) -> None:
     works, visits = Works(inside, clock, founded), Visits(inside, clock)
-    works.begin(Pack(retention=0, penalty=0, penalty_most=0, advance=0))
+    works.begin(Ruleset(retention=0, penalty=0, penalty_most=0, advance=0))
     works.oversee()
     works.born().registered().procuring().quoted().awarded()
     own = f"/projects/{works.code}"
-    for text in (drafted(works, visits), visits.opens("officer", f"{own}/contract").text):
+    for text in (read_draft_contract_text(works, visits), visits.opens("officer", f"{own}/contract").text):
         assert ("不留质保金" in text, "不按天计违约金" in text) == (True, True)
         assert ("留0%" in text, "的0%" in text) == (False, False)
     works.contracted(advance=0)
@@ -47,7 +47,7 @@ def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded) -> 
         assert "质保金" not in visits.opens("officer", path).text
 
 
-def test_the_warranty_is_told_by_its_last_day(works: Works) -> None:
+def test_warranty_page_shows_last_covered_day(works: Works) -> None:
     """On the day the retention may be released nothing is mended for free."""
     works.registered().born().to_the_end()
     until = works.project.retention_until

@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from makers.projects import SUPERVISOR, Works, credit
 from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
@@ -29,7 +29,7 @@ from micro_projects.execution.procurement import actions as procurement_actions
 from micro_projects.execution.procurement import award_actions as procurement_award_actions
 from micro_projects.execution.procurement import opening_actions as procurement_opening_actions
 from micro_projects.execution.project import asked_queries, queries
-from micro_projects.execution.project.models import Wait
+from micro_projects.execution.project.models import ProjectTask
 from micro_projects.execution.settlement import actions as settlement_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -37,7 +37,7 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.server.scheduler import tick
 from micro_projects.web import hookspecs as web_hooks
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -50,7 +50,7 @@ def refused(code: str, action: Callable[[Any], Any]) -> Refused:
     return caught.value
 
 
-def told(works: Works, kind: str) -> dict[str, Any]:
+def load_disclosure_facts(works: Works, kind: str) -> dict[str, Any]:
     """The facts of the only disclosure of `kind` about the project."""
     body = db.session.scalars(
         sa.select(ContentPart.body)
@@ -62,7 +62,7 @@ def told(works: Works, kind: str) -> dict[str, Any]:
     return facts
 
 
-def upheld(works: Works, kind: str, outcome: str) -> None:
+def uphold_objection(works: Works, kind: str, outcome: str) -> None:
     with begin_write() as now:
         found = notices.newest(works.project.id, kind)
         assert found is not None
@@ -73,7 +73,7 @@ def upheld(works: Works, kind: str, outcome: str) -> None:
 # -- X3 -----------------------------------------------------------------------------------------------
 
 
-def test_three_quotations_from_fifty_thousand_on(works: Works) -> None:
+def test_award_from_50000_yuan_needs_three_quotations_or_second_invitation(works: Works) -> None:
     works.born(Money.yuan(50_000)).registered().procuring().quoted(contractor1=48_000, contractor2=47_000)
     contractor = queries.contractor_of(works.as_("contractor2").id)
     assert contractor is not None
@@ -85,7 +85,7 @@ def test_three_quotations_from_fifty_thousand_on(works: Works) -> None:
     with begin_write() as now:
         procurement_actions.reinvite(officer, project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=47_000)
-    refused("already_reinvited", lambda now: _again(works, now))
+    refused("already_reinvited", lambda now: _reinvite(works, now))
     refused(
         "reason_needed", lambda now: procurement_award_actions.award(officer, project, contractor.id, "", now)
     )
@@ -96,11 +96,11 @@ def test_three_quotations_from_fifty_thousand_on(works: Works) -> None:
     assert award.amount == Money.yuan(47_000)
 
 
-def _again(works: Works, now: Any) -> None:
+def _reinvite(works: Works, now: Any) -> None:
     procurement_actions.reinvite(works.as_("officer"), works.project, "第三次", now + timedelta(days=7), now)
 
 
-def test_quotations_stay_sealed_and_come_in_time(works: Works, client: Any) -> None:
+def test_quotations_are_hidden_until_opening_and_refused_after_deadline(works: Works, client: Any) -> None:
     works.born().registered().procuring()
     with begin_write() as now:
         procurement_actions.quote(
@@ -123,7 +123,7 @@ def test_quotations_stay_sealed_and_come_in_time(works: Works, client: Any) -> N
     assert "12,345" in client.get(f"/projects/{works.code}/procurement").get_data(as_text=True)
 
 
-def test_quotations_of_a_project_that_ended_stay_sealed(works: Works) -> None:
+def test_quotations_of_terminated_project_cannot_be_opened(works: Works) -> None:
     works.born().registered().procuring().terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
@@ -134,7 +134,7 @@ def test_quotations_of_a_project_that_ended_stay_sealed(works: Works) -> None:
     )
 
 
-def test_a_quotation_above_the_money_is_not_awarded(works: Works) -> None:
+def test_quotation_above_budget_cannot_be_awarded(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=18_001)
     contractor = queries.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
@@ -146,27 +146,27 @@ def test_a_quotation_above_the_money_is_not_awarded(works: Works) -> None:
     )
 
 
-def test_no_contract_before_e1_is_over(works: Works) -> None:
+def test_contract_cannot_be_signed_during_award_notice(works: Works) -> None:
     works.born().registered().procuring().quoted()
     contractor = queries.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
     with begin_write() as now:
         procurement_award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
-    refused("notice_running", lambda now: _contract(works, now))
+    refused("notice_running", lambda now: _sign_contract(works, now))
 
 
-def _contract(works: Works, now: Any, **terms: int) -> None:
+def _sign_contract(works: Works, now: Any, **terms: int) -> None:
     contract_actions.contract(works.as_("officer"), works.project, works.terms(**terms), works.parts(), now)
 
 
-def test_an_upheld_objection_to_the_award_cancels_it(works: Works) -> None:
+def test_upheld_objection_cancels_award(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=17_000).awarded()
-    upheld(works, "E1", "substance")
+    uphold_objection(works, "E1", "substance")
     assert queries.award(works.project.id) is None
     assert works.project.state == "procuring"
-    refused("no_award", lambda now: _contract(works, now))
+    refused("no_award", lambda now: _sign_contract(works, now))
     works.awarded("contractor2")
-    refused("over_approved", lambda now: _contract(works, now, amount=17_001, advance=0))
+    refused("over_approved", lambda now: _sign_contract(works, now, amount=17_001, advance=0))
 
 
 # -- X4 -----------------------------------------------------------------------------------------------
@@ -181,7 +181,7 @@ def test_an_upheld_objection_to_the_award_cancels_it(works: Works) -> None:
         ("advance_over", ((30, 0), (70, 0)), {"advance": 4_801}),
     ],
 )
-def test_a_plan_that_does_not_add_up(
+def test_contract_with_inconsistent_payment_plan_is_refused(
     works: Works, code: str, plan: tuple[tuple[int, int], ...], terms: dict[str, int]
 ) -> None:
     works.born().registered().procuring().quoted().awarded()
@@ -193,7 +193,7 @@ def test_a_plan_that_does_not_add_up(
     )
 
 
-def test_a_replaced_firm_is_paid_what_it_earned_and_the_rest_is_the_next_one_s(works: Works) -> None:
+def test_replacement_splits_funds_between_earned_pay_and_next_contract(works: Works) -> None:
     works.to_execution().verified(1).replaced()  # 30 % done, nothing asked for yet
     officer = works.as_("officer")
     assert works.project.state == "procuring"
@@ -216,7 +216,7 @@ def test_a_replaced_firm_is_paid_what_it_earned_and_the_rest_is_the_next_one_s(w
     assert ledger.reconcile() == []
 
 
-def test_nobody_replaces_a_firm_alone_or_unheard(works: Works) -> None:
+def test_replacement_requires_two_offices_and_contractor_hearing(works: Works) -> None:
     works.to_execution()
     officer, finance = works.as_("officer"), works.as_("finance")
     refused("no_replacement", lambda now: replacement_actions.replace(finance, works.project, now))
@@ -226,7 +226,7 @@ def test_nobody_replaces_a_firm_alone_or_unheard(works: Works) -> None:
     refused("still_hearing", lambda now: replacement_actions.replace(finance, works.project, now))
     works.pass_days(14)  # the firm says nothing
     with begin_write() as now:
-        replacement_actions.keep_firm(finance, works.project, "已经复工", now)
+        replacement_actions.keep_contractor(finance, works.project, "已经复工", now)
     assert works.project.state == "executing"
     assert queries.contract(works.project.id) is not None
     works.replaced()
@@ -236,7 +236,7 @@ def test_nobody_replaces_a_firm_alone_or_unheard(works: Works) -> None:
 # -- X5 -----------------------------------------------------------------------------------------------
 
 
-def test_nobody_but_the_drawn_supervisor_inspects_and_nobody_their_own_work(works: Works) -> None:
+def test_milestone_steps_require_drawn_supervisor_and_project_contractor(works: Works) -> None:
     works.to_execution().delivered(1)
     with begin_write() as now:
         from micro_projects.community.people import actions as people_actions
@@ -267,7 +267,7 @@ def test_nobody_but_the_drawn_supervisor_inspects_and_nobody_their_own_work(work
     )
 
 
-def test_a_failed_inspection_sends_it_back_with_a_reason(works: Works) -> None:
+def test_failed_inspection_requires_reason_and_reopens_milestone(works: Works) -> None:
     works.to_execution().delivered(1)
     milestone = queries.milestone(works.project.id, 1)
     supervisor = works.as_(SUPERVISOR)
@@ -284,7 +284,7 @@ def test_a_failed_inspection_sends_it_back_with_a_reason(works: Works) -> None:
     assert queries.progress(contract.id) == 30
 
 
-def test_overdue_steps_are_disclosed_once_with_their_holder(works: Works) -> None:
+def test_overdue_step_is_disclosed_once_with_responsible_role(works: Works) -> None:
     works.to_execution()
     works.pass_days(12)
     works.pass_days(1)
@@ -295,7 +295,7 @@ def test_overdue_steps_are_disclosed_once_with_their_holder(works: Works) -> Non
     assert "承接单位" in overdue_facts[0]
 
 
-def test_a_suspended_project_waits_with_its_reason(works: Works) -> None:
+def test_pause_requires_reason_and_blocks_delivery(works: Works) -> None:
     works.to_execution()
     officer, until = works.as_("officer"), works.today() + timedelta(days=9)
     refused("reason_needed", lambda now: pause_actions.suspend(officer, works.project, " ", until, now))
@@ -315,7 +315,7 @@ def _deliver(works: Works, now: Any) -> None:
 # -- X6 -----------------------------------------------------------------------------------------------
 
 
-def varied(works: Works, yuan: int, *, scope: bool = False, days: int = 0) -> None:
+def propose_variation(works: Works, yuan: int, *, scope: bool = False, days: int = 0) -> None:
     with begin_write() as now:
         variation_actions.propose_variation(
             works.as_("worker1"),
@@ -329,63 +329,63 @@ def varied(works: Works, yuan: int, *, scope: bool = False, days: int = 0) -> No
         )
 
 
-def confirmed(works: Works) -> None:
+def confirm_variation(works: Works) -> None:
     with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
-def test_a_small_variation_takes_effect_at_once_out_of_the_reserve(works: Works) -> None:
+def test_small_variation_is_funded_from_reserve_on_confirmation(works: Works) -> None:
     works.to_execution()
-    varied(works, 1_600)
-    confirmed(works)
+    propose_variation(works, 1_600)
+    confirm_variation(works)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(17_600)
     assert ledger.balance(works.cycle_id, "variation_reserve") == Money.yuan(98_400)
 
 
-def test_the_price_of_what_was_verified_stays(works: Works) -> None:
+def test_verified_milestone_price_cannot_be_varied(works: Works) -> None:
     """More would be paid although nobody saw it (invariant 9); less would be taken from who earned it."""
     works.to_execution().verified(2)
     for yuan in (900, -900):
         with pytest.raises(Refused, match="verified_already"):
-            varied(works, yuan)
+            propose_variation(works, yuan)
 
 
-def test_only_the_firm_shortens_its_own_time(works: Works) -> None:
+def test_only_contractor_can_propose_shorter_deadline(works: Works) -> None:
     """Two offices could make it late, and take a penalty, by moving its last day."""
     works.to_execution()
     with pytest.raises(Refused, match="sooner_by_firm"):
-        varied(works, 0, days=-50)
+        propose_variation(works, 0, days=-50)
     with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
         variation_args = (last, Money(0), -5, False, "提前完工")
         variation_actions.propose_variation(works.as_("contractor1"), works.project, *variation_args, now)
 
 
-def test_a_variation_that_takes_money_away_gives_it_back_to_the_pool(works: Works) -> None:
+def test_price_reduction_returns_funds_to_annual_budget(works: Works) -> None:
     works.to_execution().paid("advance", 4_000)
     pool = ledger.balance(works.cycle_id, "pool")
     refused("over_reduced", lambda now: _vary(works, now, -7_001))
-    varied(works, -1_500)
-    confirmed(works)
+    propose_variation(works, -1_500)
+    confirm_variation(works)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(16_000 - 4_000 - 1_500)
     assert ledger.balance(works.cycle_id, "pool") == pool + Money.yuan(1_500)
     assert ledger.balance(works.cycle_id, "variation_reserve") == Money.yuan(100_000)
     assert ledger.total(works.project.id, "reduce") == Money.yuan(1_500)
-    facts = told(works, "money.reduce")
+    facts = load_disclosure_facts(works, "money.reduce")
     assert (facts["fen"], facts["council"]) == (-150_000, False)
     assert [(p["fen"], p["from"], p["to"]) for p in facts["postings"]] == [(150_000, "contracted", "pool")]
     assert ledger.reconcile() == []
 
 
-@pytest.mark.parametrize("ask", [lambda works: varied(works, 5_000), lambda works: works.put_to_terminate()])
-def test_the_moderator_is_told_the_day_after_which_the_council_is_disclosed_as_late(
-    works: Works, ask
-) -> None:
+@pytest.mark.parametrize(
+    "ask", [lambda works: propose_variation(works, 5_000), lambda works: works.put_to_terminate()]
+)
+def test_moderator_task_deadline_is_council_deadline_less_convening_days(works: Works, ask) -> None:
     works.to_execution()
     ask(works)
-    (line,) = desk_lines(works.as_("moderator"), works.now, "请通知开会")
-    late = select(Wait.overdue_at).where(Wait.holder == "council")
-    until = line["deadline"] + timedelta(days=Pack().convene_days)
+    (line,) = find_task_lines(works.as_("moderator"), works.now, "请通知开会")
+    late = select(ProjectTask.overdue_at).where(ProjectTask.holder == "council")
+    until = line["deadline"] + timedelta(days=Ruleset().convene_days)
     for at, overdue in ((until - timedelta(seconds=1), False), (until, True)):
         works.clock.move_to(at)
         tick(works.app)
@@ -393,11 +393,11 @@ def test_the_moderator_is_told_the_day_after_which_the_council_is_disclosed_as_l
         assert bool(db.session.scalar(late)) is overdue
 
 
-def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) -> None:
+def test_cumulative_variations_above_threshold_need_council_and_notice(works: Works) -> None:
     works.to_execution()
-    varied(works, 1_000)
-    confirmed(works)
-    varied(works, 601)
+    propose_variation(works, 1_000)
+    confirm_variation(works)
+    propose_variation(works, 601)
     assert [
         d.code for d in cycle_hooks.list_due_motions("project.vary", works.founded.community, works.now)
     ] == [works.code]
@@ -414,7 +414,7 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
         cycle_hooks.apply_motion_decision(
             "project.vary", works.project.id, "carry", works.as_("moderator"), now
         )
-    confirmed(works)
+    confirm_variation(works)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(17_000)
     works.pass_days(10)
     assert ledger.balance(works.project.id, "contracted") == Money.yuan(17_601)
@@ -422,22 +422,22 @@ def test_the_sum_of_variations_goes_to_the_council_and_through_e6(works: Works) 
 
 def test_a_lost_motion_or_an_upheld_objection_ends_a_variation(works: Works) -> None:
     works.to_execution()
-    varied(works, 0, scope=True)
+    propose_variation(works, 0, scope=True)
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "project.vary", works.project.id, "lose", works.as_("moderator"), now
         )
-    varied(works, 0, scope=True)
+    propose_variation(works, 0, scope=True)
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "project.vary", works.project.id, "carry", works.as_("moderator"), now
         )
-    confirmed(works)
-    upheld(works, "E6", "substance")
+    confirm_variation(works)
+    uphold_objection(works, "E6", "substance")
     assert [v.state for v in queries.variations(works.project.id)] == ["lost", "void"]
 
 
-def test_no_variation_passes_the_cap(works: Works) -> None:
+def test_variation_above_project_cap_is_refused(works: Works) -> None:
     works.born(Money.yuan(199_000)).registered().procuring()
     works.quoted(
         contractor1=16_000, contractor2=17_000, contractor3=18_000
@@ -451,18 +451,18 @@ def _vary(works: Works, now: Any, yuan: int) -> None:
     variation_actions.propose_variation(works.as_("worker1"), works.project, milestone, *variation_args, now)
 
 
-def test_more_time_moves_the_dates(works: Works) -> None:
+def test_time_extension_moves_milestone_due_date(works: Works) -> None:
     works.to_execution()
     before = queries.milestone(works.project.id, 2).due_on
-    varied(works, 0, days=7)
-    confirmed(works)
+    propose_variation(works, 0, days=7)
+    confirm_variation(works)
     assert queries.milestone(works.project.id, 2).due_on == before + timedelta(days=7)
 
 
 # -- X7 -----------------------------------------------------------------------------------------------
 
 
-def test_a_payment_takes_three_people(works: Works) -> None:
+def test_payment_needs_distinct_requester_verifier_and_releaser(works: Works) -> None:
     from micro_projects.community.people import actions as people_actions
 
     works.to_execution().verified(1)
@@ -490,7 +490,7 @@ def _release(works: Works, now: Any, number: int, login: str) -> None:
     payment_actions.release_payment(works.as_(login), works.project, request, now)
 
 
-def test_what_is_not_verified_or_planned_is_not_billed(works: Works) -> None:
+def test_unverified_or_unplanned_amounts_cannot_be_requested(works: Works) -> None:
     works.to_execution()
     error = refused("not_payable", lambda now: _request(works, now, "milestone", 3_000, 1))
     assert "节点“第1步”还没有核实。" in str(error.facts["conditions"])
@@ -508,7 +508,7 @@ def _request(works: Works, now: Any, kind: str, yuan: int, number: int = 0, invo
     )
 
 
-def test_a_returned_request_leaves_its_invoice_free(works: Works) -> None:
+def test_invoice_of_returned_request_can_be_reused(works: Works) -> None:
     works.to_execution().requested("advance", 1_000, invoice="0001")
     with begin_write() as now:
         payment_actions.return_payment(
@@ -520,7 +520,7 @@ def test_a_returned_request_leaves_its_invoice_free(works: Works) -> None:
 # -- X8 -----------------------------------------------------------------------------------------------
 
 
-def test_acceptance_waits_for_every_milestone_and_the_supervisor(works: Works) -> None:
+def test_acceptance_requires_all_milestones_and_supervisor_signature(works: Works) -> None:
     works.to_execution().verified(1)
     contractor = works.as_("contractor1")
     refused(
@@ -544,9 +544,11 @@ def _accept(works: Works, now: Any) -> None:
 @pytest.mark.parametrize(
     ("outcome", "state"), [("substance", "rectifying"), ("procedure", "acceptance"), ("fact", "accepted")]
 )
-def test_upheld_objections_to_the_acceptance(works: Works, outcome: str, state: str) -> None:
+def test_upheld_acceptance_objection_sets_project_state_by_outcome(
+    works: Works, outcome: str, state: str
+) -> None:
     works.to_execution().verified(1, 2).accepted()
-    upheld(works, "E3", outcome)
+    uphold_objection(works, "E3", outcome)
     assert works.project.state == state
     if state == "rectifying":
         works.accepted()
@@ -569,7 +571,7 @@ def test_settlement_waits_for_the_notice_and_for_every_payment(works: Works) -> 
 # -- termination --------------------------------------------------------------------------------------
 
 
-def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -> None:
+def test_termination_needs_council_motion_and_reclaims_unearned_advance(works: Works, client: Any) -> None:
     works.to_execution().paid("advance", 4_000).verified(1)
     officer = works.as_("officer")
     refused("no_motion", lambda now: termination_actions.terminate(officer, works.project, now))
@@ -592,7 +594,7 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
     assert ledger.reconcile() == []
 
 
-def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: Works, client: Any) -> None:
+def test_award_notice_of_terminated_project_is_not_shown_as_effective(works: Works, client: Any) -> None:
     works.born().registered().procuring().quoted()
     contractor = queries.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
@@ -610,7 +612,7 @@ def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: 
     assert ("不因此进入下一步" in page, "已生效" in page) == (True, False)
 
 
-def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
+def test_project_continues_after_termination_motion_fails(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
         termination_actions.propose_termination(
@@ -628,7 +630,7 @@ def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
 # -- desks ----------------------------------------------------------------------------------------------
 
 
-def test_each_desk_shows_what_waits_for_it(works: Works) -> None:
+def test_task_list_shows_only_users_own_pending_steps(works: Works) -> None:
     works.to_execution().delivered(1)
 
     def list_tasks(login: str) -> set[str]:
@@ -652,7 +654,7 @@ def test_each_desk_shows_what_waits_for_it(works: Works) -> None:
     } == {"projects.project"}
 
 
-def test_a_project_whose_money_is_all_paid_ends_without_any_going_back(works: Works) -> None:
+def test_terminating_fully_paid_project_returns_no_funds(works: Works) -> None:
     works.born(Money.yuan(14_000)).registered().procuring().quoted(contractor1=14_000).awarded()
     works.contracted(amount=14_000).executing().paid("advance", 4_000).verified(1, 2)
     works.paid("milestone", 3_000, 1).terminating("单位注销")
@@ -661,7 +663,7 @@ def test_a_project_whose_money_is_all_paid_ends_without_any_going_back(works: Wo
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert works.project.state == "terminated"
-    assert told(works, "project.terminated") == {
+    assert load_disclosure_facts(works, "project.terminated") == {
         "fault": "nobody",
         "reason": "单位注销",
         "reclaim": 0,

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 import pytest
 import sqlalchemy as sa
 
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.projects import credit
 from makers.visits import Visits
-from makers.warranty import firm, under_mending
+from makers.warranty import get_contractor, start_third_party_repair
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import current_log
@@ -27,8 +27,8 @@ from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.server.scheduler import tick
 from micro_projects.web.transactions import begin_write
-from support.kept import kept
-from support.plain_sql import refused
+from support.kept import cached_state
+from support.plain_sql import assert_sql_rejected
 
 if TYPE_CHECKING:
     from makers.project_pages import ProjectPages
@@ -43,14 +43,14 @@ def visits(works: Works) -> Visits:
     return Visits(works.app, works.clock)
 
 
-def objects(works: Works, who: str, kind: str) -> str:
+def file_objection(works: Works, who: str, kind: str) -> str:
     people = visits(works)
-    form = people.opens(who, f"/notices/{newest(works.project, kind).code}/object")
+    form = people.opens(who, f"/notices/{latest_notice(works.project, kind).code}/object")
     more = {"affected": "说的是我们单位"} if 'name="affected"' in form.html else {}
     return people.presses(who, form, "/object", text="公示的内容不对", **more).path.rpartition("/")[2]
 
 
-def decided(works: Works, code: str, outcome: str) -> None:
+def decide_objection(works: Works, code: str, outcome: str) -> None:
     people = visits(works)
     handler = db.session.scalar(sa.select(Objection.handler_id).where(Objection.code == code))
     who = next(login for login in ("officer", "officer2", "district") if works.as_(login).id == handler)
@@ -61,25 +61,27 @@ def decided(works: Works, code: str, outcome: str) -> None:
 
 def two_objections(works: Works, kind: str, first: str, second: str, outcome: str) -> str:
     """The first is upheld; the second was rejected and waits on appeal."""
-    upheld_code, appealed_code = objects(works, first, kind), objects(works, second, kind)
-    decided(works, appealed_code, "rejected")
+    upheld_code, appealed_code = file_objection(works, first, kind), file_objection(works, second, kind)
+    decide_objection(works, appealed_code, "rejected")
     visits(works).sends(second, f"/objections/{appealed_code}/appeal", text="不同意")
-    decided(works, upheld_code, outcome)
+    decide_objection(works, upheld_code, outcome)
     return appealed_code
 
 
-@kept
+@cached_state
 def awarded_and_objected(works: Works, pages: ProjectPages, outcome: str = "substance") -> str:
     works.born().registered().procuring().quoted(contractor1=16_000, contractor2=16_500, contractor3=17_000)
-    pages.press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
+    pages.press("officer", "/award", contractor=get_contractor(works, 1).id, reason="最低")
     return two_objections(works, "E1", "contractor2", "contractor3", outcome)
 
 
 @pytest.mark.parametrize("outcome", ["substance", "fact"])
-def test_the_next_firms_award_stands(works: Works, pages: ProjectPages, outcome: str) -> None:
+def test_late_objection_to_first_award_leaves_next_award_intact(
+    works: Works, pages: ProjectPages, outcome: str
+) -> None:
     late = awarded_and_objected(works, pages)
-    pages.press("officer", "/award", contractor=firm(works, 2).id, reason="次低")
-    decided(works, late, outcome)
+    pages.press("officer", "/award", contractor=get_contractor(works, 2).id, reason="次低")
+    decide_objection(works, late, outcome)
     assert "由青禾2号工程有限公司中选" in pages.read("", "/procurement")
     assert notices.next_number(works.code, "E1") == 3
     works.pass_days(14)
@@ -87,39 +89,41 @@ def test_the_next_firms_award_stands(works: Works, pages: ProjectPages, outcome:
 
 
 @pytest.mark.parametrize("again", [True, False])
-def test_a_wrong_procedure_voids_its_own_invitation(works: Works, pages: ProjectPages, again: bool) -> None:
+def test_late_procedural_objection_voids_its_own_invitation(
+    works: Works, pages: ProjectPages, again: bool
+) -> None:
     late = awarded_and_objected(works, pages)
     if again:
-        pages.press("officer", "/award", contractor=firm(works, 2).id, reason="次低")
-    decided(works, late, "procedure")
+        pages.press("officer", "/award", contractor=get_contractor(works, 2).id, reason="次低")
+    decide_objection(works, late, "procedure")
     assert "这次邀请的报价已经作废" in pages.read("", "/procurement")
     assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
 
 
-def test_and_not_the_next_invitation(works: Works, pages: ProjectPages) -> None:
+def test_late_procedural_objection_leaves_next_invitation_intact(works: Works, pages: ProjectPages) -> None:
     late = awarded_and_objected(works, pages)
     pages.press("officer", "/reinvite")
-    decided(works, late, "procedure")
+    decide_objection(works, late, "procedure")
     assert "正在邀请报价" in pages.read("", "/procurement")
 
 
-def test_an_award_whose_notice_was_only_corrected_falls(works: Works, pages: ProjectPages) -> None:
-    decided(works, awarded_and_objected(works, pages, "fact"), "substance")
+def test_late_objection_cancels_award_whose_notice_was_corrected(works: Works, pages: ProjectPages) -> None:
+    decide_objection(works, awarded_and_objected(works, pages, "fact"), "substance")
     works.pass_days(14)
     assert (queries.award(works.project.id), pages.waits()) == (None, ["award"])
 
 
-def test_a_firm_that_wins_against_a_corrected_notice_is_not_suspended(
+def test_late_objection_cancels_suspension_whose_notice_was_corrected(
     works: Works, pages: ProjectPages
 ) -> None:
-    under_mending(pages)
-    decided(works, two_objections(works, "E7", "resident11", "contractor1", "fact"), "substance")
+    start_third_party_repair(pages)
+    decide_objection(works, two_objections(works, "E7", "resident11", "contractor1", "fact"), "substance")
     works.pass_days(20)
     assert "异议成立，没有暂停" in visits(works).sees("", f"/contractors/{credit(1)}")
-    assert firms.suspended_until(firm(works, 1).id, works.now) is None
+    assert firms.suspended_until(get_contractor(works, 1).id, works.now) is None
 
 
-def test_the_next_variation_stays_on_notice(works: Works, pages: ProjectPages) -> None:
+def test_late_objection_leaves_next_variation_on_notice(works: Works, pages: ProjectPages) -> None:
     def noticed(yuan: int) -> None:
         pages.vary(yuan)
         pages.carried()
@@ -130,17 +134,17 @@ def test_the_next_variation_stays_on_notice(works: Works, pages: ProjectPages) -
     noticed(2_000)
     late = two_objections(works, "E6", "resident11", "resident12", "substance")
     noticed(1_800)
-    decided(works, late, "substance")
+    decide_objection(works, late, "substance")
     assert [variation.state for variation in queries.variations(works.project.id)] == ["void", "noticed"]
 
 
-def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
+def test_late_objection_leaves_next_acceptance_intact(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2).accepted()
     late = two_objections(works, "E3", "resident11", "resident12", "procedure")
     works.looked_at()
     with begin_write() as now:
         acceptance_actions.accept(works.as_("officer"), works.project, works.hand_over(), now)
-    decided(works, late, "procedure")
+    decide_objection(works, late, "procedure")
     assert works.project.state == "accepted"
 
 
@@ -149,7 +153,7 @@ def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
     ("outcome", "state", "agreed"),
     [("fact", "settling", True), ("substance", "rectifying", False), ("procedure", "acceptance", True)],
 )
-def test_a_letter_found_while_the_account_is_drafted_has_its_effect(
+def test_written_objection_found_during_settlement_still_takes_effect(
     works: Works, pages: ProjectPages, outcome: str, state: str, agreed: bool
 ) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
@@ -157,7 +161,7 @@ def test_a_letter_found_while_the_account_is_drafted_has_its_effect(
     if agreed:
         pages.press("contractor1", "/account/agree")
     people = Objecting(works)
-    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), outcome)
+    people.decides(people.takes_up(people.letter(latest_notice(works.project, "E3"), "procedure")), outcome)
     assert works.project.state == state
     if state != "settling":
         assert not {"settle", "reply_account"} & set(pages.waits())
@@ -172,12 +176,12 @@ def test_a_letter_found_while_the_account_is_drafted_has_its_effect(
 
 
 @pytest.mark.parametrize("days", [10, -10])
-def test_days_late_stay_as_the_first_acceptance_left_them(
+def test_contract_deadline_cannot_change_after_overturned_acceptance(
     works: Works, pages: ProjectPages, days: int
 ) -> None:
     works.to_execution().pass_days(70)
     works.verified(1, 2).accepted()
-    decided(works, objects(works, "resident11", "E3"), "substance")
+    decide_objection(works, file_objection(works, "resident11", "E3"), "substance")
     assert works.project.state == "rectifying"
     last = queries.milestone(works.project.id, 2)
     typed = {"milestone": last.id, "direction": "same", "reason": "整改要时间"}
@@ -185,12 +189,14 @@ def test_days_late_stay_as_the_first_acceptance_left_them(
     assert queries.open_variation(works.project.id) is None
 
 
-def test_who_only_rejected_an_objection_may_decide_the_account(works: Works, pages: ProjectPages) -> None:
+def test_officer_who_only_rejected_objection_can_decide_account_dispute(
+    works: Works, pages: ProjectPages
+) -> None:
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1).accepted()
-    code = objects(works, "resident11", "E3")
-    decided(works, code, "rejected")
+    code = file_objection(works, "resident11", "E3")
+    decide_objection(works, code, "rejected")
     visits(works).sends("resident11", f"/objections/{code}/appeal", text="不同意")
-    decided(works, code, "rejected")
+    decide_objection(works, code, "rejected")
     works.pass_days(14)
     pages.press("contractor1", "/account/dispute", work="少算了一项")
     pages.press("officer", "/account/answer", work="没有少算")
@@ -200,11 +206,13 @@ def test_who_only_rejected_an_objection_may_decide_the_account(works: Works, pag
     pages.press("officer2", "/account/decide", how="decision", text="照旧")
 
 
-def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: ProjectPages) -> None:
+def test_late_objection_does_not_cancel_award_after_contract_signing(
+    works: Works, pages: ProjectPages
+) -> None:
     works.born().registered().procuring().quoted()
-    pages.press("officer", "/award", contractor=firm(works, 1).id, reason="最低")
-    first = newest(works.project, "E1")
-    decided(works, objects(works, "contractor2", "E1"), "fact")
+    pages.press("officer", "/award", contractor=get_contractor(works, 1).id, reason="最低")
+    first = latest_notice(works.project, "E1")
+    decide_objection(works, file_objection(works, "contractor2", "E1"), "fact")
     works.pass_days(14)
     works.contracted().executing()
     with begin_write() as now:
@@ -216,13 +224,13 @@ def test_an_award_does_not_fall_from_under_its_contract(works: Works, pages: Pro
 
 
 @pytest.mark.parametrize("waited", [False, True])
-def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
+def test_contract_can_be_signed_after_late_correction_notice_ends(
     works: Works, pages: ProjectPages, waited: bool
 ) -> None:
     """An earlier release `waited` for the contract all the while."""
     works.born().registered().procuring().quoted().awarded()
     people = Objecting(works)
-    people.decides(people.takes_up(people.letter(newest(works.project, "E1"), "procedure")), "fact")
+    people.decides(people.takes_up(people.letter(latest_notice(works.project, "E1"), "procedure")), "fact")
     assert pages.waits() == []
     if waited:
         with begin_write() as now:
@@ -232,23 +240,23 @@ def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
     pages.press("officer", "/contract")
 
 
-def let_go(works: Works, kind: str) -> list[int]:
+def list_effective_notices(works: Works, kind: str) -> list[int]:
     """The numbers of the notices of a kind whose gate opened."""
     posted = [notice for notice in notices.of_subject(works.project.id) if notice.kind == kind]
     return [notice.number for notice in posted if notices.subjects(notice.id)[0].released_at]
 
 
-def test_the_correction_of_an_award_that_fell_lets_nothing_go(works: Works, pages: ProjectPages) -> None:
-    decided(works, awarded_and_objected(works, pages, "fact"), "substance")
+def test_correction_notice_of_cancelled_award_never_takes_effect(works: Works, pages: ProjectPages) -> None:
+    decide_objection(works, awarded_and_objected(works, pages, "fact"), "substance")
     works.pass_days(30)
-    assert let_go(works, "E1") == []
+    assert list_effective_notices(works, "E1") == []
 
 
 @pytest.mark.each_database
-def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
+def test_suspension_notice_corrected_in_successor_log_takes_effect_once(
     works: Works, pages: ProjectPages
 ) -> None:
-    under_mending(pages)
+    start_third_party_repair(pages)
     late = two_objections(works, "E7", "resident11", "contractor1", "fact")
     with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
@@ -258,17 +266,19 @@ def test_a_suspension_corrected_again_in_the_next_log_is_let_go_once(
     works.clock.forward(timedelta(days=30))
     tick(works.app)
     db.session.rollback()
-    assert let_go(works, "E7") == [3]
-    assert firms.suspended_until(firm(works, 1).id, works.now)
+    assert list_effective_notices(works, "E7") == [3]
+    assert firms.suspended_until(get_contractor(works, 1).id, works.now)
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_asks_for_the_newest_notice_of_an_acceptance(works: Works) -> None:
+def test_database_blocks_settlement_until_latest_acceptance_notice_ends(works: Works) -> None:
     works.to_execution().verified(1, 2).accepted()
     works.pass_days(14)
     people = Objecting(works)
-    people.decides(people.takes_up(people.letter(newest(works.project, "E3"), "procedure")), "procedure")
+    people.decides(
+        people.takes_up(people.letter(latest_notice(works.project, "E3"), "procedure")), "procedure"
+    )
     works.accepted()
-    assert let_go(works, "E3") == [1]
-    refused("project_e3", "UPDATE project SET state = 'settling'")
+    assert list_effective_notices(works, "E3") == [1]
+    assert_sql_rejected("project_e3", "UPDATE project SET state = 'settling'")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from makers.pressing import published
+from makers.pressing import published_facts
 from makers.project_pages import ProjectPages
 from makers.projects import Works
 from micro_projects.disclosure.open_data import producing
@@ -21,12 +21,12 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def building(works: Works) -> Works:
+def start_works_project(works: Works) -> Works:
     """Works, whose cap is far above the reserve."""
     return works.born(Money.yuan(18_000), "works").procuring().quoted().awarded().contracted().executing()
 
 
-def on_notice(pages: ProjectPages, yuan: int, number: int = 2) -> None:
+def put_variation_on_notice(pages: ProjectPages, yuan: int, number: int = 2) -> None:
     pages.vary(yuan, number)
     pages.carried()
     pages.press("officer", "/variation")
@@ -36,8 +36,8 @@ def states(works: Works) -> list[str]:
     return [variation.state for variation in queries.variations(works.project.id)]
 
 
-def test_no_more_is_proposed_than_the_reserve_holds(works: Works, pages: ProjectPages) -> None:
-    building(works.registered())
+def test_variation_above_reserve_cannot_be_proposed(works: Works, pages: ProjectPages) -> None:
+    start_works_project(works.registered())
     assert "只剩¥100,000.00可以用" in pages.vary(100_001, status=422)
     works.born(Money.yuan(18_000), "works").procuring().quoted()
     with pytest.raises(Refused, match="over_reserve"), begin_write() as now:
@@ -45,13 +45,13 @@ def test_no_more_is_proposed_than_the_reserve_holds(works: Works, pages: Project
 
 
 @pytest.mark.each_database
-def test_what_is_on_notice_keeps_its_part_of_the_reserve(works: Works, pages: ProjectPages) -> None:
-    first = building(works.registered()).code
-    second = building(works).code
+def test_variation_on_notice_earmarks_its_share_of_reserve(works: Works, pages: ProjectPages) -> None:
+    first = start_works_project(works.registered()).code
+    second = start_works_project(works).code
     pages.vary(50_000)
     pages.carried()
     works.code = first
-    on_notice(pages, 60_000)
+    put_variation_on_notice(pages, 60_000)
     works.code = second
     page = pages.opens("officer", "/variation")
     assert "不能确认：变更预备金只剩¥40,000.00可以用" in page.text
@@ -59,34 +59,34 @@ def test_what_is_on_notice_keeps_its_part_of_the_reserve(works: Works, pages: Pr
     with pytest.raises(Refused, match="over_reserve"), begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     pages.press("officer", "/variation/refuse", reason="预备金不够")
-    on_notice(pages, 40_000)
+    put_variation_on_notice(pages, 40_000)
     works.pass_days(14)
     assert states(works) == ["refused", "effective"]
     assert ledger.balance(works.cycle_id, "variation_reserve") == Money(0)
 
 
 @pytest.mark.each_database
-def test_what_is_on_notice_and_cannot_be_posted_ends_with_its_reason(
+def test_variation_on_notice_lapses_with_reason_if_reserve_runs_short(
     works: Works, pages: ProjectPages
 ) -> None:
     other = works.born().project
-    building(works.registered())
-    on_notice(pages, 100_000)
+    start_works_project(works.registered())
+    put_variation_on_notice(pages, 100_000)
     facts = {"council": False, "days": 0, "fen": 100, "number": 1, "scope": False}
     with begin_write() as now:  # as an earlier release, which kept nothing for what was on notice
         funds.add(works.as_("officer"), other.subject, Money.yuan(1), build_message("追加"), facts, now)
     works.pass_days(14)
     assert "已无法生效" in pages.read("", "/plan")
     assert "变更预备金不够了" in pages.read("", "/plan")
-    assert "变更预备金不够了" in published("project.variation_ended")[0]
+    assert "变更预备金不够了" in published_facts("project.variation_ended")[0]
     for login in ("worker1", "officer", "contractor1"):
         assert "第1号变更已无法生效：变更预备金不够了。" in pages.letters(login)
     assert works.verified(1, 2).accepted().project.state == "accepted"
 
 
-def test_a_reduction_that_is_open_is_not_outrun_by_a_payment(works: Works, pages: ProjectPages) -> None:
+def test_pending_reduction_limits_milestone_payment(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000)
-    on_notice(pages, -2_500, 1)
+    put_variation_on_notice(pages, -2_500, 1)
     works.verified(1)
     assert "还可请¥500.00" in pages.read("contractor1", "/payments/new")
     with pytest.raises(Refused, match="not_payable"):
@@ -96,7 +96,7 @@ def test_a_reduction_that_is_open_is_not_outrun_by_a_payment(works: Works, pages
     assert works.verified(2).accepted().paid("milestone", 7_000, 2).settled().project.state == "settled"
 
 
-def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, pages: ProjectPages) -> None:
+def test_increase_cannot_be_confirmed_after_milestone_is_verified(works: Works, pages: ProjectPages) -> None:
     works.to_execution()
     pages.vary(1_000)
     works.verified(1, 2)
@@ -105,14 +105,12 @@ def test_nothing_is_added_to_work_that_was_verified_meanwhile(works: Works, page
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
 
 
-def test_nobody_is_sent_to_an_open_milestone_where_all_are_verified(
-    works: Works, pages: ProjectPages
-) -> None:
+def test_variation_error_explains_that_all_milestones_are_verified(works: Works, pages: ProjectPages) -> None:
     works.to_execution().verified(1, 2)
     assert "全部节点都已核实的，金额不能再变更" in pages.vary(1_000, status=409)
 
 
-def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages: ProjectPages) -> None:
+def test_variation_amount_without_direction_is_rejected(works: Works, pages: ProjectPages) -> None:
     milestone = queries.milestone(works.to_execution().project.id, 2)
     typed = {
         "milestone": milestone.id,
@@ -125,8 +123,8 @@ def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages:
 
 
 @pytest.mark.parametrize("yuan", [0, 100, -100])
-def test_the_log_says_which_milestone_got_more_days(works: Works, yuan: int) -> None:
-    project = building(works.registered()).project
+def test_log_records_which_milestone_was_extended(works: Works, yuan: int) -> None:
+    project = start_works_project(works.registered()).project
     with begin_write() as now:
         second = queries.milestones(queries.contract(project.id).id)[1]
         variation_actions.propose_variation(

@@ -11,12 +11,12 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
-def test_only_that_one_is_met_and_who_has_read_it_in_the_same_act_knows(works: Works) -> None:
+def test_complete_task_updates_only_matching_step_including_loaded_rows(works: Works) -> None:
     project = works.born().project
     with begin_write() as now:
         for number in (1, 2):
             waiting.open_task(project, "deliver", "contractor", now, ref_id=number)
-        loaded = {wait.ref_id: wait for wait in queries.waits(project.id) if wait.what == "deliver"}
+        loaded = {wait.ref_id: wait for wait in queries.list_open_tasks(project.id) if wait.what == "deliver"}
         loaded[2].ref_id = 3  # not written yet
         waiting.complete_task(project, "deliver", now, 3)
         assert (loaded[1].met_at, loaded[2].met_at) == (None, now)

@@ -77,10 +77,10 @@ GROWTH = {
         "bc1a0643b12e4d2d7c77918f44e0f4f79a838b6cf9ec5b5c283e1f4d88599e6b",
     ],
 }
-MOST = 130
+MAX_SIZE = 130
 
 
-def grown(leaves):
+def build_tree(leaves):
     """The stored nodes of a tree, and a reader that fails on a node not stored."""
     nodes = {}
     for index, leaf in enumerate(leaves):
@@ -91,13 +91,13 @@ def grown(leaves):
 
 
 @cache
-def big():
-    leaves = [leaf_hash(str(n).encode()) for n in range(MOST)]
-    read = grown(leaves)
-    return leaves, read, [root(size, read) for size in range(MOST + 1)]
+def large_tree():
+    leaves = [leaf_hash(str(n).encode()) for n in range(MAX_SIZE)]
+    read = build_tree(leaves)
+    return leaves, read, [root(size, read) for size in range(MAX_SIZE + 1)]
 
 
-def by_definition(leaves):
+def reference_root(leaves):
     """MTH of RFC 6962 §2.1, word for word."""
     if not leaves:
         return EMPTY_ROOT
@@ -106,80 +106,80 @@ def by_definition(leaves):
     k = 1
     while k * 2 < len(leaves):
         k *= 2
-    return node_hash(by_definition(leaves[:k]), by_definition(leaves[k:]))
+    return node_hash(reference_root(leaves[:k]), reference_root(leaves[k:]))
 
 
-def test_known_roots():
-    read = grown([leaf_hash(entry) for entry in LEAVES])
+def test_merkle_roots_match_reference_vectors():
+    read = build_tree([leaf_hash(entry) for entry in LEAVES])
     assert [root(size, read).hex() for size in range(9)] == ROOTS
 
 
 @pytest.mark.parametrize(("at", "path"), PATHS.items())
-def test_known_inclusion_proofs(at, path):
+def test_inclusion_proofs_match_reference_vectors(at, path):
     index, size = at
-    read = grown([leaf_hash(entry) for entry in LEAVES])
+    read = build_tree([leaf_hash(entry) for entry in LEAVES])
     proof = inclusion_proof(index, size, read)
     assert [h.hex() for h in proof] == path
     assert verify_inclusion(leaf_hash(LEAVES[index]), index, size, proof, bytes.fromhex(ROOTS[size]))
 
 
 @pytest.mark.parametrize(("sizes", "path"), GROWTH.items())
-def test_known_consistency_proofs(sizes, path):
+def test_consistency_proofs_match_reference_vectors(sizes, path):
     old, new = sizes
-    read = grown([leaf_hash(entry) for entry in LEAVES])
+    read = build_tree([leaf_hash(entry) for entry in LEAVES])
     proof = consistency_proof(old, new, read)
     assert [h.hex() for h in proof] == path
     assert verify_consistency(old, new, bytes.fromhex(ROOTS[old]), bytes.fromhex(ROOTS[new]), proof)
 
 
-def test_roots_are_the_definition_at_every_size():
-    leaves, _, roots = big()
-    assert roots == [by_definition(leaves[:size]) for size in range(MOST + 1)]
-    assert roots == [root_of(leaves[:size]) for size in range(MOST + 1)]
+def test_roots_match_rfc_6962_definition_at_every_size():
+    leaves, _, roots = large_tree()
+    assert roots == [reference_root(leaves[:size]) for size in range(MAX_SIZE + 1)]
+    assert roots == [root_of(leaves[:size]) for size in range(MAX_SIZE + 1)]
 
 
-def test_every_leaf_of_every_size_is_proved():
-    leaves, read, roots = big()
-    for size in range(1, MOST + 1):
+def test_inclusion_proof_verifies_for_every_leaf_and_size():
+    leaves, read, roots = large_tree()
+    for size in range(1, MAX_SIZE + 1):
         for index in range(size):
             proof = inclusion_proof(index, size, read)
             assert len(proof) <= (size - 1).bit_length()
             assert verify_inclusion(leaves[index], index, size, proof, roots[size])
 
 
-def test_every_pair_of_sizes_is_consistent():
-    _, read, roots = big()
-    for new in range(MOST + 1):
+def test_consistency_proof_verifies_for_every_pair_of_sizes():
+    _, read, roots = large_tree()
+    for new in range(MAX_SIZE + 1):
         for old in range(new + 1):
             proof = consistency_proof(old, new, read)
             assert len(proof) <= max(0, new - 1).bit_length() + 1
             assert verify_consistency(old, new, roots[old], roots[new], proof)
 
 
-def test_each_answer_reads_few_nodes():
-    _, read, _ = big()
+def test_roots_and_proofs_read_logarithmic_number_of_nodes():
+    _, read, _ = large_tree()
     reads = []
 
     def counting_read(level, index):
         reads.append((level, index))
         return read(level, index)
 
-    most = 2 * MOST.bit_length()
+    most = 2 * MAX_SIZE.bit_length()
     for ask in (
         lambda size: root(size, counting_read),
         lambda size: inclusion_proof(size // 3, size, counting_read),
         lambda size: consistency_proof(size // 3, size, counting_read),
     ):
-        for size in range(1, MOST + 1):
+        for size in range(1, MAX_SIZE + 1):
             reads.clear()
             ask(size)
             assert len(reads) <= most
 
 
 @given(st.data())
-def test_no_other_leaf_place_size_or_path_is_accepted(data):
-    leaves, read, roots = big()
-    size = data.draw(st.integers(1, MOST))
+def test_inclusion_fails_for_wrong_leaf_index_root_or_proof(data):
+    leaves, read, roots = large_tree()
+    size = data.draw(st.integers(1, MAX_SIZE))
     index = data.draw(st.integers(0, size - 1))
     proof = inclusion_proof(index, size, read)
     other = data.draw(st.integers(0, size - 1).filter(lambda i: i != index) if size > 1 else st.just(-1))
@@ -188,14 +188,14 @@ def test_no_other_leaf_place_size_or_path_is_accepted(data):
     assert not verify_inclusion(leaves[index], index, size, proof, leaf_hash(b"another root"))
     assert not verify_inclusion(leaves[index], index, size, [*proof, bytes(32)], roots[size])
     assert not verify_inclusion(leaves[index], index, size, proof[:-1], roots[size]) or not proof
-    for forged in _changed(data, proof):
+    for forged in _corrupt_proof(data, proof):
         assert not verify_inclusion(leaves[index], index, size, forged, roots[size])
 
 
 @given(st.data())
-def test_consistency_fails_on_any_change(data):
-    leaves, read, roots = big()
-    new = data.draw(st.integers(2, MOST))
+def test_consistency_fails_for_altered_history_root_or_proof(data):
+    leaves, read, roots = large_tree()
+    new = data.draw(st.integers(2, MAX_SIZE))
     old = data.draw(st.integers(1, new - 1))
     proof = consistency_proof(old, new, read)
     # One entry of the old tree changed, removed, or slipped in before the new ones.
@@ -204,16 +204,16 @@ def test_consistency_fails_on_any_change(data):
     removed = leaves[:at] + leaves[at + 1 : new]
     slipped = [*leaves[:at], leaf_hash(b"slipped in"), *leaves[at : new - 1]]
     for history in (rewritten, slipped, [*removed, leaf_hash(b"more")]):
-        theirs = consistency_proof(old, new, grown(history))
+        theirs = consistency_proof(old, new, build_tree(history))
         assert not verify_consistency(old, new, roots[old], root_of(history), theirs)
-    for forged in _changed(data, proof):
+    for forged in _corrupt_proof(data, proof):
         assert not verify_consistency(old, new, roots[old], roots[new], forged)
     assert not verify_consistency(old, new, roots[old - 1], roots[new], proof)
     assert not verify_consistency(old, new, roots[old], roots[new - 1], proof)
     assert not verify_consistency(new, old, roots[new], roots[old], proof)
 
 
-def _changed(data, proof):
+def _corrupt_proof(data, proof):
     """`proof` with a bit turned, a hash dropped, doubled, shortened, or one too many."""
     yield [*proof, bytes(32)]
     if not proof:
@@ -227,8 +227,8 @@ def _changed(data, proof):
     yield [*proof[:at], proof[at][:31], *proof[at + 1 :]]
 
 
-def test_the_ends_of_consistency():
-    _, _, roots = big()
+def test_consistency_edge_cases_for_empty_equal_and_negative_sizes():
+    _, _, roots = large_tree()
     assert verify_consistency(0, 5, EMPTY_ROOT, roots[5], [])
     assert not verify_consistency(0, 5, roots[1], roots[5], [])
     assert not verify_consistency(0, 5, EMPTY_ROOT, roots[5], [bytes(32)])
@@ -240,8 +240,8 @@ def test_the_ends_of_consistency():
     assert not verify_consistency(-1, 5, roots[3], roots[5], [])
 
 
-def test_a_proof_of_one_size_does_not_serve_for_another():
-    leaves, read, roots = big()
+def test_proof_for_one_tree_size_fails_for_another():
+    leaves, read, roots = large_tree()
     # A hash too many: the second of two leaves shown as the only one.
     assert not verify_inclusion(leaves[1], 0, 1, [leaves[0]], roots[2])
     # Both trees put under one more node.
@@ -253,16 +253,16 @@ def test_a_proof_of_one_size_does_not_serve_for_another():
     assert not verify_inclusion(leaves[2], 2, 8, inclusion_proof(2, 4, read), roots[4])
 
 
-def test_bytes_cannot_move_between_two_hashes():
+def test_proof_with_bytes_shifted_between_hashes_fails():
     # A node hashes 64 bytes; 31 + 33 would give the same, so every part has to be 32 bytes long.
-    leaves, _, roots = big()
+    leaves, _, roots = large_tree()
     left, right = leaves[:2]
     assert not verify_inclusion(left[31:] + right, 1, 2, [left[:31]], roots[2])
     assert not verify_consistency(1, 2, left[:31], roots[2], [left[31:] + right])
 
 
-def test_outside_the_tree_there_is_no_proof():
-    _, read, roots = big()
+def test_proof_request_outside_tree_raises_value_error():
+    _, read, roots = large_tree()
     for index, size in ((0, 0), (5, 5), (-1, 5)):
         with pytest.raises(ValueError, match="not in a tree"):
             inclusion_proof(index, size, read)
@@ -272,6 +272,6 @@ def test_outside_the_tree_there_is_no_proof():
             consistency_proof(old, new, read)
 
 
-def test_a_leaf_never_passes_for_a_node():
+def test_leaf_and_node_hashes_are_domain_separated():
     left, right = leaf_hash(b"a"), leaf_hash(b"b")
     assert leaf_hash(left + right) != node_hash(left, right)

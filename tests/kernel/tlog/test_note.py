@@ -31,7 +31,7 @@ SEED = b"\x09" * 32
 HEAD = Checkpoint("log.example/QH", 3, b"\x01" * 32)
 
 
-def test_a_note_of_the_reference_is_read_and_written_byte_for_byte() -> None:
+def test_signed_note_matches_reference_vector() -> None:
     signer = note.parse_secret(SECRET)
     assert (signer.line, signer.secret_line, signer.key_hash.hex()) == (KEY, SECRET, "c74f20a3")
     assert note.sign(TEXT, [signer]) == NOTE
@@ -41,7 +41,7 @@ def test_a_note_of_the_reference_is_read_and_written_byte_for_byte() -> None:
     assert signer.private.hex() not in repr(signer)
 
 
-def test_every_changed_byte_of_a_note_is_found() -> None:
+def test_altered_or_truncated_note_is_rejected() -> None:
     raw = NOTE.encode()
     for at in range(len(raw)):
         with pytest.raises(BadNote):
@@ -50,7 +50,7 @@ def test_every_changed_byte_of_a_note_is_found() -> None:
             note.open_note(raw[:at], [PETER])
 
 
-def test_every_changed_character_of_a_key_line_is_found() -> None:
+def test_altered_or_truncated_key_line_is_rejected() -> None:
     for line, parse in ((KEY, note.parse_key), (SECRET, note.parse_secret)):
         for at in range(len(line)):
             with pytest.raises(BadNote):
@@ -86,17 +86,17 @@ HOSTILE = {
 
 
 @pytest.mark.parametrize("how", HOSTILE)
-def test_what_is_not_exactly_a_note_is_refused(how: str) -> None:
+def test_malformed_note_is_rejected(how: str) -> None:
     with pytest.raises(BadNote):
         note.open_note(HOSTILE[how], [PETER])
 
 
-def test_bytes_that_are_no_text_are_refused() -> None:
+def test_note_with_invalid_utf8_is_rejected() -> None:
     with pytest.raises(BadNote):
         note.open_note(b"\xff" + NOTE.encode(), [PETER])
 
 
-def test_unknown_keys_are_ignored_and_known_ones_must_be_right() -> None:
+def test_note_ignores_unknown_keys_but_rejects_bad_signature_of_known_key() -> None:
     both = note.sign(HEAD.text(), [note.Signer("other.example", SEED), LOG])
     assert note.open_note(both, [LOG.verifier]).verified == [LOG.name]
     assert len(note.open_note(both, [LOG.verifier]).signatures) == 2
@@ -112,7 +112,7 @@ def test_unknown_keys_are_ignored_and_known_ones_must_be_right() -> None:
     assert note.open_note(note.sign(HEAD.text(), [LOG, same_name]), [LOG.verifier]).verified == [LOG.name]
 
 
-def test_what_is_signed_is_a_text() -> None:
+def test_signing_requires_well_formed_text_and_signer() -> None:
     for text in ("", "no end", "a\x00b\n", "\x1b[31m\n"):
         with pytest.raises(BadNote):
             note.sign(text, [LOG])
@@ -122,14 +122,14 @@ def test_what_is_signed_is_a_text() -> None:
     assert note.open_note(note.sign(text, [LOG]), [LOG.verifier]).text == text
 
 
-def test_a_fingerprint_is_the_one_on_paper() -> None:
+def test_key_fingerprint_matches_printed_format() -> None:
     assert note.fingerprint(bytes(32)) == "66687aad f862bd77 6c8fc18b 8e9f8e20"
 
 
 # -- checkpoints -----------------------------------------------------------------------------------------
 
 
-def test_a_checkpoint_is_three_lines() -> None:
+def test_checkpoint_parses_origin_size_root_and_extensions() -> None:
     text, lines = note.split(COSIGNED)
     head = checkpoint.parse(text)
     assert (head.origin, head.size, head.text()) == ("example.com/behind-the-sofa", 20852163, text)
@@ -165,13 +165,13 @@ ROOT = "CsUYapGGPo4dkMgIAUqom/Xajj7h2fB2MPA3j2jxq2I="
         f"{'x' * 256}\n1\n{ROOT}\n",
     ],
 )
-def test_what_is_not_exactly_a_checkpoint_is_refused(text: str) -> None:
+def test_malformed_checkpoint_is_rejected(text: str) -> None:
     with pytest.raises(BadNote):
         checkpoint.parse(text)
 
 
 @given(st.integers(0, 2**63 - 1), st.binary(min_size=32, max_size=32))
-def test_what_is_written_is_read(size: int, root: bytes) -> None:
+def test_checkpoint_text_round_trips(size: int, root: bytes) -> None:
     head = Checkpoint("log.example/QH", size or 1, root)
     assert checkpoint.parse(head.text()) == head
 
@@ -179,7 +179,7 @@ def test_what_is_written_is_read(size: int, root: bytes) -> None:
 # -- cosignatures ----------------------------------------------------------------------------------------
 
 
-def test_a_witnesss_key_and_time_of_the_reference() -> None:
+def test_witness_key_and_timestamp_match_reference_vectors() -> None:
     # from transparency-dev/formats, note_cosigv1_test.go
     line = "remora.n621.de+da77ade7+BOvN63jn/bLvkieywe8R6UYAtVtNbZpXh34x7onlmtw2"
     assert cosignature.parse_key(line).line == line
@@ -193,7 +193,7 @@ def test_a_witnesss_key_and_time_of_the_reference() -> None:
     assert cosignature.message(b"x\n", 1679315147) == b"cosignature/v1\ntime 1679315147\nx\n"
 
 
-def test_a_cosignature_is_the_witnesss_over_that_head_at_that_time() -> None:
+def test_cosignature_is_bound_to_witness_checkpoint_and_time() -> None:
     witness = cosignature.Verifier(WITNESS, note.public_of(SEED))
     line = cosignature.sign(HEAD.text(), WITNESS, SEED, 1_800_000_000)
     assert cosignature.verify(line, HEAD.text(), [witness]) == (witness, 1_800_000_000)
@@ -215,7 +215,7 @@ def test_a_cosignature_is_the_witnesss_over_that_head_at_that_time() -> None:
         cosignature.sign("not a checkpoint\n", WITNESS, SEED, 1)
 
 
-def test_a_logs_signature_never_passes_for_a_witnesss() -> None:
+def test_log_signature_is_not_accepted_as_witness_cosignature() -> None:
     same = cosignature.Verifier(LOG.name, LOG.verifier.public)
     assert same.key_hash != LOG.key_hash
     with pytest.raises(BadNote):

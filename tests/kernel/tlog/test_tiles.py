@@ -12,7 +12,7 @@ from micro_projects.kernel.tlog import merkle, tiles
 from micro_projects.kernel.tlog.tiles import ENTRIES, BadTile, Tile
 
 
-def test_paths_of_the_specification() -> None:
+def test_tile_paths_match_specification_examples() -> None:
     assert tiles.path(0, 1234067) == "tile/0/x001/x234/067"
     assert tiles.path(1, 5, 17) == "tile/1/005.p/17"
     assert tiles.path(ENTRIES, 1000, 1) == "tile/entries/x001/000.p/1"
@@ -57,13 +57,13 @@ def test_paths_of_the_specification() -> None:
         "tile/0/" + "x001/" * 40 + "000",
     ],
 )
-def test_a_path_is_written_in_one_way(path: str) -> None:
+def test_non_canonical_tile_path_is_rejected(path: str) -> None:
     with pytest.raises(BadTile):
         tiles.parse_path(path)
 
 
 @given(st.integers(ENTRIES, 63), st.integers(0, 2**40), st.integers(1, 256))
-def test_what_is_written_is_read(level: int, index: int, width: int) -> None:
+def test_tile_path_round_trips(level: int, index: int, width: int) -> None:
     assert tiles.parse_path(tiles.path(level, index, width)) == Tile(level, index, width)
 
 
@@ -78,7 +78,7 @@ def mth(leaves: list[bytes]) -> bytes:
 
 
 @pytest.mark.parametrize("size", [1, 255, 256, 257, 700])
-def test_a_tile_holds_the_hashes_the_specification_says(size: int) -> None:
+def test_tile_hashes_match_rfc_6962_recomputation(size: int) -> None:
     entries = [b"entry %d" % n for n in range(size)]
     nodes: dict[tuple[int, int], bytes] = {}
 
@@ -102,7 +102,7 @@ def test_a_tile_holds_the_hashes_the_specification_says(size: int) -> None:
         assert merkle.root_of(map(merkle.leaf_hash, entries[old:]), after=peaks) == mth(entries)
 
 
-def test_nothing_beyond_the_size_is_within() -> None:
+def test_tiles_beyond_tree_size_are_out_of_range() -> None:
     size = 70_000
     assert all(tiles.within(tile, size) for tile in tiles.all_tiles(size))
     assert tiles.within(Tile(0, 273, 100), size)  # as an earlier size had it
@@ -118,7 +118,7 @@ def test_nothing_beyond_the_size_is_within() -> None:
     assert not tiles.within(Tile(ENTRIES, 0, 1), 0)
 
 
-def test_a_bundle_is_read_as_it_is_written_and_in_no_other_way() -> None:
+def test_entry_bundle_round_trips_and_rejects_malformed_data() -> None:
     entries = [b"", b"a", b"x" * 65_535]
     packed = tiles.bundle(entries)
     assert packed[:5] == b"\x00\x00\x00\x01a"

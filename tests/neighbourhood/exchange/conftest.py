@@ -26,7 +26,7 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
     """Stands in the window."""
-    return ManualClock(proposing.reached(run_folder))
+    return ManualClock(proposing.current_time(run_folder))
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from makers import counter
 from makers.visits import Visits
 from micro_projects.community.journal import queries as journal
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people import checks
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.actions import enrol
@@ -24,14 +24,14 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.neighbourhood.exchange import queries
 from micro_projects.web.formatting import ZONE, last_minute
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
 
-WORDS = "妈妈下不了楼，头发长了，请打 13800138000"
+NEED_TEXT = "妈妈下不了楼，头发长了，请打 13800138000"
 
 
-def partner(
+def create_partner(
     visits: Visits, login: str = "contractor1", name: str = "福田理发店", start: int = 0, end: int = 100
 ) -> str:
     """An agreement that is signed; the address of its page."""
@@ -51,25 +51,25 @@ def partner(
     return url
 
 
-def need(visits: Visits, who: str = "resident05") -> str:
+def register_need(visits: Visits, who: str = "resident05") -> str:
     """What a resident needs; the address of its page."""
-    return visits.sends(who, "/c/FT-LH/needs/new", category="care", text=WORDS)
+    return visits.sends(who, "/c/FT-LH/needs/new", category="care", text=NEED_TEXT)
 
 
-def listed(visits: Visits) -> str:
+def create_listed_need(visits: Visits) -> str:
     """The same, on the list of services."""
-    url = need(visits)
+    url = register_need(visits)
     visits.sends("worker1", f"{url}/list", title="上门理发", category="care", offer="0")
     return url
 
 
 @pytest.mark.each_database
 @pytest.mark.fast
-def test_from_an_agreement_to_a_resident_who_is_satisfied(visits: Visits) -> None:
-    partner_url = partner(visits)
+def test_need_is_listed_taken_by_partner_finished_and_confirmed(visits: Visits) -> None:
+    partner_url = create_partner(visits)
     visits.sends("contractor1", f"{partner_url}/offers", category="care", text="上门理发，每月两次")
     assert "上门理发，每月两次" in visits.sees("", "/c/FT-LH/exchange")
-    url = need(visits)
+    url = register_need(visits)
     visits.sees("", url, 404)  # not before somebody looked at it
     assert "看居民登记的需求" in visits.sees("worker1", "/desk")
     page = visits.sees("worker1", url)
@@ -92,7 +92,7 @@ def test_from_an_agreement_to_a_resident_who_is_satisfied(visits: Visits) -> Non
     assert "居民确认办好了" in visits.sees("", url)
     assert "妈妈" not in visits.sees("contractor1", url)  # it is done: nothing more to know
     assert "满意" in visits.sees("", "/c/FT-LH/exchange?show=over")
-    with counted() as statements:
+    with record_statements() as statements:
         visits.browser("").get("/c/FT-LH/exchange")
         visits.browser("").get(url)
         visits.browser("").get(partner_url)
@@ -102,8 +102,8 @@ def test_from_an_agreement_to_a_resident_who_is_satisfied(visits: Visits) -> Non
         assert "妈妈".encode() not in b"".join(cell for cell in row if isinstance(cell, bytes))
 
 
-def test_what_nobody_takes_becomes_a_proposal_with_its_words_and_course(visits: Visits) -> None:
-    url = listed(visits)
+def test_unclaimed_need_becomes_draft_proposal_with_text_and_history(visits: Visits) -> None:
+    url = create_listed_need(visits)
     visits.sends("resident05", f"{url}/propose", 409)  # there is still time
     visits.days(14)
     assert "到期没有单位认领" in visits.sees("", url)
@@ -131,9 +131,9 @@ def test_what_nobody_takes_becomes_a_proposal_with_its_words_and_course(visits: 
     assert users_seeing_draft_link() == ["resident05", "worker1"]
 
 
-def test_given_up_late_or_not_done_it_is_on_the_list_again(visits: Visits) -> None:
-    partner(visits)
-    url = listed(visits)
+def test_need_is_relisted_when_given_up_overdue_or_rejected(visits: Visits) -> None:
+    create_partner(visits)
+    url = create_listed_need(visits)
     visits.sends("resident06", f"{url}/take", 403)  # no partner
     visits.sends("contractor1", f"{url}/take")
     visits.sends("contractor1", f"{url}/give-up", **{"no-text": "师傅病了"})
@@ -154,43 +154,43 @@ def test_given_up_late_or_not_done_it_is_on_the_list_again(visits: Visits) -> No
 
 
 @pytest.mark.fast
-def test_nobody_confirms_what_they_did_themselves(visits: Visits) -> None:
-    partner(visits, "worker1")
-    url = listed(visits)
+def test_partner_cannot_confirm_own_service_or_take_own_need(visits: Visits) -> None:
+    create_partner(visits, "worker1")
+    url = create_listed_need(visits)
     visits.sends("worker1", f"{url}/take")
     visits.sends("worker1", f"{url}/finish", text="理好了")
     visits.sends("worker1", f"{url}/reply", 403, done="3")
     visits.sends("worker2", f"{url}/reply", done="3")  # at the counter, for the resident
-    partner(visits, "resident05", "老年协会")
-    url = listed(visits)
+    create_partner(visits, "resident05", "老年协会")
+    url = create_listed_need(visits)
     visits.sends("resident05", f"{url}/take", 403)  # one's own
 
 
-def test_an_agreement_ends_by_itself_and_gives_back_what_it_held(visits: Visits) -> None:
-    partner_url = partner(visits)
+def test_expired_agreement_ends_automatically_and_releases_needs(visits: Visits) -> None:
+    partner_url = create_partner(visits)
     visits.days(85)
-    url = listed(visits)
+    url = create_listed_need(visits)
     visits.sends("contractor1", f"{url}/take")
     visits.days(15)
     assert "协议结束" in visits.sees("", partner_url)
     assert "单位的协议结束，退回列表" in visits.sees("", url)
     visits.sends("contractor1", f"{url}/take", 403)
-    messages = db.session.scalars(db.select(Letter.msgid)).all()
+    messages = db.session.scalars(db.select(Notification.msgid)).all()
     assert any("共建协议结束了" in msgid for msgid in messages)
 
 
 @pytest.mark.parametrize("seconds", [7, 95, 3 * 3600])
-def test_a_need_given_back_has_the_same_days_however_late_the_clock(visits: Visits, seconds: int) -> None:
+def test_relisted_need_deadline_does_not_depend_on_scheduler_delay(visits: Visits, seconds: int) -> None:
     ends = midnight(visits.clock.now().date(), ZONE, later=10)
-    partner(visits, end=10)
-    url = listed(visits)
+    create_partner(visits, end=10)
+    url = create_listed_need(visits)
     visits.sends("contractor1", f"{url}/take")
     visits.clock.move_to(ends + timedelta(seconds=seconds))
     visits.days(0)
     assert last_minute(ends + timedelta(days=15), lang="zh") in visits.sees("", url)
 
 
-def test_an_agreement_is_declined_left_lying_or_ended_with_a_reason(visits: Visits) -> None:
+def test_agreement_is_validated_and_can_be_declined_expire_or_be_ended(visits: Visits) -> None:
     today = visits.clock.now().date()
     typed = {
         "name": "书店",
@@ -210,31 +210,31 @@ def test_an_agreement_is_declined_left_lying_or_ended_with_a_reason(visits: Visi
     second = visits.sends("committee", new, **typed | {"name": "书店二"}, **until)
     visits.days(31)
     visits.sends("contractor2", f"{second}/sign", 409)
-    partner_url = partner(visits)
+    partner_url = create_partner(visits)
     visits.sends("committee", f"{partner_url}/end", 422, reason="")
     visits.sends("committee", f"{partner_url}/end", reason="店面搬走了")
     assert "店面搬走了" in visits.sees("", partner_url)
 
 
-def test_what_nobody_looks_at_is_told_to_the_committee_and_may_be_turned_down(visits: Visits) -> None:
-    url = need(visits)
+def test_unreviewed_need_escalates_to_committee_which_can_decline_it(visits: Visits) -> None:
+    url = register_need(visits)
     visits.days(7)
-    assert "逾期没有看" in " ".join(db.session.scalars(db.select(Letter.msgid)))
+    assert "逾期没有看" in " ".join(db.session.scalars(db.select(Notification.msgid)))
     assert "只有这位居民和社区工作人员看得到" in visits.sees("committee", url)
     visits.sends("committee", f"{url}/decline", **{"no-text": "理发店已经可以上门，电话在服务清单里"})
     assert "电话在服务清单里" in visits.sees("worker1", url)
     assert "电话在服务清单里" in visits.sees("resident05", url)
     visits.sees("", url, 404)
     for _ in range(5):
-        need(visits)
+        register_need(visits)
     assert "还有5件没有办完" in visits.sends(
         "resident05", "/c/FT-LH/needs/new", 409, category="care", text="x"
     )
-    visits.sends("neighbour01", "/c/FT-LH/needs/new", 403, category="care", text=WORDS)
+    visits.sends("neighbour01", "/c/FT-LH/needs/new", 403, category="care", text=NEED_TEXT)
 
 
-def test_the_assembly_is_a_session_called_in_one_press(visits: Visits) -> None:
-    partner(visits)
+def test_partner_assembly_link_prefills_session_form(visits: Visits) -> None:
+    create_partner(visits)
     page = visits.browser("moderator").get("/c/FT-LH/exchange").get_data(as_text=True)
     link = next(part.split('"')[0] for part in page.split('href="') if "/sessions/new?topics=" in part)
     form = visits.browser("moderator").get(link.replace("&amp;", "&")).get_data(as_text=True)
@@ -251,10 +251,10 @@ def test_the_assembly_is_a_session_called_in_one_press(visits: Visits) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.parametrize(("first", "second", "number"), [("", "的落实情况", -2), ("的筹备", "暨联席会", -1)])
-def test_the_assembly_is_the_session_with_its_very_topic_else_the_newest_that_begins_so(
+def test_assembly_session_is_matched_by_exact_topic_then_latest_prefix(
     visits: Visits, first: str, second: str, number: int
 ) -> None:
-    partner(visits)
+    create_partner(visits)
     topic = f"大邻里联盟{visits.clock.now().year}年上半年会议"
     for days, more in ((14, first), (28, second)):
         when = (visits.clock.now() + timedelta(days=days)).strftime("%Y-%m-%dT%H:%M")
@@ -264,12 +264,12 @@ def test_the_assembly_is_the_session_with_its_very_topic_else_the_newest_that_be
 
 
 @pytest.mark.parametrize("who", ["", "resident05", "auditor"])
-def test_an_empty_exchange_says_so(visits: Visits, who: str) -> None:
+def test_mutual_help_page_without_partners_shows_empty_state(visits: Visits, who: str) -> None:
     assert "还没有单位签共建协议" in visits.sees(who, "/c/FT-LH/exchange")
 
 
-def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
-    partner_url, url = partner(visits), listed(visits)
+def test_offer_and_need_can_be_withdrawn(visits: Visits) -> None:
+    partner_url, url = create_partner(visits), create_listed_need(visits)
     page = visits.presses("contractor1", partner_url, "/offers", category="care", text="每月理发两次")
     stale, taking = visits.opens("contractor1", partner_url), visits.opens("contractor1", url)
     assert "还没有登记资源" in visits.presses("contractor1", page, "/withdraw").text
@@ -283,15 +283,15 @@ def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
     assert "上门理发" not in lists
 
 
-def test_a_worker_takes_a_need_back_for_who_said_so(visits: Visits) -> None:
-    url = listed(visits)
+def test_worker_can_withdraw_need_on_behalf_of_resident(visits: Visits) -> None:
+    url = create_listed_need(visits)
     assert "居民撤回" in visits.presses("worker1", url, "/withdraw").text
     need = queries.need(url.rpartition("/")[2])
     assert journal.history(need.ref)[-1].on_behalf_of == need.person_id
 
 
-def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits) -> None:
-    url = listed(visits)
+def test_need_of_resident_removed_from_roll_cannot_become_proposal(visits: Visits) -> None:
+    url = create_listed_need(visits)
     visits.days(14)
     with begin_write() as now:
         place, worker = places.place("FT-LH"), again().actor("worker1", now)
@@ -309,11 +309,11 @@ def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits)
     ("name", "start", "kept"),
     [("福田理发店", 10, True), ("福田理发店", 11, True), ("福田理发店", 40, False), ("莲花物业", 10, False)],
 )
-def test_a_renewed_agreement_keeps_its_work(visits: Visits, name: str, start: int, kept: bool) -> None:
-    partner(visits, end=10)
-    renewed = partner(visits, name=name, start=start, end=375)
+def test_renewed_agreement_keeps_claimed_needs(visits: Visits, name: str, start: int, kept: bool) -> None:
+    create_partner(visits, end=10)
+    renewed = create_partner(visits, name=name, start=start, end=375)
     visits.days(8)
-    url = listed(visits)
+    url = create_listed_need(visits)
     visits.presses("contractor1", url, "/take")
     visits.days(3)
     assert ("没有办成" not in visits.sees("resident05", "/letters")) == kept
@@ -321,14 +321,14 @@ def test_a_renewed_agreement_keeps_its_work(visits: Visits, name: str, start: in
     visits.sends("contractor1", f"{url}/finish", 303 if kept else 403, text="理好了")
 
 
-def test_an_agreement_offers_and_takes_nothing_before_its_first_day(visits: Visits) -> None:
-    partner_url = partner(visits, start=5)
+def test_partner_cannot_offer_or_claim_before_agreement_starts(visits: Visits) -> None:
+    partner_url = create_partner(visits, start=5)
     visits.sends("contractor1", f"{partner_url}/offers", category="care", text="免费磨刀")
-    url = listed(visits)
+    url = create_listed_need(visits)
     assert "免费磨刀" not in visits.sees("", "/c/FT-LH/exchange")
     assert "代表我单位认领" not in visits.sees("contractor1", url)
     assert "请等到开始那天" in visits.sends("contractor1", f"{url}/take", 403)
-    assert WORDS not in visits.sees("contractor1", url)
+    assert NEED_TEXT not in visits.sees("contractor1", url)
     visits.days(5)
     assert "免费磨刀" in visits.sees("", "/c/FT-LH/exchange")
     assert "妈妈下不了楼" in visits.presses("contractor1", url, "/take").text
@@ -336,12 +336,12 @@ def test_an_agreement_offers_and_takes_nothing_before_its_first_day(visits: Visi
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("matched", [True, False])
-def test_who_speaks_for_two_takes_for_the_one_that_fits(visits: Visits, matched: bool) -> None:
-    other, barber = partner(visits, name="莲花物业"), partner(visits)
+def test_representative_of_two_partners_claims_for_matching_one(visits: Visits, matched: bool) -> None:
+    other, barber = create_partner(visits, name="莲花物业"), create_partner(visits)
     visits.sends("contractor1", f"{barber}/offers", category="care", text="上门理发")
     offer_id = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
     visits.sends("contractor1", f"{other}/offers", category="care" if matched else "daily", text="代取快递")
-    url = need(visits)
+    url = register_need(visits)
     visits.sends(
         "worker1", f"{url}/list", title="上门理发", category="care", offer=offer_id if matched else "0"
     )
@@ -350,44 +350,44 @@ def test_who_speaks_for_two_takes_for_the_one_that_fits(visits: Visits, matched:
     assert "福田理发店" in visits.sees("", url)
 
 
-def asked_to_propose(visits: Visits, url: str) -> set[bool]:
+def proposal_prompts_shown(visits: Visits, url: str) -> set[bool]:
     """On the desk and on the page, of the resident and of a worker."""
     pages = ["/propose" in visits.browser(who).get(url).text for who in ("resident05", "worker1")]
     return {"可以写成提案" in visits.sees("resident05", "/desk"), *pages}
 
 
 @pytest.mark.each_database
-def test_after_the_window_a_need_can_still_become_a_proposal(visits: Visits) -> None:
-    url = listed(visits)
+def test_need_can_become_proposal_after_proposal_window_closes(visits: Visits) -> None:
+    url = create_listed_need(visits)
     visits.days(14)
-    assert asked_to_propose(visits, url) == {True}
+    assert proposal_prompts_shown(visits, url) == {True}
     assert visits.sees("resident05", "/letters").count("按一下就行") == 1
     visits.days(60)
-    assert asked_to_propose(visits, url) == {True}
-    listed(visits)
+    assert proposal_prompts_shown(visits, url) == {True}
+    create_listed_need(visits)
     visits.days(14)
     messages = visits.sees("resident05", "/letters")
     assert (messages.count("按一下就行"), messages.count("它留在列表里")) == (2, 0)
 
 
-def test_nor_is_who_left_the_roll(visits: Visits) -> None:
-    url = listed(visits)
+def test_resident_removed_from_roll_is_not_prompted_to_propose(visits: Visits) -> None:
+    url = create_listed_need(visits)
     visits.days(14)
-    counter.remove(visits, counter.person_of("resident05"))
-    assert asked_to_propose(visits, url) == {False}
+    counter.remove_resident(visits, counter.person_of("resident05"))
+    assert proposal_prompts_shown(visits, url) == {False}
     assert "已经不在本社区的名册上" in visits.sees("resident05", url)
 
 
 @pytest.mark.parametrize("whose_turn", [0, 1])
-def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits, whose_turn: int) -> None:
+def test_renewed_partner_is_listed_once_and_keeps_rota_position(visits: Visits, whose_turn: int) -> None:
     for name in ("福田理发店", "莲花物业")[:: 1 if whose_turn else -1]:
-        partner(visits, name=name, end=10 if name == "福田理发店" else 375)
-    url = listed(visits)
+        create_partner(visits, name=name, end=10 if name == "福田理发店" else 375)
+    url = create_listed_need(visits)
     visits.presses("contractor1", url, "/take")
     visits.sends("contractor1", f"{url}/finish", text="理好了")
     visits.sends("resident05", f"{url}/reply", done="3")
     before = visits.sees("", "/c/FT-LH/exchange").partition("半年会议")[2]
-    renewed = partner(visits, start=10, end=375)
+    renewed = create_partner(visits, start=10, end=375)
     for days in (0, 11):
         visits.days(days)
         table, _, assembly = (
@@ -398,11 +398,11 @@ def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits
 
 
 @pytest.mark.parametrize("early", [False, True])
-def test_work_and_resources_go_on_however_the_renewed_agreement_ends(visits: Visits, early: bool) -> None:
-    partner_url, url = partner(visits, end=10), listed(visits)
+def test_renewal_inherits_needs_and_offers_on_expiry_or_early_end(visits: Visits, early: bool) -> None:
+    partner_url, url = create_partner(visits, end=10), create_listed_need(visits)
     for text in ("免费磨刀", "代取快递"):
         visits.sends("contractor1", f"{partner_url}/offers", category="care", text=text)
-    renewed = partner(visits, start=0 if early else 10, end=375)
+    renewed = create_partner(visits, start=0 if early else 10, end=375)
     visits.sends("contractor1", f"{renewed}/offers", category="care", text="代取快递")
     visits.presses("contractor1", url, "/take")
     if early:
@@ -414,21 +414,23 @@ def test_work_and_resources_go_on_however_the_renewed_agreement_ends(visits: Vis
     visits.sends("contractor1", f"{url}/finish", text="理好了")
 
 
-def test_a_worker_who_is_not_on_the_roll_is_led_to_the_counter(visits: Visits) -> None:
-    visits.sends("worker1", "/c/FT-LH/needs/new", 403, category="care", text=WORDS)
+def test_worker_not_on_roll_is_linked_to_assisted_service_for_needs(visits: Visits) -> None:
+    visits.sends("worker1", "/c/FT-LH/needs/new", 403, category="care", text=NEED_TEXT)
     pages = [visits.opens(who, "/c/FT-LH/exchange").html for who in ("worker1", "resident05", "")]
     assert ['href="/c/FT-LH/needs/new"' in page for page in pages] == [False, True, True]
     assert ['href="/c/FT-LH/counter"' in page for page in pages] == [True, False, False]
 
 
-def test_an_agreement_is_said_to_last_until_its_last_day(visits: Visits) -> None:
+def test_agreement_end_date_is_shown_as_inclusive_last_day(visits: Visits) -> None:
     last = visits.clock.now().date() + timedelta(days=99)
-    assert f"到{last.year}年{last.month}月{last.day}日为止" in visits.sees("", partner(visits, end=100))
+    assert f"到{last.year}年{last.month}月{last.day}日为止" in visits.sees(
+        "", create_partner(visits, end=100)
+    )
     assert f"到{last.isoformat()}为止" in visits.sees("", "/log/QH/entries")
 
 
-def test_doctor_lets_a_partner_sign_and_serve_who_is_not_on_the_roll(visits: Visits) -> None:
-    partner(visits)
-    url = listed(visits)
+def test_doctor_accepts_actions_of_partner_not_on_roll(visits: Visits) -> None:
+    create_partner(visits)
+    url = create_listed_need(visits)
     visits.sends("contractor1", f"{url}/take")
-    assert list(checks.holders()) == []
+    assert list(checks.check_transition_roles()) == []

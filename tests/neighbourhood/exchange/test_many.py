@@ -5,20 +5,20 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from neighbourhood.exchange.test_course import partner
+from neighbourhood.exchange.test_course import create_partner
 
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.neighbourhood.exchange import actions, need_actions
 from micro_projects.web.transactions import begin_write
-from support.leafing import leafed
+from support.leafing import read_all_pages
 
 pytestmark = pytest.mark.integration
 
 
-def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> None:
-    at, codes = partner(visits), []
+def test_partner_page_paginates_through_all_services(visits: Visits) -> None:
+    at, codes = create_partner(visits), []
     with begin_write() as now:
         resident, worker, representative = (
             people.actor(people.account(login).person_id, now)
@@ -31,11 +31,11 @@ def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> Non
             need_actions.finish(representative, need, "理好了", now)
             need_actions.confirm(resident, need, 3, now)
             codes.append(need.code)
-    pages = leafed(visits.browser(""), at, r'href="/needs/([^"]+)"')
+    pages = read_all_pages(visits.browser(""), at, r'href="/needs/([^"]+)"')
     assert [code for page in pages for code in page] == codes[::-1]
 
 
-def test_who_signs_after_years_of_renewals_is_listed(visits: Visits) -> None:
+def test_new_partner_is_listed_despite_many_renewed_agreements(visits: Visits) -> None:
     with begin_write() as now:
         by, representative = (
             people.actor(people.account(login).person_id, now) for login in ("committee", "contractor1")
@@ -46,7 +46,7 @@ def test_who_signs_after_years_of_renewals_is_listed(visits: Visits) -> None:
             details = f"第{n % 40}家单位", "contractor1", "上门服务", "莲花路"
             actions.sign(representative, actions.draft(by, place, *details, begins, begins + year, now), now)
     visits.clock.forward(timedelta(minutes=1))
-    partner(visits, name="新来的药店")
+    create_partner(visits, name="新来的药店")
     page = visits.sees("", "/c/FT-LH/exchange")
     assert "新来的药店" in page
     assert visits.opens("", "/c/FT-LH/exchange").html.count('href="/partners/') == 41

@@ -11,7 +11,7 @@ from makers.visits import Visits
 pytestmark = [pytest.mark.founded, pytest.mark.each_database]
 
 
-def drawn_up(visits: Visits, start: int, end: int) -> str:
+def draft_agreement(visits: Visits, start: int, end: int) -> str:
     today = visits.clock.now().date()
     return visits.sends(
         "committee",
@@ -25,24 +25,26 @@ def drawn_up(visits: Visits, start: int, end: int) -> str:
     )
 
 
-def offering(visits: Visits, end: int) -> str:
-    at = drawn_up(visits, 0, end)
+def create_partner_with_offer(visits: Visits, end: int) -> str:
+    at = draft_agreement(visits, 0, end)
     visits.sends("contractor1", f"{at}/sign")
     visits.sends("contractor1", f"{at}/offers", category="care", text="免费磨刀")
     return at
 
 
 @pytest.mark.parametrize(("start", "offered"), [(10, 1), (13, 0)])
-def test_signed_after_the_old_one_ran_out(visits: Visits, start: int, offered: int) -> None:
-    offering(visits, end=10)
-    renewal = drawn_up(visits, start, 375)
+def test_renewal_signed_after_expiry_inherits_offers_if_terms_are_contiguous(
+    visits: Visits, start: int, offered: int
+) -> None:
+    create_partner_with_offer(visits, end=10)
+    renewal = draft_agreement(visits, start, 375)
     visits.days(14)
     visits.sends("contractor1", f"{renewal}/sign")
     assert visits.sees("", "/c/FT-LH/exchange").count("免费磨刀") == offered
 
 
-def test_shorter_than_the_one_that_was_ended_for_it(visits: Visits) -> None:
-    old = offering(visits, end=375)
-    visits.sends("contractor1", f"{drawn_up(visits, 0, 100)}/sign")
+def test_shorter_replacement_agreement_inherits_offers(visits: Visits) -> None:
+    old = create_partner_with_offer(visits, end=375)
+    visits.sends("contractor1", f"{draft_agreement(visits, 0, 100)}/sign")
     visits.sends("committee", f"{old}/end", reason="换了新协议")
     assert "免费磨刀" in visits.sees("", "/c/FT-LH/exchange")

@@ -23,4 +23,4 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def clock(database_url: str, run_folder: Path) -> ManualClock:
     """Stands at its end."""
-    return ManualClock(year.ended(run_folder))
+    return ManualClock(year.ended_at(run_folder))

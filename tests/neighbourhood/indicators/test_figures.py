@@ -21,7 +21,7 @@ from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators.models import TurnoutCell
 from micro_projects.neighbourhood.indicators.rules import FEWEST
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.voting.rounds.models import RollMark, RoundVoter
 from micro_projects.web.formatting import ZONE
@@ -35,7 +35,7 @@ def rows(model: type) -> list:
     return list(db.session.scalars(select(model)))
 
 
-def by_hand() -> dict[str, str]:
+def compute_expected_indicators() -> dict[str, str]:
     """Each figure as the file says it, added up one row at a time."""
     projects, proposals = rows(Project), {row.id: row for row in rows(Proposal)}
     days = [
@@ -50,7 +50,7 @@ def by_hand() -> dict[str, str]:
         row.verified_at.astimezone(ZONE).date() <= row.due_on for row in rows(Milestone) if row.verified_at
     ]
     first = [row for row in rows(Evaluation) if row.number == 1 and row.solved is not None]
-    matters = [row for row in rows(Matter) if not row.joined_id]
+    matters = [row for row in rows(ServiceRequest) if not row.joined_id]
     kinds, balances = {row.id: row.kind for row in rows(LedgerAccount)}, Counter()
     for row in rows(Posting):
         balances[kinds[row.debit_id]] += row.amount.fen
@@ -75,15 +75,15 @@ def yuan(fen: int) -> str:
     return f"{fen / 100:.2f}"
 
 
-def test_every_figure_is_a_sum_made_by_hand(client: Client, inside: Flask) -> None:
+def test_indicators_csv_matches_independently_computed_values(client: Client, inside: Flask) -> None:
     text = client.get("/c/FT-LH/indicators.csv").get_data().decode("utf-8-sig")
     actual = {row["indicator"]: f"{row['value']}/{row['of']}" for row in csv.DictReader(io.StringIO(text))}
-    expected = by_hand()
+    expected = compute_expected_indicators()
     assert {code: actual[code] for code in expected} == expected
     assert actual.keys() - expected.keys() == {"contributed", "refunded", "total", "unallocated"}
 
 
-def test_the_page_of_a_year_shows_them_and_who_voted(client: Client, inside: Flask) -> None:
+def test_indicators_page_shows_turnout_overall_and_by_grid(client: Client, inside: Flask) -> None:
     page = client.get("/c/FT-LH/2026/indicators").get_data(as_text=True)
     voted, roll = len(rows(RollMark)), len(rows(RoundVoter))
     assert f"（{voted}/{roll}）" in page

@@ -18,7 +18,7 @@ OFFICES = {"resident02": "mediator", "moderator2": "mediator", "worker3": "couns
 """The first lives with resident01."""
 
 
-def hold(login: str, *roles: str, place: int) -> None:
+def grant_roles(login: str, *roles: str, place: int) -> None:
     """Somebody takes offices."""
     account = people.account(login)
     assert account is not None
@@ -52,5 +52,5 @@ def clock() -> ManualClock:
 def visits(inside: Flask, clock: ManualClock, founded: Founded) -> Visits:
     """Everybody's browsers; the offices are held."""
     for login, role in OFFICES.items():
-        hold(login, role, place=founded.community)
+        grant_roles(login, role, place=founded.community)
     return Visits(inside, clock)

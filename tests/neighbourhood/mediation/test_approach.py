@@ -18,7 +18,7 @@ def list_readers(visits, url):
     return [who for who in MEDIATORS if visits.browser(who).get(url).status_code == 200]
 
 
-def test_nobody_reads_a_request_before_consent(visits):
+def test_no_mediator_can_read_request_before_applicant_consents(visits):
     visits.sends("resident01", NEW, 422, **REQUEST, contact="301")
     visits.sends("resident01", NEW, 422, **REQUEST, consent="y")
     url = visits.sends("resident01", NEW, **REQUEST)
@@ -33,7 +33,7 @@ def test_nobody_reads_a_request_before_consent(visits):
     assert "司法所" in visits.sees("resident01", url)
 
 
-def test_a_party_who_joins_online_chooses_too_and_sees_no_contact_details(visits):
+def test_party_joining_online_approves_mediator_and_sees_no_contact_details(visits):
     url = visits.sends("resident01", NEW, **REQUEST, **CONSENT)
     (mediator,) = list_readers(visits, url)
     code = re.search(r"邀请码：(\w{4}.\w{4}.\w{4})", visits.sees(mediator, url))[1]
@@ -45,7 +45,7 @@ def test_a_party_who_joins_online_chooses_too_and_sees_no_contact_details(visits
     visits.sends(mediator, f"{url}/in-person", 409, answer="yes")
 
 
-def test_a_counter_request_is_settled_without_either_party_signing_in(visits, founded, clock):
+def test_assisted_mediation_completes_without_parties_signing_in(visits, founded, clock):
     resident = db.session.get(RollEntry, founded.actor("resident01", clock.now()).rolls[0].entry_id).code
     assert f"{NEW}?resident={resident}" in visits.browser("worker1").get(f"/c/FT-LH/counter/{resident}").text
     visits.sends("resident20", NEW, 404, **REQUEST, **CONSENT, resident=resident)
@@ -78,7 +78,7 @@ def test_a_recused_mediator_is_replaced_but_not_by_family(visits, begun):
     assert "没有合适的调解员" in visits.sees("resident01", url)
 
 
-def test_an_expired_request_says_what_to_do_next(visits):
+def test_expired_mediation_request_shows_next_steps(visits):
     url = visits.sends("resident01", NEW, **REQUEST)
     visits.days(31)
     assert "到期结束" in visits.sees("resident01", "/letters")

@@ -14,7 +14,7 @@ from micro_projects.web.transactions import begin_write
 
 
 @pytest.mark.parametrize("what", ["mediation", "legal"])
-def test_a_double_with_a_confidential_case_has_acted(visits: Visits, what: str) -> None:
+def test_duplicate_person_with_confidential_case_cannot_be_merged_away(visits: Visits, what: str) -> None:
     at = visits.sends("resident05", f"/c/FT-LH/{what}/new", kind="housing", text="房东不退押金")
     double, kept = people.persons([counter.person_of(login) for login in ("resident05", "resident06")])
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:

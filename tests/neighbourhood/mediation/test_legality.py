@@ -20,7 +20,7 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def test_a_legality_opinion_of_the_counsel(story: Story, founded: Founded) -> None:
+def test_counsel_can_give_only_legality_opinion_under_own_name(story: Story, founded: Founded) -> None:
     proposal = story.deliberating()
     hold("moderator2", "counsel", place=founded.community)
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/opinion"

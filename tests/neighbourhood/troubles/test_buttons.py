@@ -7,7 +7,7 @@ import re
 from io import BytesIO
 
 import pytest
-from neighbourhood.test_pages import newest
+from neighbourhood.test_pages import latest_request
 
 from makers.pictures import picture
 from makers.troubles import Neighbourhood
@@ -26,7 +26,7 @@ def visits(here: Neighbourhood) -> Visits:
     return Visits(here.app, here.clock)
 
 
-def test_it_is_sorted_helped_with_and_sent_up(here: Neighbourhood, visits: Visits) -> None:
+def test_staff_can_request_help_categorise_and_escalate_report(here: Neighbourhood, visits: Visits) -> None:
     report = here.trouble("那个东西又来了", grid="FT-LH-G2")
     url = f"/matters/{report.code}"
     for nothing_chosen in ("/sort", "/help"):
@@ -50,7 +50,9 @@ def test_it_is_sorted_helped_with_and_sent_up(here: Neighbourhood, visits: Visit
     assert "是高压线" in visits.sees("", url)
 
 
-def test_three_times_not_solved_by_a_code_on_a_borrowed_phone(here: Neighbourhood, visits: Visits) -> None:
+def test_report_rejected_three_times_via_tracking_code_ends_unsolved(
+    here: Neighbourhood, visits: Visits
+) -> None:
     page = visits.presses("", "/c/FT-LH/matters/new", "/new", text="太吵")
     url, code = page.path, re.findall(r"查询码：([0-9A-Z-]{14})", page.text)[0]
     typing = visits.presses("", page, "/leave")
@@ -58,13 +60,13 @@ def test_three_times_not_solved_by_a_code_on_a_borrowed_phone(here: Neighbourhoo
     assert "少抄" in visits.presses("", typing, "/follow", 422, code=code[:-1]).text
     assert visits.presses("", typing, "/follow", code=code).path == url
     for office in ("worker1", "worker1", "officer"):
-        here.answer(here.read(newest()), office)
+        here.answer(here.read(latest_request()), office)
         page = visits.presses("", url, "/reply", solved="no", text="还是吵")
     assert "重新办理过两次" in page.text
-    assert (newest().state, newest().reopened) == ("failed", 2)
+    assert (latest_request().state, latest_request().reopened) == ("failed", 2)
 
 
-def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> None:
+def test_report_keeps_map_position_and_photo_after_map_click(visits: Visits) -> None:
     page = visits.opens("resident05", "/c/FT-LH/matters/new")
     press = html.unescape(re.findall(r'formaction="([^"]+)"', page.html)[0])
     typed = {"text": "灯坏了", "photo": (BytesIO(picture()), "lamp.jpg"), "x": 144, "y": 100}
@@ -72,11 +74,11 @@ def test_the_place_pressed_on_the_map_and_the_photo_are_sent(visits: Visits) -> 
     page = Page(marked.request.url, marked.status_code, marked.text)
     assert "不用再选" in page.text
     assert "感谢您的反映" in visits.presses("resident05", page, "/new").text
-    assert newest().lon is not None
-    assert queries.turns(newest().id)[0].file_id is not None
+    assert latest_request().lon is not None
+    assert queries.list_history_entries(latest_request().id)[0].file_id is not None
 
 
-def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) -> None:
+def test_photo_uploads_with_map_click_are_rate_limited(visits: Visits) -> None:
     page = visits.opens("", "/c/FT-LH/matters/new")
     press = html.unescape(re.findall(r'formaction="([^"]+)"', page.html)[0])
     typed = {**page.form("/new").values, "text": "灯坏了", "x": 144, "y": 100}
@@ -90,7 +92,7 @@ def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) ->
     assert "感谢您的反映" in visits.presses("", page, "/new", text="灯坏了").text
 
 
-def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
+def test_worker_can_publish_new_service_list_version(visits: Visits) -> None:
     upload_url = visits.opens("worker1", "/c/FT-LH/services").link("/bring")
     rows = "服务\t给谁\t怎么办\t在哪里\t责任单位\n磨剪刀\t所有居民\t周六来\t小广场\t莲花物业\n"
     page = visits.presses("worker1", upload_url, "/bring", pasted=rows)
@@ -99,7 +101,7 @@ def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
     assert "长者食堂" not in page.text
 
 
-def test_what_is_late_at_the_district_is_not_said_to_have_gone_up(
+def test_report_overdue_at_district_is_not_described_as_escalated(
     here: Neighbourhood, visits: Visits
 ) -> None:
     report = here.trouble()
@@ -111,7 +113,7 @@ def test_what_is_late_at_the_district_is_not_said_to_have_gone_up(
     assert "由上一级接着办" not in visits.sees("district", f"/matters/{report.code}")
 
 
-def test_who_answered_does_not_become_a_reporter_by_a_press(here: Neighbourhood, visits: Visits) -> None:
+def test_worker_who_answered_cannot_join_as_reporter(here: Neighbourhood, visits: Visits) -> None:
     report = here.answer(here.trouble("太吵"), "worker1")
     url = f"/matters/{report.code}"
     assert "我也遇到了" not in visits.sees("worker1", url)
@@ -120,9 +122,7 @@ def test_who_answered_does_not_become_a_reporter_by_a_press(here: Neighbourhood,
     assert here.read(report).state == "answered"
 
 
-def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
-    here: Neighbourhood, visits: Visits
-) -> None:
+def test_worker_cannot_confirm_own_answer_through_merged_report(here: Neighbourhood, visits: Visits) -> None:
     report, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
     url = f"/matters/{report.code}"
     visits.presses("worker2", f"/matters/{own.code}", "/join", other=report.code)
@@ -132,9 +132,7 @@ def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
     assert "反映人说解决了" in visits.presses("resident05", url, "/reply", solved="yes").text
 
 
-def test_who_answered_gets_no_letter_that_asks_whether_it_is_solved(
-    here: Neighbourhood, visits: Visits
-) -> None:
+def test_worker_who_answered_gets_no_follow_up_notification(here: Neighbourhood, visits: Visits) -> None:
     report, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
     visits.presses("worker2", f"/matters/{own.code}", "/join", other=report.code)
     visits.days(ASK_AGAIN.days + 1)
@@ -142,14 +140,14 @@ def test_who_answered_gets_no_letter_that_asks_whether_it_is_solved(
     assert "现在还好吗" not in visits.sees("worker1", "/letters")
 
 
-def test_a_position_outside_the_community_is_taken_off_the_form(visits: Visits) -> None:
+def test_position_outside_community_is_refused_and_cleared_from_form(visits: Visits) -> None:
     page = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", 422, text="灯坏了", lon="1", lat="1")
     assert "不在本社区" in page.text
     assert "感谢您的反映" in visits.presses("resident05", page, "/new", grid="FT-LH-G2").text
-    assert (newest().lon, newest().about_title) == (None, "路灯不亮（第2网格）")
+    assert (latest_request().lon, latest_request().about_title) == (None, "路灯不亮（第2网格）")
 
 
-def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
+def test_map_click_outside_grids_shows_error_and_is_discarded(visits: Visits) -> None:
     beside = {"text": "灯坏了", "x": 0, "y": 0}
     marked = visits.browser("resident05").post("/c/FT-LH/matters/new?map=1", data=beside)
     page = Page(marked.request.url, marked.status_code, marked.text)
@@ -157,7 +155,7 @@ def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
     assert "感谢您的反映" in visits.presses("resident05", page, "/new").text
 
 
-def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Visits) -> None:
+def test_report_position_is_visible_to_handlers_but_not_neighbours(visits: Visits) -> None:
     fields = {"text": "井盖缺失", "lon": "114503000", "lat": "21906500"}
     url = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", **fields).path
     for holds_or_helps in ("worker1", "officer"):
@@ -168,7 +166,9 @@ def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Vis
         assert "反映人标的位置" not in visits.opens(other, url).html
 
 
-def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhood, visits: Visits) -> None:
+def test_costly_report_offers_proposal_only_while_proposals_are_accepted(
+    here: Neighbourhood, visits: Visits
+) -> None:
     url = f"/matters/{here.trouble().code}"
     visits.presses("officer", url, "/price", **{"price-text": "两万多"})
     page = visits.opens("resident05", url)
@@ -179,7 +179,7 @@ def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhoo
 
 
 @pytest.mark.parametrize("throughout", [True, False])
-def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
+def test_costly_report_messages_mention_proposal_window_only_if_it_applies(
     here: Neighbourhood, throughout: bool
 ) -> None:
     if throughout:  # once a cycle has opened, the pool takes proposals after the cut-off too
@@ -197,35 +197,33 @@ def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
     assert ("现在不在征集提案的时间" not in visits.sees("resident05", url)) == throughout
 
 
-def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourhood, visits: Visits) -> None:
+def test_urgent_project_form_is_offered_only_during_open_cycle(here: Neighbourhood, visits: Visits) -> None:
     assert "/urgent" not in visits.opens("officer", f"/matters/{here.trouble().code}").html
     here.begin()
     assert Visits(here.app, here.clock).opens("officer", f"/matters/{here.trouble().code}").form("/urgent")
 
 
-def helped_by_workers(here: Neighbourhood, visits: Visits, reporter: str) -> str:
+def report_with_help_request(here: Neighbourhood, visits: Visits, reporter: str) -> str:
     url = f"/matters/{here.trouble(who=reporter).code}"
     visits.sends("officer", f"{url}/help", **{"help-office": "worker"})
     return url
 
 
-def test_who_reported_it_is_not_offered_the_part_of_their_office(here: Neighbourhood, visits: Visits) -> None:
-    url = helped_by_workers(here, visits, "worker1")
+def test_reporting_worker_is_not_offered_assistance_form(here: Neighbourhood, visits: Visits) -> None:
+    url = report_with_help_request(here, visits, "worker1")
     assert f"{url}/part" in visits.opens("worker2", url).html
     assert f"{url}/part" not in visits.opens("worker1", url).html
 
 
-def test_the_phone_leads_who_is_asked_to_help_to_their_part(here: Neighbourhood, visits: Visits) -> None:
-    url = helped_by_workers(here, visits, "resident05")
+def test_mobile_page_links_assisting_worker_to_report(here: Neighbourhood, visits: Visits) -> None:
+    url = report_with_help_request(here, visits, "resident05")
     assert f"/supervise{url}" in visits.opens("worker1", "/supervise").html
     page = visits.opens("worker1", f"/supervise{url}")
     assert "不由您办理" not in page.text
     assert f'href="{url}"' in page.html
 
 
-def test_what_somebody_reported_is_in_their_own_data_in_their_words(
-    here: Neighbourhood, visits: Visits
-) -> None:
+def test_personal_data_export_includes_report_and_reply_texts(here: Neighbourhood, visits: Visits) -> None:
     report = here.says(here.answer(here.trouble("楼下半夜太吵"), "worker1"), solved=False)
     exported = visits.browser("resident05").get("/account/data.json").json["反映时写的话"]
     assert [(item["code"], item["text"]) for item in exported] == [
@@ -234,7 +232,7 @@ def test_what_somebody_reported_is_in_their_own_data_in_their_words(
     ]
 
 
-def test_what_is_dangerous_does_not_lose_its_day_by_being_joined(here: Neighbourhood, visits: Visits) -> None:
+def test_hazard_cannot_be_merged_into_report_with_later_deadline(here: Neighbourhood, visits: Visits) -> None:
     slow, danger = here.trouble("地上有根线"), here.trouble("电线垂下来了", "resident07", duty="danger")
     url = f"/matters/{danger.code}"
     visits.sends("worker1", f"{url}/join", 422, other=slow.code)
@@ -244,7 +242,9 @@ def test_what_is_dangerous_does_not_lose_its_day_by_being_joined(here: Neighbour
     assert here.read(slow).joined_id == danger.id
 
 
-def test_nothing_is_joined_so_that_nobody_is_left_to_answer(here: Neighbourhood, visits: Visits) -> None:
+def test_merging_or_joining_report_is_refused_if_no_handler_remains(
+    here: Neighbourhood, visits: Visits
+) -> None:
     held = here.trouble("那个东西又来了")
     url = f"/matters/{held.code}"
     for worker in ("worker2", "worker3"):

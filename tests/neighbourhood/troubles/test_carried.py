@@ -5,7 +5,7 @@ from __future__ import annotations
 from io import BytesIO
 
 import pytest
-from proposals.test_acts import _open_next
+from proposals.test_acts import _open_next_cycle
 
 from makers.pictures import picture
 from makers.troubles import Neighbourhood
@@ -18,7 +18,7 @@ from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.proposals.photos import queries as photos
 from micro_projects.proposals.points import actions as point_actions
 from micro_projects.proposals.points import queries as points
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location
 from micro_projects.proposals.proposal import actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.queries import by_code
@@ -33,11 +33,11 @@ def visits(here: Neighbourhood) -> Visits:
     return Visits(here.app, here.clock)
 
 
-def carried(here: Neighbourhood, old: Proposal) -> Visits:
+def defer_and_carry_over(here: Neighbourhood, old: Proposal) -> Visits:
     """Deferred, and brought into the next year by its author; everybody's browsers then."""
     with begin_write() as now:
         cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
-    _open_next(here)
+    _open_next_cycle(here)
     later = Visits(here.app, here.clock)
     later.sends("resident01", f"/proposals/{old.code}/carry")
     later.days(0)
@@ -45,28 +45,30 @@ def carried(here: Neighbourhood, old: Proposal) -> Visits:
 
 
 @pytest.mark.each_database
-def test_its_pictures_and_its_place_go_with_it(here: Neighbourhood, visits: Visits) -> None:
+def test_carried_over_proposal_keeps_photos_and_location(here: Neighbourhood, visits: Visits) -> None:
     old = here.begin().deliberating()
     for shows in ("灯杆歪了", "晚上的路口"):
         photo = (BytesIO(picture()), "lamp.jpg")
         visits.sends("resident01", f"/proposals/{old.code}/photos", photo=photo, shows=shows)
     with begin_write() as now:
-        point_actions.set_point(here.as_("worker1"), old, Where((114_503_000, 21_906_500)), now)
-    later, new = carried(here, old), by_code(NEW)
-    assert [file.alt for _number, file in photos.of(new.id)] == ["灯杆歪了", "晚上的路口"]
-    assert later.browser("").get(f"/files/{photos.of(new.id)[0][1].token}/480").mimetype == "image/jpeg"
-    assert points.of([NEW])[NEW][2:] == (114_503_000, 21_906_500, "FT-LH-G1")
-    later.sends("resident01", f"/proposals/{NEW}/photos/{photos.of(new.id)[0][0]}/remove")
+        point_actions.set_point(here.as_("worker1"), old, Location((114_503_000, 21_906_500)), now)
+    later, new = defer_and_carry_over(here, old), by_code(NEW)
+    assert [file.alt for _number, file in photos.list_photos(new.id)] == ["灯杆歪了", "晚上的路口"]
+    assert (
+        later.browser("").get(f"/files/{photos.list_photos(new.id)[0][1].token}/480").mimetype == "image/jpeg"
+    )
+    assert points.by_codes([NEW])[NEW][2:] == (114_503_000, 21_906_500, "FT-LH-G1")
+    later.sends("resident01", f"/proposals/{NEW}/photos/{photos.list_photos(new.id)[0][0]}/remove")
     later.days(0)
-    assert (len(photos.of(new.id)), len(photos.of(old.id))) == (1, 2)
+    assert (len(photos.list_photos(new.id)), len(photos.list_photos(old.id))) == (1, 2)
 
 
-def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Visits) -> None:
+def test_source_report_is_linked_to_carried_over_proposal(here: Neighbourhood, visits: Visits) -> None:
     report = here.begin().trouble()
     visits.sends("officer", f"/matters/{report.code}/price", **{"price-text": "两万多"})
     here.matter_code = here.read(report).code
     old = here.deliberating()
-    later = carried(here, old)
+    later = defer_and_carry_over(here, old)
     if old.state == "deferred":
         with begin_write() as now:
             actions.lapse(CLOCK_ACTOR, old, now)
@@ -76,7 +78,7 @@ def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Vis
 
 
 @pytest.mark.parametrize(("answered", "state"), [(False, "proposed"), (True, "answered")])
-def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answered(
+def test_reopened_report_follows_carried_over_proposal_unless_answered(
     here: Neighbourhood, visits: Visits, answered: bool, state: str
 ) -> None:
     report = here.begin().trouble()
@@ -88,7 +90,7 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     assert here.read(report).state == "dispatched"
-    _open_next(here)
+    _open_next_cycle(here)
     if answered:
         here.answer(here.read(report), here.read(report).office)
     later = Visits(here.app, here.clock)
@@ -99,13 +101,13 @@ def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answer
     assert list(transitions()) == []
 
 
-def test_the_year_it_left_does_not_count_it_as_one_that_came_to_nothing(here: Neighbourhood) -> None:
+def test_carried_over_proposal_is_excluded_from_old_year_approval_rate(here: Neighbourhood) -> None:
     old = here.begin().deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
-    _open_next(here)
+    _open_next_cycle(here)
     assert [year_row.figures.counts["of_approved"] for year_row in indicators.of_years()] == [0, 1]
     Visits(here.app, here.clock).sends("resident01", f"/proposals/{old.code}/carry")
     db.session.rollback()

@@ -7,12 +7,12 @@ from contextlib import contextmanager
 import pytest
 
 from makers.troubles import Neighbourhood
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
-from micro_projects.neighbourhood.desk import desk
+from micro_projects.neighbourhood.desk import list_tasks
 from micro_projects.neighbourhood.service_requests import handling_actions, queries
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.troubles import actions, joint_actions, signals
 from micro_projects.neighbourhood.troubles.rules import Spot
 from micro_projects.web.transactions import begin_write
@@ -29,12 +29,12 @@ def refused(code: str):
     db.session.rollback()
 
 
-def acts(report: Matter) -> list[str]:
-    return [turn.act for turn in queries.turns(report.id)]
+def history_actions(report: ServiceRequest) -> list[str]:
+    return [turn.act for turn in queries.list_history_entries(report.id)]
 
 
-def told(here: Neighbourhood, login: str, text: str) -> bool:
-    query = db.select(Letter.msgid).where(Letter.person_id == here.as_(login).id)
+def was_notified(here: Neighbourhood, login: str, text: str) -> bool:
+    query = db.select(Notification.msgid).where(Notification.person_id == here.as_(login).id)
     return any(text in msgid for msgid in db.session.scalars(query))
 
 
@@ -47,7 +47,7 @@ def told(here: Neighbourhood, login: str, text: str) -> bool:
         ("我家楼上很怪", "worker", 10),  # no line fits: the community first
     ],
 )
-def test_the_list_says_whose_it_is_and_until_when(
+def test_duty_list_determines_responsible_office_and_deadline(
     here: Neighbourhood, text: str, office: str, days: int
 ) -> None:
     report = here.trouble(text)
@@ -57,12 +57,12 @@ def test_the_list_says_whose_it_is_and_until_when(
     assert (report.due_at - here.now).days + 1 == weekdays
 
 
-def test_a_grid_s_worker_has_the_grid_s_and_nothing_else(here: Neighbourhood) -> None:
+def test_grid_worker_handles_only_grid_level_reports_in_own_grid(here: Neighbourhood) -> None:
     mine, other = here.trouble("垃圾没人收"), here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
     assert (mine.office, other.office) == ("grid", "worker")  # nobody is there for the second grid alone
     above = here.trouble("太吵")
-    assert [item.args["code"] for item in desk(here.as_("resident40"), here.now)] == [mine.code]
-    assert mine.code not in [item.args["code"] for item in desk(here.as_("worker1"), here.now)]
+    assert [item.args["code"] for item in list_tasks(here.as_("resident40"), here.now)] == [mine.code]
+    assert mine.code not in [item.args["code"] for item in list_tasks(here.as_("worker1"), here.now)]
     for report in (other, above):
         with refused("matter_not_yours" if report is above else "not_allowed"), begin_write() as now:
             handling_actions.answer(here.as_("resident40"), report, "好了", now)
@@ -70,71 +70,71 @@ def test_a_grid_s_worker_has_the_grid_s_and_nothing_else(here: Neighbourhood) ->
 
 
 @pytest.mark.each_database
-def test_late_it_passes_the_four_levels_once_each(here: Neighbourhood) -> None:
+def test_overdue_report_escalates_level_by_level_to_district(here: Neighbourhood) -> None:
     report = here.trouble("垃圾没人收")
     for office in ("worker", "officer", "district", "district"):
         here.pass_days(5)
         report = here.read(report)
         assert report.office == office
-    assert acts(report) == ["report", *["overdue"] * 4]
-    assert told(here, "resident05", "没有按时答复")
+    assert history_actions(report) == ["report", *["overdue"] * 4]
+    assert was_notified(here, "resident05", "没有按时答复")
 
 
-def test_who_has_it_sorts_what_no_word_fits(here: Neighbourhood) -> None:
+def test_handler_can_categorise_unmatched_report_once(here: Neighbourhood) -> None:
     report = here.trouble("那个东西又来了")
     with begin_write() as now:
-        joint_actions.sort(here.as_("worker1"), report, "FT-D1", now)
+        joint_actions.classify(here.as_("worker1"), report, "FT-D1", now)
     report = here.read(report)
     assert (report.office, report.about_title) == ("officer", "路灯不亮（第1网格）")
     with refused("matter_sorted"), begin_write() as now:
-        joint_actions.sort(here.as_("officer"), report, "FT-D2", now)
+        joint_actions.classify(here.as_("officer"), report, "FT-D2", now)
     with begin_write() as now:  # not ours: once, with the reason
         handling_actions.send_back(here.as_("officer"), report, "是高压线，归区里", now)
     assert here.read(report).office == "district"
 
 
-def test_who_sorts_it_to_themselves_has_no_more_days_than_the_list_gives(here: Neighbourhood) -> None:
+def test_categorising_report_to_own_office_does_not_restart_deadline(here: Neighbourhood) -> None:
     unsorted, known = here.trouble("那个东西又来了"), here.trouble("井盖没了", "resident06")
     limit = max(unsorted.due_at, known.due_at)
     here.pass_days((unsorted.due_at - here.now).total_seconds() / 86_400 - 0.5)
     with begin_write() as now:
-        joint_actions.sort(here.as_("worker1"), here.read(unsorted), "FT-D3", now)
+        joint_actions.classify(here.as_("worker1"), here.read(unsorted), "FT-D3", now)
     assert (here.read(unsorted).office, here.read(unsorted).due_at) == ("worker", limit)
 
 
-def test_what_is_dangerous_keeps_its_one_day_when_it_is_sorted(here: Neighbourhood) -> None:
+def test_hazard_keeps_one_day_deadline_when_categorised(here: Neighbourhood) -> None:
     report = here.trouble("灯杆要倒了", duty="danger")
     due = report.due_at
     with begin_write() as now:
-        joint_actions.sort(here.as_("worker1"), report, "FT-D1", now)
+        joint_actions.classify(here.as_("worker1"), report, "FT-D1", now)
     report = here.read(report)
     assert (report.office, report.due_at) == ("officer", due)
 
 
-def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
+def test_joint_duty_report_involves_assisting_office(here: Neighbourhood) -> None:
     report = here.trouble("井盖没了")
-    assert acts(report) == ["report", "invite"]
-    assert told(here, "officer", "请您协办")
-    assert report.code in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
+    assert history_actions(report) == ["report", "invite"]
+    assert was_notified(here, "officer", "请您协办")
+    assert report.code in [item.args["code"] for item in list_tasks(here.as_("officer"), here.now)]
     with refused("matter_invited"), begin_write() as now:
         joint_actions.ask_help(here.as_("worker1"), report, "officer", now)
     with refused("matter_not_invited"), begin_write() as now:
-        joint_actions.do_part(here.as_("district"), report, "看过了", now)
+        joint_actions.report_assistance(here.as_("district"), report, "看过了", now)
     with begin_write() as now:
-        joint_actions.do_part(here.as_("officer"), report, "新井盖送到了", now)
-    assert report.code not in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
+        joint_actions.report_assistance(here.as_("officer"), report, "新井盖送到了", now)
+    assert report.code not in [item.args["code"] for item in list_tasks(here.as_("officer"), here.now)]
     assert here.answer(here.read(report), "worker1").state == "answered"
 
 
 @pytest.mark.each_database
-def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood, client) -> None:
+def test_neighbour_can_join_report_once_and_reject_answer(here: Neighbourhood, client) -> None:
     report = here.trouble()
     with begin_write() as now:
         actions.join_in(here.as_("resident06"), report, now)
     with refused("matter_yours_already"), begin_write() as now:
         actions.join_in(here.as_("resident06"), report, now)
     report = here.answer(here.read(report), "officer")
-    assert told(here, "resident06", "有了答复")
+    assert was_notified(here, "resident06", "有了答复")
     report = here.says(here.says(report, True), False, "resident06")  # one lamp is lit, the other is not
     assert (report.state, report.reopened) == ("dispatched", 1)
     for _again in range(2):
@@ -147,7 +147,7 @@ def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood,
         actions.join_in(here.as_("resident07"), report, now)
 
 
-def test_a_place_outside_is_refused(here: Neighbourhood) -> None:
+def test_report_with_invalid_position_grid_or_duty_is_refused(here: Neighbourhood) -> None:
     place = here.founded.place()
     with refused("matter_no_spot"), begin_write() as now:
         actions.report(here.as_("resident05"), place, "灯坏了", now, spot=Spot((1, 1)))
@@ -158,7 +158,7 @@ def test_a_place_outside_is_refused(here: Neighbourhood) -> None:
 
 
 @pytest.mark.each_database
-def test_five_of_a_kind_raise_one_signal(here: Neighbourhood) -> None:
+def test_five_reporters_of_same_problem_raise_one_signal(here: Neighbourhood) -> None:
     for n in range(5, 9):
         here.trouble("井盖没了", f"resident{n:02d}", grid="FT-LH-G2")
     early = here.trouble("井盖没了", "resident08")  # the same person again
@@ -169,7 +169,7 @@ def test_five_of_a_kind_raise_one_signal(here: Neighbourhood) -> None:
     assert last.signal_id is not None
     signal = queries.by_id(last.signal_id)
     assert (signal.kind, signal.office, signal.about_title) == ("signal", "worker", "井盖缺失（莲花社区）")
-    assert told(here, "officer", "请您协办")
+    assert was_notified(here, "officer", "请您协办")
     assert len(queries.load_history(signal)) == 6 + 2  # what each reported, what is done
     assert here.as_("worker1").name in signals.in_charge(signal, here.now)
     signal = here.says(here.answer(signal, "worker1"), False, "resident07")  # any of them

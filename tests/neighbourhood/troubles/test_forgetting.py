@@ -8,13 +8,13 @@ from makers.troubles import Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.own_data.rules import KEPT
-from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
-def test_they_go_three_years_after_the_matter_has_ended(here: Neighbourhood) -> None:
-    visits, stranger = Visits(here.app, here.clock), Stranger("李阿婆", "13800138000")
+def test_guest_reporter_details_are_erased_three_years_after_report_ends(here: Neighbourhood) -> None:
+    visits, stranger = Visits(here.app, here.clock), GuestReporter("李阿婆", "13800138000")
     ended, still_open = (here.trouble("太吵", "", stranger=stranger) for _ in range(2))
     resident = here.trouble("太吵")
     gone, kept, on_roll = (report.reporter_id for report in (ended, still_open, resident))

@@ -5,17 +5,17 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from neighbourhood.test_pages import newest, signed_in, text
+from neighbourhood.test_pages import latest_request, signed_in, text
 
 from makers.troubles import Neighbourhood
 from micro_projects.community.people.queries import entry_of
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.visitor import Page
 from micro_projects.disclosure.log.models import ContentPart
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals.proposal import actions as proposal_actions
 from micro_projects.proposals.proposal.queries import by_code
 from micro_projects.proposals.screening import decision_actions
@@ -27,18 +27,18 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def priced(here: Neighbourhood, client) -> Matter:
+def create_costly_report(here: Neighbourhood, client) -> ServiceRequest:
     """A lamp that the sub-district may not pay for."""
     code = here.trouble().code
     fields = {"price-text": "要新立一根灯杆，两万多"}
     assert signed_in(client, "officer").post(f"/matters/{code}/price", data=fields).status_code == 303
-    return queries.matter(code)
+    return queries.by_code(code)
 
 
 @pytest.mark.each_database
-def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
+def test_report_timeline_spans_proposal_project_and_follow_up_report(here: Neighbourhood, client) -> None:
     here.begin()
-    report = priced(here, client)
+    report = create_costly_report(here, client)
     here.matter_code = report.code
     assert "由大家来定" in text(signed_in(client, "resident01").get(f"/matters/{report.code}"))
     proposal = here.selected()  # whoever drafts does it with the one press
@@ -50,7 +50,7 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     here.code = proposal.code
     with begin_write() as now:
         evaluation_hooks.project_judged_unsolved.emit(here.project, CLOCK_ACTOR, now)
-    again = newest()
+    again = latest_request()
     for code in (report.code, again.code):
         page = text(client.get(f"/matters/{code}"))
         line = page.partition("办理经过")[2].partition("</ol>")[0]
@@ -62,9 +62,9 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     assert f"/matters/{report.code}" in page
 
 
-def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbourhood, client) -> None:
+def test_reporter_who_drafts_proposal_stays_anonymous_on_report_page(here: Neighbourhood, client) -> None:
     here.begin()
-    url = f"/matters/{priced(here, client).code}"
+    url = f"/matters/{create_costly_report(here, client).code}"
     assert "提案人会和这些话一起公开" in signed_in(client, "resident05").get(url).text
     assert client.post(f"{url}/propose").status_code == 303
     client.post("/sign-out")
@@ -74,7 +74,7 @@ def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbou
 
 
 @pytest.mark.parametrize("at_counter", [False, True])
-def test_a_worker_drafts_only_for_a_reporter_who_came_to_the_counter(
+def test_worker_can_draft_proposal_only_for_assisted_reporter(
     here: Neighbourhood, client, at_counter: bool
 ) -> None:
     here.begin()
@@ -89,16 +89,16 @@ def test_a_worker_drafts_only_for_a_reporter_who_came_to_the_counter(
     assert sent.status_code == (303 if at_counter else 409)
 
 
-def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
+def test_draft_from_report_is_prefilled_and_withdrawal_reopens_report(here: Neighbourhood, client) -> None:
     here.begin()
-    report = priced(here, client)
+    report = create_costly_report(here, client)
     sent = signed_in(client, "resident05").post(f"/matters/{report.code}/propose")
     assert sent.status_code == 303
     page = text(client.get(sent.headers["Location"]))
     assert "路灯不亮（第1网格）" in page
     assert "要新立一根灯杆" in page
     assert signed_in(client, "resident06").post(f"/matters/{report.code}/propose").status_code == 409
-    draft = db.session.get_one(Matter, report.id).proposal_id
+    draft = db.session.get_one(ServiceRequest, report.id).proposal_id
     with begin_write() as now:  # thought better of it
         code = sent.headers["Location"].split("/")[-2]
         assert by_code(code).id == draft
@@ -107,8 +107,8 @@ def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
     assert (report.state, report.office) == ("dispatched", "officer")
 
 
-def test_nobody_proposes_it_and_the_next_level_goes_on(here: Neighbourhood, client) -> None:
-    report = priced(here, client)
+def test_costly_report_without_proposal_escalates_after_four_weeks(here: Neighbourhood, client) -> None:
+    report = create_costly_report(here, client)
     refused = signed_in(client, "resident05").post(f"/matters/{report.code}/propose")
     assert refused.status_code == 409  # no cycle collects proposals
     assert "还没有征集提案" in text(refused)
@@ -119,9 +119,11 @@ def test_nobody_proposes_it_and_the_next_level_goes_on(here: Neighbourhood, clie
     assert (report.state, report.office) == ("dispatched", "district")
 
 
-def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neighbourhood, client) -> None:
-    here.begin(Pack(resolve_by="council"))
-    here.matter_code = priced(here, client).code
+def test_council_resolved_project_is_not_described_as_chosen_by_residents(
+    here: Neighbourhood, client
+) -> None:
+    here.begin(Ruleset(resolve_by="council"))
+    here.matter_code = create_costly_report(here, client).code
     proposal = here.selected()
     with begin_write() as now:
         ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
@@ -133,7 +135,7 @@ def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neig
         assert "由居民议事会表决选上" in content
 
 
-def test_too_dear_is_published_by_a_second_press_that_comes_later(here: Neighbourhood, client) -> None:
+def test_marking_report_costly_can_be_confirmed_after_delay(here: Neighbourhood, client) -> None:
     url, officer = f"/matters/{here.trouble().code}/price", signed_in(client, "officer")
     officer.confirms = False
     preview = officer.post(url, data={"price-text": "两万多"})
@@ -144,4 +146,4 @@ def test_too_dear_is_published_by_a_second_press_that_comes_later(here: Neighbou
     )
     here.clock.forward(timedelta(seconds=20))
     assert officer.post(url, data=form.values).status_code == 303
-    assert newest().due_at >= here.now + timedelta(weeks=4)
+    assert latest_request().due_at >= here.now + timedelta(weeks=4)

@@ -13,7 +13,7 @@ pytestmark = pytest.mark.founded
 NEW = "/c/FT-LH/matters/new"
 
 
-def test_the_next_has_the_same_trouble_in_their_own_right(inside, clock, founded) -> None:
+def test_visitors_sharing_phone_get_separate_tracking_codes(inside, clock, founded) -> None:
     visits = Visits(inside, clock)
     at = visits.sends("resident01", NEW, text="路灯不亮").partition("?")[0]
 
@@ -27,7 +27,7 @@ def test_the_next_has_the_same_trouble_in_their_own_right(inside, clock, founded
     assert read_code_and_leave(second) != first
 
 
-def test_a_worker_who_forgets_a_code_stays_signed_in(inside, clock, founded) -> None:
+def test_clearing_tracking_code_keeps_worker_signed_in(inside, clock, founded) -> None:
     visits = Visits(inside, clock)
     at = visits.sends("worker1", NEW, text="路灯不亮", helping="y")
     visits.presses("worker1", at, "/leave")

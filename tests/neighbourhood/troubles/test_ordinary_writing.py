@@ -7,7 +7,7 @@ import pytest
 from makers.visits import Visits
 from micro_projects.community.places.queries import due_after
 from micro_projects.front import indexing
-from micro_projects.neighbourhood.lists.rules import meant
+from micro_projects.neighbourhood.lists.rules import find_best_match
 from micro_projects.neighbourhood.service_requests import queries
 from micro_projects.web.transactions import begin_write
 
@@ -25,19 +25,19 @@ def report(visits, who="resident05", **fields):
 
 
 def load(url):
-    return queries.matter(url.rpartition("/")[2])
+    return queries.by_code(url.rpartition("/")[2])
 
 
-def test_most_of_a_name_outweighs_a_short_keyword():
+def test_partial_duty_name_match_outranks_short_keyword():
     lamp, clutter = (
         SimpleNamespace(name="路灯不亮", said="路灯"),
         SimpleNamespace(name="楼道堆放杂物", said="楼道"),
     )
-    assert meant("楼道的灯不亮", [lamp, clutter]) is lamp
-    assert meant("樓道有紙箱", [lamp, clutter]) is clutter
+    assert find_best_match("楼道的灯不亮", [lamp, clutter]) is lamp
+    assert find_best_match("樓道有紙箱", [lamp, clutter]) is clutter
 
 
-def test_traditional_characters_are_routed_and_kept(here, visits):
+def test_report_in_traditional_characters_is_routed_and_shown_unchanged(here, visits):
     assert "井盖缺失，1 个工作日" in visits.browser("").get("/c/FT-LH/matters/category?q=井蓋壞了").text
     url = report(visits, text="井蓋壞了")
     assert load(url).due_at == due_after(here.now, 1)
@@ -47,7 +47,7 @@ def test_traditional_characters_are_routed_and_kept(here, visits):
 
 
 @pytest.mark.parametrize("text", ["电线漏电，有危险", "電線漏電，有危險"])
-def test_the_reporter_is_asked_about_danger(here, visits, text):
+def test_hazard_wording_prompts_reporter_to_confirm_danger(here, visits, text):
     page = visits.sends("resident05", NEW, 422, text=text)
     assert "现在有危险吗" in page
     assert "火警 119" in page
@@ -99,7 +99,7 @@ def test_search_understands_other_spellings_and_questions(here, visits):
     assert "三号楼" not in visits.sees("", "/search?q=7号楼")
 
 
-def test_search_finds_the_communitys_own_pages(visits):
+def test_search_finds_community_feature_pages(visits):
     for query, page in {"调解": "mediation", "報修": "matters/new", "投票结果": "votes"}.items():
         html = visits.browser("resident05").get(f"/search?q={query}").text
         assert f'href="/c/FT-LH/{page}"' in html.partition("<main")[2].partition("</main")[0]

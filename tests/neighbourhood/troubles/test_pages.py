@@ -6,7 +6,7 @@ import re
 from io import BytesIO
 
 import pytest
-from neighbourhood.test_pages import newest, signed_in, text
+from neighbourhood.test_pages import latest_request, signed_in, text
 from sqlalchemy.exc import IntegrityError
 
 from makers.pictures import picture
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.founded
 FORM = "/c/FT-LH/matters/new"
 
 
-def test_three_words_and_a_photo_without_an_account(here: Neighbourhood, client) -> None:
+def test_anonymous_photo_report_is_answered_and_confirmed_by_neighbour(here: Neighbourhood, client) -> None:
     form = text(client.get(FORM))
     assert form.index("拍照上传") < form.index("问题简述") < form.index("问题类型")
     assert "geolocation=(self)" in client.get(FORM).headers["Permissions-Policy"]
@@ -31,7 +31,7 @@ def test_three_words_and_a_photo_without_an_account(here: Neighbourhood, client)
     assert re.search(r"查询码：[0-9A-Z-]{14}", page)
     assert "路灯不亮（第1网格）" in page
     assert "处置</strong>" in page
-    code = newest().code
+    code = latest_request().code
     signed_in(client, "officer").post(f"/matters/{code}/answer", data={"text": "换了灯泡"})
     neighbour = signed_in(here.app.test_client(), "resident06")
     assert "我也遇到了" in text(neighbour.get(f"/matters/{code}"))
@@ -42,7 +42,7 @@ def test_three_words_and_a_photo_without_an_account(here: Neighbourhood, client)
     assert "反映人说解决了" in text(neighbour.get("/c/FT-LH/matters?show=solved"))
 
 
-def test_the_map_is_pressed_and_nothing_is_lost(here: Neighbourhood, client) -> None:
+def test_map_click_keeps_form_input_and_assigns_grid(here: Neighbourhood, client) -> None:
     signed_in(client, "resident05")
     map_ = map_queries.in_force(here.founded.community)
     assert map_ is not None
@@ -59,10 +59,10 @@ def test_the_map_is_pressed_and_nothing_is_lost(here: Neighbourhood, client) -> 
     assert lat
     sent = client.post(FORM, data={"text": "灯坏了", "lon": lon[1], "lat": lat[1]})
     assert sent.status_code == 303
-    assert newest().path.endswith("/FT-LH-G2/")
+    assert latest_request().path.endswith("/FT-LH-G2/")
 
 
-def test_wrong_input_is_told_and_kept(here: Neighbourhood, client) -> None:
+def test_invalid_problem_report_shows_specific_error(here: Neighbourhood, client) -> None:
     for wrong, says in (
         ({"text": ""}, "请写几个字"),
         ({"text": "打我电话 13800138000"}, "电话号码"),
@@ -75,7 +75,7 @@ def test_wrong_input_is_told_and_kept(here: Neighbourhood, client) -> None:
     assert client.get("/c/FT/matters/new").status_code == 404
 
 
-def test_the_lists_are_read_searched_rated(here: Neighbourhood, client) -> None:
+def test_duty_and_service_lists_can_be_viewed_searched_and_rated(here: Neighbourhood, client) -> None:
     assert "街道城建办" in text(client.get("/c/FT-LH/duties"))
     assert "长者食堂" in text(client.get("/search?q=饭堂"))
     assert "路灯不亮" in text(client.get("/search?q=没有灯"))
@@ -91,7 +91,7 @@ def test_the_lists_are_read_searched_rated(here: Neighbourhood, client) -> None:
 ROWS = "事项\t居民怎么说\t责任单位\t哪一级办\t几个工作日\t依据\n"
 
 
-def test_a_new_edition_comes_as_a_table(here: Neighbourhood, client) -> None:
+def test_duty_list_import_validates_rows_and_publishes_new_version(here: Neighbourhood, client) -> None:
     signed_in(client, "officer")
     upload_url = "/c/FT/duties/bring"
     wrong = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t市里\t90\t条例\n"})
@@ -112,7 +112,7 @@ def test_a_new_edition_comes_as_a_table(here: Neighbourhood, client) -> None:
     assert signed_in(client, "worker1").get(upload_url).status_code == 403
 
 
-def test_the_database_lets_nobody_else_rate(here: Neighbourhood) -> None:
+def test_database_rejects_service_rating_from_person_not_on_roll(here: Neighbourhood) -> None:
     fields = {"code": "FT-LH-S1", "place_id": here.founded.community, "word": "good", "at": here.now}
     other = ServiceRating(person_id=here.as_("neighbour01").id, **fields)
     with pytest.raises(IntegrityError, match="service_rating_on_roll refused"), begin_write():

@@ -11,7 +11,7 @@ from makers.troubles import Neighbourhood
 from micro_projects.community.places import map_queries
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.actions import Stranger
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
 from support.founded import PASSWORD
 
 if TYPE_CHECKING:
@@ -21,14 +21,14 @@ pytestmark = pytest.mark.founded
 KEY = "0123456789abcdef" * 2
 
 
-def test_a_phone_shows_what_nobody_looked_at_only_to_whoever_answers(here: Neighbourhood, client) -> None:
-    report = here.trouble("垃圾没人收", "", stranger=Stranger())
+def test_mobile_page_shows_unmoderated_report_only_to_handler(here: Neighbourhood, client) -> None:
+    report = here.trouble("垃圾没人收", "", stranger=GuestReporter())
     for login, reads in (("resident40", True), ("worker9", False), ("contractor1", False)):
         signed_in(client, login)
         assert ("垃圾没人收" in text(client.get(f"/supervise/matters/{report.code}"))) is reads, login
 
 
-def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> None:
+def test_mobile_answer_sent_twice_is_recorded_once(here: Neighbourhood, client) -> None:
     report = here.trouble("垃圾没人收")
     here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
     signed_in(client, "resident40")
@@ -43,14 +43,14 @@ def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> 
     assert (changed.status_code, changed.json) == (409, {"read": [read]})
     for _again in range(2):
         assert client.post(address, data=entry).json == {"url": f"/matters/{report.code}"}
-    assert [turn.text for turn in queries.turns(report.id)] == ["垃圾没人收", "已经清走"]
+    assert [turn.text for turn in queries.list_history_entries(report.id)] == ["垃圾没人收", "已经清走"]
     late = client.post(address, data={**entry, "key": KEY[::-1]})
     assert late.status_code == 409
     assert "现在不由您办理" in text(client.get(address))
 
 
 @pytest.mark.browser
-def test_without_a_connection(here: Neighbourhood, page: Page) -> None:
+def test_answer_written_offline_is_sent_on_reconnect(here: Neighbourhood, page: Page) -> None:
     report = here.trouble("垃圾没人收")
     db.session.rollback()
     page.set_viewport_size({"width": 390, "height": 844})
@@ -71,7 +71,7 @@ def test_without_a_connection(here: Neighbourhood, page: Page) -> None:
 
 
 @pytest.mark.browser
-def test_the_phone_tells_where(here: Neighbourhood, page: Page) -> None:
+def test_phone_geolocation_assigns_report_to_grid(here: Neighbourhood, page: Page) -> None:
     map_ = map_queries.in_force(here.founded.community)
     assert map_ is not None
     area = next(candidate for candidate in map_.drawing.areas if candidate.code == "FT-LH-G3")

@@ -8,14 +8,14 @@ from makers.troubles import DUTIES, Neighbourhood
 from makers.visits import Visits
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import review_actions
-from micro_projects.deliberation.conduct.models import Contribution, WordsReview
+from micro_projects.deliberation.conduct.models import Contribution, ModerationReview
 from micro_projects.deliberation.conduct.rules import GROUNDS
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.indicators import queries as indicators
 from micro_projects.neighbourhood.lists import actions as lists
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.actions import Stranger
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.actions import GuestReporter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.neighbourhood.troubles import proposing_actions
 from micro_projects.web.transactions import begin_write
 
@@ -27,13 +27,13 @@ def visits(here: Neighbourhood) -> Visits:
     return Visits(here.app, here.clock)
 
 
-def raised(here: Neighbourhood, text: str = "井盖缺失") -> Matter:
+def raise_signal(here: Neighbourhood, text: str = "井盖缺失") -> ServiceRequest:
     """More report what one has, until they are five: the signal."""
     more = (here.read(here.trouble(text, f"resident{number:02d}")) for number in (7, 9, 11, 13))
     return queries.by_id(next(report.signal_id for report in more if report.signal_id))
 
 
-def is_asked(here: Neighbourhood, visits: Visits, signal: Matter, who: str) -> None:
+def assert_asked_to_confirm(here: Neighbourhood, visits: Visits, signal: ServiceRequest, who: str) -> None:
     """After the answer: by letter, on the desk, and their word counts."""
     here.answer(signal, "worker1")
     assert "有了答复。解决了吗" in visits.sees(who, "/letters")
@@ -43,76 +43,76 @@ def is_asked(here: Neighbourhood, visits: Visits, signal: Matter, who: str) -> N
 
 
 @pytest.mark.parametrize("who", ["resident05", "resident07", "resident20"])
-def test_the_first_the_others_and_who_joined_one_of_them_are_asked(
+def test_all_reporters_merged_into_signal_are_asked_to_confirm(
     here: Neighbourhood, visits: Visits, who: str
 ) -> None:
     visits.presses("resident20", f"/matters/{here.trouble('井盖缺失').code}", "/also")
-    signal = raised(here)
+    signal = raise_signal(here)
     assert "并在一起办理" in visits.sees(who, "/letters")
-    is_asked(here, visits, signal, who)
+    assert_asked_to_confirm(here, visits, signal, who)
 
 
 @pytest.mark.each_database
-def test_the_clock_brings_neighbours_whom_a_signal_left_behind(here: Neighbourhood, visits: Visits) -> None:
+def test_scheduler_attaches_missed_co_reporters_to_signal(here: Neighbourhood, visits: Visits) -> None:
     first = here.trouble("地上有个洞")
     visits.presses("resident20", f"/matters/{first.code}", "/also")
     here.trouble("井盖缺失", "resident03")
-    signal = raised(here)
+    signal = raise_signal(here)
     with begin_write() as now:  # as an earlier release took it in: its neighbour still points at it
         taken = {"state": "joined", "state_since": now, "joined_id": signal.id, "signal_id": signal.id}
-        db.session.execute(db.update(Matter).where(Matter.id == first.id).values(**taken, due_at=None))
+        db.session.execute(
+            db.update(ServiceRequest).where(ServiceRequest.id == first.id).values(**taken, due_at=None)
+        )
     assert here.as_("resident20").id not in queries.reporters(signal)
     visits.days(0)
-    is_asked(here, visits, here.read(signal), "resident20")
+    assert_asked_to_confirm(here, visits, here.read(signal), "resident20")
 
 
-def test_a_neighbour_joins_a_signal_with_one_press(here: Neighbourhood, visits: Visits) -> None:
+def test_neighbour_can_join_signal_and_confirm_answer(here: Neighbourhood, visits: Visits) -> None:
     here.trouble("井盖缺失")
-    signal = raised(here)
+    signal = raise_signal(here)
     assert "感谢您的反映" in visits.presses("resident20", f"/matters/{signal.code}", "/also").text
-    is_asked(here, visits, here.read(signal), "resident20")
+    assert_asked_to_confirm(here, visits, here.read(signal), "resident20")
 
 
-def test_a_worker_who_joined_a_matter_is_not_told_to_answer_it(here: Neighbourhood, visits: Visits) -> None:
+def test_worker_who_joined_report_gets_no_task_to_answer_it(here: Neighbourhood, visits: Visits) -> None:
     url = f"/matters/{here.trouble('井盖缺失').code}"
     visits.sends("worker2", f"{url}/also")
     assert [who for who in ("worker1", "worker2") if url in visits.opens(who, "/desk").html] == ["worker1"]
 
 
-def with_unseen_words(here: Neighbourhood) -> Matter:
+def raise_signal_with_unmoderated_text(here: Neighbourhood) -> ServiceRequest:
     """A signal whose first report came without an account."""
-    here.trouble("井盖缺失，就在三栋门口", "", stranger=Stranger())
-    return raised(here)
+    here.trouble("井盖缺失，就在三栋门口", "", stranger=GuestReporter())
+    return raise_signal(here)
 
 
-def test_a_look_at_a_signal_shows_the_words_it_gathered_and_joining_it_does_not(
+def test_unmoderated_signal_text_is_revealed_by_review_but_not_by_joining(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    url = f"/matters/{with_unseen_words(here).code}"
+    url = f"/matters/{raise_signal_with_unmoderated_text(here).code}"
     assert "三栋门口" not in visits.presses("", url, "/also").text + visits.sees("resident07", url)
     assert "三栋门口" in visits.sees("worker1", url)
     assert "还没有公开" not in visits.presses("worker1", url, "/show").text
     assert "三栋门口" in visits.sees("resident20", url)
 
 
-def test_an_answer_shows_the_words_that_its_page_and_the_phone_showed(
-    here: Neighbourhood, visits: Visits
-) -> None:
-    signal = with_unseen_words(here)
+def test_answering_signal_publishes_its_unmoderated_reports(here: Neighbourhood, visits: Visits) -> None:
+    signal = raise_signal_with_unmoderated_text(here)
     assert "三栋门口" in visits.sees("worker1", f"/supervise/matters/{signal.code}")
     here.answer(signal, "worker1")
     assert "三栋门口" in visits.sees("resident20", f"/matters/{signal.code}")
 
 
-def priced(here: Neighbourhood, signal: Matter) -> str:
+def proposal_text_from_signal(here: Neighbourhood, signal: ServiceRequest) -> str:
     """What a proposal or an urgent order of it begins with."""
     with begin_write() as now:
-        proposing_actions.price(here.as_("worker1"), signal, "要换二十个", now)
-    return proposing_actions.words(here.read(signal)).problem
+        proposing_actions.mark_needs_funding(here.as_("worker1"), signal, "要换二十个", now)
+    return proposing_actions.build_proposal_text(here.read(signal)).problem
 
 
-def test_a_proposal_takes_each_public_report_once_and_none_unseen_or_hidden(here: Neighbourhood) -> None:
-    rude = queries.turns(here.trouble("井盖缺失，都怪老王", "resident07").id)[0].id
+def test_proposal_from_signal_omits_duplicate_unmoderated_and_hidden_text(here: Neighbourhood) -> None:
+    rude = queries.list_history_entries(here.trouble("井盖缺失，都怪老王", "resident07").id)[0].id
     ground = next(iter(GROUNDS))
     with begin_write() as now:
         contribution = db.session.scalars(
@@ -120,25 +120,25 @@ def test_a_proposal_takes_each_public_report_once_and_none_unseen_or_hidden(here
         ).one()
         review_actions.report(here.as_("resident30"), contribution, ground, "骂人", now)
     with begin_write() as now:
-        review = db.session.scalars(db.select(WordsReview)).one()
+        review = db.session.scalars(db.select(ModerationReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, ground, "点名指责邻居", now)
-    signal = with_unseen_words(here)
-    assert priced(here, signal) == f"井盖缺失\n要换二十个\n（居民反映 {signal.code}）"
+    signal = raise_signal_with_unmoderated_text(here)
+    assert proposal_text_from_signal(here, signal) == f"井盖缺失\n要换二十个\n（居民反映 {signal.code}）"
 
 
-def test_long_reports_leave_room_for_the_reason(here: Neighbourhood) -> None:
+def test_proposal_from_signal_truncates_reports_to_fit_cost_reason(here: Neighbourhood) -> None:
     for number in range(5, 10):
         last = here.read(here.trouble(f"井盖缺失{number}" + "很危险" * 300, f"resident{number:02d}"))
     assert last.signal_id is not None
     signal = queries.by_id(last.signal_id)
-    problem = priced(here, signal)
+    problem = proposal_text_from_signal(here, signal)
     assert problem.startswith("井盖缺失5")
     assert problem.endswith(f"要换二十个\n（居民反映 {signal.code}）")
     assert len(problem) <= proposing_actions.LONGEST_TEXT
 
 
 @pytest.mark.each_database
-def test_who_presses_counts_like_who_writes_and_the_fifth_gets_their_code(
+def test_co_reporters_count_towards_signal_and_fifth_gets_tracking_code(
     here: Neighbourhood, visits: Visits
 ) -> None:
     first = here.trouble("井盖缺失")
@@ -151,7 +151,7 @@ def test_who_presses_counts_like_who_writes_and_the_fifth_gets_their_code(
     assert "查询码：" in page.text
 
 
-def test_only_the_presses_of_a_week_count(here: Neighbourhood, visits: Visits) -> None:
+def test_only_co_reports_from_past_week_count_towards_signal(here: Neighbourhood, visits: Visits) -> None:
     first = here.trouble("太吵")
     visits.presses("resident07", f"/matters/{first.code}", "/also")
     visits.days(8)
@@ -161,7 +161,7 @@ def test_only_the_presses_of_a_week_count(here: Neighbourhood, visits: Visits) -
     assert here.read(first).signal_id is not None
 
 
-def test_what_is_sorted_by_hand_counts_and_so_does_what_came_before_a_new_edition(
+def test_signal_counts_manually_categorised_reports_and_older_list_versions(
     here: Neighbourhood, visits: Visits
 ) -> None:
     first, *_ = (here.trouble("井盖缺失", f"resident{number}") for number in range(10, 14))
@@ -173,7 +173,7 @@ def test_what_is_sorted_by_hand_counts_and_so_does_what_came_before_a_new_editio
     assert here.read(first).signal_id == here.read(last).signal_id is not None
 
 
-def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhood, visits: Visits) -> None:
+def test_signal_handler_sees_position_of_each_report(here: Neighbourhood, visits: Visits) -> None:
     for number in range(5):
         fields = {"text": "井盖缺失", "lon": str(114_503_000 + number), "lat": "21906500"}
         visits.sends(f"resident1{number}", "/c/FT-LH/matters/new", **fields)
@@ -181,7 +181,7 @@ def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhoo
 
 
 @pytest.mark.each_database
-def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: Neighbourhood) -> None:
+def test_hidden_report_is_excluded_from_statistics_unless_neighbour_joins(here: Neighbourhood) -> None:
     def count_reports() -> int:
         db.session.rollback()
         counted = indicators.of_year(2026)[0].figures.counts["of_matters_solved"]
@@ -191,42 +191,46 @@ def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: N
     here.begin().trouble()
     advert = here.trouble("低价装修，欢迎来店", "resident07")
     with begin_write() as now:
-        filters = {"kind": "matter", "said_id": queries.turns(advert.id)[0].id}
+        filters = {"kind": "matter", "said_id": queries.list_history_entries(advert.id)[0].id}
         contribution = db.session.scalars(db.select(Contribution).filter_by(**filters)).one()
         review_actions.report(here.as_("resident30"), contribution, "advertising", "广告", now)
     assert count_reports() == 2
     with begin_write() as now:
-        review = db.session.scalars(db.select(WordsReview)).one()
+        review = db.session.scalars(db.select(ModerationReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, "advertising", "是广告", now)
     assert count_reports() == 1
     Visits(here.app, here.clock).sends("resident08", f"/matters/{advert.code}/also")
     assert count_reports() == 2
 
 
-def test_the_fifth_counts_when_an_office_joins_their_words(here: Neighbourhood, visits: Visits) -> None:
+def test_staff_merge_of_fifth_report_raises_signal(here: Neighbourhood, visits: Visits) -> None:
     first, *_ = (here.trouble("井盖缺失", f"resident{number}") for number in range(10, 14))
     last = here.trouble("地上有个洞")
     visits.presses("worker1", f"/matters/{last.code}", "/join", other=first.code)
     assert here.read(first).signal_id == here.read(last).joined_id is not None
 
 
-def test_who_is_named_for_a_signal_of_a_grids_duty_is_asked(here: Neighbourhood, visits: Visits) -> None:
+def test_signal_for_grid_duty_gives_task_to_worker_and_named_officer(
+    here: Neighbourhood, visits: Visits
+) -> None:
     here.trouble("垃圾没人收")
-    url = f"/matters/{raised(here, '垃圾没人收').code}"
+    url = f"/matters/{raise_signal(here, '垃圾没人收').code}"
     assert here.as_("officer").name in visits.sees("", url)
     assert all(url in visits.opens(who, "/desk").html for who in ("worker1", "officer"))
 
 
-def test_a_signal_is_not_left_with_an_office_that_reported_it(here: Neighbourhood, visits: Visits) -> None:
+def test_signal_skips_office_whose_staff_all_reported_it(here: Neighbourhood, visits: Visits) -> None:
     for who in ("resident05", "worker1", "worker2", "worker3"):
         here.trouble("井盖缺失", who)
-    signal = raised(here)
+    signal = raise_signal(here)
     assert signal.office == "officer"
     assert here.answer(signal, "officer").state == "answered"
 
 
-def test_a_signal_asks_no_help_of_an_office_that_reported_it(here: Neighbourhood, visits: Visits) -> None:
+def test_signal_help_request_skips_office_whose_staff_all_reported_it(
+    here: Neighbourhood, visits: Visits
+) -> None:
     for who in ("resident05", "officer", "officer2"):
         here.trouble("垃圾没人收", who)
-    url = f"/matters/{raised(here, '垃圾没人收').code}"
+    url = f"/matters/{raise_signal(here, '垃圾没人收').code}"
     assert url in visits.opens("district", "/desk").html

@@ -9,16 +9,16 @@ from sqlalchemy.exc import IntegrityError
 
 from makers import outages
 from makers.council import Council
-from makers.objecting import Objecting, newest
+from makers.objecting import Objecting, latest_notice
 from makers.troubles import Neighbourhood
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.cycles import hookspecs as cycle_hooks
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure import hookspecs as disclosure_hooks
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.objections import handling
-from micro_projects.disclosure.objections.actions import Said, file_objection
+from micro_projects.disclosure.objections.actions import ObjectionInput, file_objection
 from micro_projects.disclosure.objections.models import Objection
 from micro_projects.disclosure.objections.rules import MACHINE as OBJECTION
 from micro_projects.disclosure.signing.signer import sign_due
@@ -27,7 +27,7 @@ from micro_projects.execution.project import actions as project_actions
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
 from micro_projects.neighbourhood.service_requests import queries
-from micro_projects.neighbourhood.service_requests.models import Matter
+from micro_projects.neighbourhood.service_requests.models import ServiceRequest
 from micro_projects.proposals.proposal import urgent_actions
 from micro_projects.proposals.proposal.models import Proposal
 from micro_projects.proposals.proposal.notifications import NOT_RATIFIED
@@ -38,7 +38,7 @@ from micro_projects.web.transactions import begin_write
 from support import examined
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-WHY = {
+URGENT_FIELDS = {
     "urgent-why": "化粪池外溢，雨季马上到",
     "urgent-wish": "先抽干净，再换一段 3 米的管子",
     "urgent-kind": "works",
@@ -46,14 +46,14 @@ WHY = {
 }
 
 
-def ordered(here: Neighbourhood, client, **more: str) -> Matter:
+def order_urgent_project(here: Neighbourhood, client, **more: str) -> ServiceRequest:
     report = here.trouble("井盖没了", grid="FT-LH-G2")
-    sent = signed_in(client, "officer").post(f"/matters/{report.code}/urgent", data={**WHY, **more})
+    sent = signed_in(client, "officer").post(f"/matters/{report.code}/urgent", data={**URGENT_FIELDS, **more})
     assert sent.status_code == 303, text(sent)
     return here.read(report)
 
 
-def ratify(here: Neighbourhood, report: Matter, choice: str) -> str:
+def ratify(here: Neighbourhood, report: ServiceRequest, choice: str) -> str:
     assert report.proposal_id is not None
     (due,) = cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now)
     assert due.subject.id == report.proposal_id
@@ -64,14 +64,16 @@ def ratify(here: Neighbourhood, report: Matter, choice: str) -> str:
 
 
 @pytest.mark.each_database
-def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tmp_path, capsys) -> None:
+def test_urgent_project_is_funded_from_reserve_after_notice_and_ratified(
+    here: Neighbourhood, client, tmp_path, capsys
+) -> None:
     here.begin()
     reserve = funds.balance(here.cycle_id, "urgent_reserve")
-    report = ordered(here, client)
+    report = order_urgent_project(here, client)
     assert report.state == "proposed"
     code = by_id(report.proposal_id or 0).code
     assert "应急立项公示" in text(client.get(f"/proposals/{code}"))
-    query = db.select(Letter.msgid).where(Letter.person_id == here.as_("council01").id)
+    query = db.select(Notification.msgid).where(Notification.person_id == here.as_("council01").id)
     assert any("下次议事会要决定是否追认" in msgid for msgid in db.session.scalars(query))
     assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
     here.pass_days(8)
@@ -88,32 +90,36 @@ def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tm
     assert verify([str(tmp_path / "cycle.zip")]) == 0, capsys.readouterr().out
 
 
-def test_what_is_not_ratified_stands_on_the_home_page(here: Neighbourhood, client) -> None:
+def test_unratified_urgent_project_is_shown_on_home_page_and_blocks_new_ones(
+    here: Neighbourhood, client
+) -> None:
     here.begin()
-    report = ordered(here, client)
+    report = order_urgent_project(here, client)
     here.pass_days(8)
     assert ratify(here, report, "lose") == "not_ratified"
     carrier = by_id(report.proposal_id or 0).author_id
-    assert db.session.scalars(select(Letter.person_id).where(Letter.msgid == NOT_RATIFIED)).all() == [carrier]
+    assert db.session.scalars(
+        select(Notification.person_id).where(Notification.msgid == NOT_RATIFIED)
+    ).all() == [carrier]
     home = text(client.get("/"))
     assert "应急立项，没有追认" in home
     assert "井盖缺失（第2网格）" in home
     other = here.trouble("路灯不亮")
-    again = client.post(f"/matters/{other.code}/urgent", data=WHY)
+    again = client.post(f"/matters/{other.code}/urgent", data=URGENT_FIELDS)
     assert again.status_code == 409
     assert "不能再按应急立项" in text(again)
     assert "化粪池外溢" in text(again)
 
 
-def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
+def test_upheld_objection_cancels_urgent_order(here: Neighbourhood, client) -> None:
     here.begin()
-    report = ordered(here, client)
+    report = order_urgent_project(here, client)
     proposal = by_id(report.proposal_id or 0)
     notice = type("Notice", (), {"kind": "E8", "code": f"{here.cycle.code}-E8"})
     posted = notices.newest(proposal.id, "E8")
     assert posted is not None
     with begin_write() as now:
-        file_objection(here.as_("resident02"), posted[0], Said(proposal.ref, "不急。"), now)
+        file_objection(here.as_("resident02"), posted[0], ObjectionInput(proposal.ref, "不急。"), now)
     first = "街道按应急立项，但有异议没有办结，暂时不能开工：街道最迟"
     assert first in client.get(f"/proposals/{proposal.code}").text
     with begin_write() as now:
@@ -127,34 +133,34 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
     assert "提案人撤回" not in page
 
 
-def test_within_the_reserve_by_the_sub_district_alone(here: Neighbourhood, client) -> None:
+def test_urgent_order_requires_officer_and_sufficient_reserve(here: Neighbourhood, client) -> None:
     here.begin()
     report = here.trouble("井盖没了")
     address = f"/matters/{report.code}/urgent"
-    dear = signed_in(client, "officer").post(address, data={**WHY, "urgent-estimate": "150000"})
+    dear = signed_in(client, "officer").post(address, data={**URGENT_FIELDS, "urgent-estimate": "150000"})
     assert dear.status_code == 409
     assert "应急预备金还有" in text(dear)
-    assert signed_in(client, "worker1").post(address, data=WHY).status_code == 403
-    assert queries.matter(report.code).state == "dispatched"
+    assert signed_in(client, "worker1").post(address, data=URGENT_FIELDS).status_code == 403
+    assert queries.by_code(report.code).state == "dispatched"
 
 
-def test_the_reserve_pays_for_nothing_else(here: Neighbourhood) -> None:
+def test_database_rejects_urgent_reserve_funding_for_ordinary_proposal(here: Neighbourhood) -> None:
     here.begin()
     draft = here.draft()
     args = (draft, draft.estimate, "", here.as_("officer"))
     with pytest.raises(IntegrityError, match="posting_urgent refused"), begin_write() as now:
-        project_actions.bear(*args, now, urgent=True)
+        project_actions.create_project(*args, now, urgent=True)
 
 
-def on_notice(here: Neighbourhood, client) -> tuple[Matter, Proposal, Objecting]:
+def urgent_order_on_notice(here: Neighbourhood, client) -> tuple[ServiceRequest, Proposal, Objecting]:
     here.begin()
-    report = ordered(here, client)
+    report = order_urgent_project(here, client)
     return report, by_id(report.proposal_id or 0), Objecting(here)
 
 
-def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, client) -> None:
-    _, proposal, visits = on_notice(here, client)
-    at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
+def test_ratification_motion_is_due_only_after_notice_takes_effect(here: Neighbourhood, client) -> None:
+    _, proposal, visits = urgent_order_on_notice(here, client)
+    at = visits.takes_up(visits.objects("resident02", latest_notice(proposal, "E8"), proposal.code))
     here.pass_days(8)
     assert cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now) == []
     visits.sends("resident02", f"{at}/withdraw")
@@ -170,18 +176,17 @@ def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, clien
     assert by_id(proposal.id).state == "ratified"
 
 
-def test_the_council_is_not_asked_while_an_outage_has_yet_to_lengthen_the_notice(
-    here: Neighbourhood, client
-) -> None:
-    _, proposal, _ = on_notice(here, client)
-    outages.down(here.clock, newest(proposal, "E8").gate_unconfirmed_at, served=False)
+def test_ratification_waits_for_pending_outage_extension_of_notice(here: Neighbourhood, client) -> None:
+    _, proposal, _ = urgent_order_on_notice(here, client)
+    outages.simulate_outage(here.clock, latest_notice(proposal, "E8").gate_unconfirmed_at, served=False)
     assert cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now) == []
 
 
-def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) -> None:
-    _, proposal, visits = on_notice(here, client)
+def test_second_objection_to_urgent_order_can_also_be_upheld(here: Neighbourhood, client) -> None:
+    _, proposal, visits = urgent_order_on_notice(here, client)
     objection_urls = [
-        visits.objects(who, newest(proposal, "E8"), proposal.code) for who in ("resident02", "resident03")
+        visits.objects(who, latest_notice(proposal, "E8"), proposal.code)
+        for who in ("resident02", "resident03")
     ]
     for at in objection_urls:
         visits.decides(visits.takes_up(at))
@@ -196,9 +201,11 @@ def decided_early(here: Neighbourhood, proposal: Proposal, carried: bool) -> Non
 
 
 @pytest.mark.parametrize("carried", [True, False])
-def test_an_objection_is_upheld_whatever_the_council_has_said(here: Neighbourhood, client, carried) -> None:
-    report, proposal, visits = on_notice(here, client)
-    at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
+def test_upheld_objection_cancels_urgent_order_despite_early_council_decision(
+    here: Neighbourhood, client, carried
+) -> None:
+    report, proposal, visits = urgent_order_on_notice(here, client)
+    at = visits.takes_up(visits.objects("resident02", latest_notice(proposal, "E8"), proposal.code))
     decided_early(here, proposal, carried)
     visits.decides(at)
     here.pass_days(8)
@@ -206,8 +213,8 @@ def test_an_objection_is_upheld_whatever_the_council_has_said(here: Neighbourhoo
     assert here.read(report).state == "dispatched"
 
 
-def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, client) -> None:
-    report, proposal, _ = on_notice(here, client)
+def test_urgent_order_rejected_by_council_during_notice_is_not_funded(here: Neighbourhood, client) -> None:
+    report, proposal, _ = urgent_order_on_notice(here, client)
     reserve = funds.balance(here.cycle_id, "urgent_reserve")
     decided_early(here, proposal, False)
     here.pass_days(8)
@@ -215,17 +222,17 @@ def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, c
     assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
 
 
-def test_a_letter_found_after_the_project_was_born_is_no_objection(here: Neighbourhood, client) -> None:
-    _, proposal, visits = on_notice(here, client)
+def test_paper_objection_is_refused_after_urgent_project_is_created(here: Neighbourhood, client) -> None:
+    _, proposal, visits = urgent_order_on_notice(here, client)
     here.pass_days(8)
-    assert "请按信访来信登记" in visits.letter(newest(proposal, "E8"), proposal.code, 409)
+    assert "请按信访来信登记" in visits.letter(latest_notice(proposal, "E8"), proposal.code, 409)
     sentences = [e.sentence for e in notices.entries_of(here.cycle.ref) if e.kind == "notice.unconfirmed"]
     assert sentences[-1].endswith("之后找到的来信按信访来信答复。")
 
 
-def letter_taken_late(here: Neighbourhood, proposal: Proposal) -> str:
+def insert_late_paper_objection(here: Neighbourhood, proposal: Proposal) -> str:
     """As an earlier release took one after the project was born: its address."""
-    notice = newest(proposal, "E8")
+    notice = latest_notice(proposal, "E8")
     with begin_write() as now:
         row = Objection(
             code=f"{notice.code}-O1",
@@ -252,59 +259,59 @@ def letter_taken_late(here: Neighbourhood, proposal: Proposal) -> str:
     return f"/objections/{row.code}"
 
 
-def test_a_letter_that_an_earlier_release_took_stops_no_project_on_paper_alone(
-    here: Neighbourhood, client
-) -> None:
-    _, proposal, visits = on_notice(here, client)
+def test_upholding_legacy_late_objection_does_not_cancel_urgent_project(here: Neighbourhood, client) -> None:
+    _, proposal, visits = urgent_order_on_notice(here, client)
     here.pass_days(8)
-    at = visits.takes_up(letter_taken_late(here, proposal))
+    at = visits.takes_up(insert_late_paper_objection(here, proposal))
     assert "不因此停下" in visits.sees(visits.handler(at), at)
     visits.decides(at)
     assert "不因此停下" in visits.sees("", at)
     assert (by_id(proposal.id).state, projects.project(proposal.code).state) == ("urgent", "funded")
 
 
-def test_what_is_on_notice_counts_against_the_reserve(here: Neighbourhood, client) -> None:
+def test_urgent_orders_on_notice_count_against_reserve(here: Neighbourhood, client) -> None:
     here.begin()
     dear = {"urgent-estimate": "60000"}
-    ordered(here, client, **dear)
-    again = client.post(f"/matters/{here.trouble('路灯不亮').code}/urgent", data={**WHY, **dear})
+    order_urgent_project(here, client, **dear)
+    again = client.post(f"/matters/{here.trouble('路灯不亮').code}/urgent", data={**URGENT_FIELDS, **dear})
     assert again.status_code == 409
     assert "应急预备金还有" in text(again)
 
 
-def test_why_it_cannot_wait_is_public_also_of_what_was_too_dear_before(here: Neighbourhood, client) -> None:
+def test_urgency_reason_is_public_for_report_previously_marked_costly(here: Neighbourhood, client) -> None:
     here.begin()
     at = f"/matters/{here.trouble().code}"
     assert signed_in(client, "officer").post(f"{at}/price", data={"price-text": "两万多"}).status_code == 303
-    assert client.post(f"{at}/urgent", data=WHY).status_code == 303
+    assert client.post(f"{at}/urgent", data=URGENT_FIELDS).status_code == 303
     for page in (at, "/proposals/FT-LH-2026-001"):
-        assert WHY["urgent-why"] in text(here.app.test_client().get(page))
+        assert URGENT_FIELDS["urgent-why"] in text(here.app.test_client().get(page))
 
 
 @pytest.mark.each_database
-def test_its_project_is_one_of_one_among_the_figures_before_the_council_met(
-    here: Neighbourhood, client
-) -> None:
+def test_urgent_project_counts_in_approval_rate_before_ratification(here: Neighbourhood, client) -> None:
     here.begin()
-    ordered(here, client)
+    order_urgent_project(here, client)
     here.pass_days(8)
     assert "approved,提案立项率,1,1" in text(client.get("/c/FT-LH/indicators.csv"))
 
 
-def test_it_is_not_among_the_proposals_received(here: Neighbourhood, client) -> None:
+def test_urgent_order_is_not_counted_in_notice_of_received_proposals(here: Neighbourhood, client) -> None:
     here.begin()
-    ordered(here, client)
+    order_urgent_project(here, client)
     here.pass_days(8)
     (entry,) = db.session.scalars(select(LogEntry).where(LogEntry.kind == "notice.D1"))
     assert "共收到0件提案" in text(client.get(f"/disclosures/QH/{entry.index}"))
 
 
-def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> None:
+def test_urgent_project_messages_do_not_say_residents_chose_it(here: Neighbourhood, client) -> None:
     here.begin()
-    report = ordered(here, client)
+    report = order_urgent_project(here, client)
     here.pass_days(8)
-    query = select(Letter.msgid).where(Letter.person_id == report.reporter_id).order_by(Letter.id)
+    query = (
+        select(Notification.msgid)
+        .where(Notification.person_id == report.reporter_id)
+        .order_by(Notification.id)
+    )
     closed = next(entry for entry in notices.entries_of(report.ref) if entry.kind == "matter.closed")
     for message in (db.session.scalars(query).all()[-1], closed.sentence):
         assert "按应急立项" in message
@@ -312,12 +319,12 @@ def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> 
     assert ("已经立项" in page, "居民选上" in page) == (True, False)
 
 
-def test_nobody_is_promised_one_day_where_the_notice_runs_longer(here: Neighbourhood, client) -> None:
-    here.begin(Pack(notice_days={**Pack().notice_days, "E8": 5}))
+def test_urgent_order_texts_do_not_say_one_day_when_notice_is_longer(here: Neighbourhood, client) -> None:
+    here.begin(Ruleset(notice_days={**Ruleset().notice_days, "E8": 5}))
     offered = text(signed_in(client, "officer").get(f"/matters/{here.trouble('路灯不亮').code}"))
-    ordered(here, client)
+    order_urgent_project(here, client)
     notice = text(client.get(f"/notices/{here.cycle.code}-E8"))
-    query = select(Letter.msgid).where(Letter.person_id == here.as_("worker1").id)
+    query = select(Notification.msgid).where(Notification.person_id == here.as_("worker1").id)
     messages = "".join(db.session.scalars(query))
     assert "公示 5 个工作日" in notice
     assert [("公示期满" in content, "公示一天" in content) for content in (offered, notice, messages)] == [
@@ -326,7 +333,9 @@ def test_nobody_is_promised_one_day_where_the_notice_runs_longer(here: Neighbour
 
 
 @pytest.mark.parametrize("reserve", [0, 1])
-def test_it_is_offered_only_where_a_reserve_can_pay(here: Neighbourhood, client, reserve: int) -> None:
-    here.begin(Pack(urgent_reserve=reserve))
+def test_urgent_order_is_offered_only_when_cycle_has_reserve(
+    here: Neighbourhood, client, reserve: int
+) -> None:
+    here.begin(Ruleset(urgent_reserve=reserve))
     own = f"/matters/{here.trouble().code}"
     assert (f"{own}/urgent" in signed_in(client, "officer").get(own).text) == bool(reserve)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 
 if TYPE_CHECKING:
     from flask import Flask
@@ -16,8 +16,8 @@ if TYPE_CHECKING:
 
 
 @pytest.fixture
-def works(inside: Flask, clock: ManualClock, founded: Founded) -> Watched:
+def works(inside: Flask, clock: ManualClock, founded: Founded) -> SupervisionScenario:
     """The community, its cycle open."""
-    builder = Watched(inside, clock, founded)
+    builder = SupervisionScenario(inside, clock, founded)
     builder.begin()
     return builder

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.integration
 ACT = re.compile(r"[a-z_]+\.[a-z_]+")
 
 
-def written() -> Iterator[str]:
+def find_audited_actions() -> Iterator[str]:
     """The acts named where the journal is written to."""
     for path in (ROOT / "micro_projects").rglob("*.py"):
         for node in nodes(path.relative_to(ROOT)):
@@ -29,7 +29,7 @@ def written() -> Iterator[str]:
                         yield str(part.value)
 
 
-def moved() -> Iterator[str]:
+def find_transition_actions() -> Iterator[str]:
     """The acts of every transition table of the application."""
     ours = [module for name, module in sys.modules.items() if name.startswith("micro_projects.")]
     for found in (value for module in ours for value in vars(module).values()):
@@ -37,18 +37,18 @@ def moved() -> Iterator[str]:
             yield from (f"{found.kind}.{step.act}" for step in found.steps)
 
 
-def test_every_act_has_words(app: Flask) -> None:
-    acts = {*written(), *moved()}
+def test_every_audited_action_has_a_label(app: Flask) -> None:
+    acts = {*find_audited_actions(), *find_transition_actions()}
     assert len(acts) > 150
     assert "proposal.ratify" in acts
     assert sorted(acts - WORDS.keys()) == []
 
 
-def test_every_act_belongs_to_a_topic() -> None:
+def test_every_audited_action_belongs_to_a_topic() -> None:
     silent = ("delivery.", "letters.", "places.", "requirement.")
     assert [a for a in WORDS if not a.startswith((*TOPICS, *silent))] == []
 
 
-def test_what_the_sub_district_may_decide_in_its_place_does_not_name_the_council() -> None:
+def test_labels_of_actions_subdistrict_may_also_take_do_not_name_council() -> None:
     either = "cycle.carry cycle.drop cycle.replan variation.carry variation.lose project.termination_decided"
     assert [act for act in either.split() if "议事会" in WORDS[act]] == []

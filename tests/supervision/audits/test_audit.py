@@ -10,7 +10,7 @@ import pytest
 import sqlalchemy as sa
 from sqlalchemy.exc import DatabaseError
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from micro_projects.community.places.models import Place
 from micro_projects.disclosure.log.models import ContentPart, LogEntry
 from micro_projects.extensions import db
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def opened(works: Watched, **more: object) -> Audit:
+def open_test_audit(works: SupervisionScenario, **more: object) -> Audit:
     today = works.today()
     dates = {"since": today - timedelta(days=300), "until": today, "ends": today + timedelta(days=60), **more}
     with begin_write() as now:
@@ -36,13 +36,13 @@ def opened(works: Watched, **more: object) -> Audit:
         )
 
 
-def refusal(work, *args, **kwargs) -> str:
+def refusal_code(work, *args, **kwargs) -> str:
     with pytest.raises(Refused) as refused, begin_write() as now:
         work(*args, now=now, **kwargs)
     return refused.value.refusal.code
 
 
-def part(kind: str, name: str) -> str:
+def read_latest_log_part(kind: str, name: str) -> str:
     """A part of the newest entry of a kind."""
     db.session.rollback()
     query = (
@@ -64,13 +64,15 @@ def part(kind: str, name: str) -> str:
         ({"ends": timedelta(367)}, "term_wrong"),
     ],
 )
-def test_scope_and_term_must_make_sense(works: Watched, more: dict, code: str) -> None:
+def test_audit_with_invalid_scope_or_term_is_refused(
+    works: SupervisionScenario, more: dict, code: str
+) -> None:
     with pytest.raises(Refused) as refused:
-        opened(works, **{name: works.today() + delta for name, delta in more.items()})
+        open_test_audit(works, **{name: works.today() + delta for name, delta in more.items()})
     assert refused.value.refusal.code == code
 
 
-def test_who_handles_a_place_does_not_audit_it(works: Watched) -> None:
+def test_staff_cannot_audit_their_own_area(works: SupervisionScenario) -> None:
     from micro_projects.community.people import actions as people_actions
 
     with begin_write() as now:
@@ -84,36 +86,36 @@ def test_who_handles_a_place_does_not_audit_it(works: Watched) -> None:
             now,
         )
     with pytest.raises(Refused) as refused:
-        opened(works)
+        open_test_audit(works)
     assert refused.value.refusal.code == "not_independent"
 
 
-def test_masks_are_lifted_only_within_an_audit(works: Watched) -> None:
+def test_unmasking_requires_a_running_audit_of_the_area(works: SupervisionScenario) -> None:
     who, place = works.as_("auditor"), works.founded.place()
     person = works.person("resident05")
     arguments = (who, place, person, "核对合同")
-    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
-    audit = opened(works)
+    assert refusal_code(unmask_actions.unmask_person, *arguments) == "out_of_term"
+    audit = open_test_audit(works)
     with begin_write() as now:
         assert unmask_actions.unmask_person(*arguments, now)
     assert queries.unmaskings(audit.id) == 1
     other = db.session.get_one(Place, works.founded.other)
-    assert refusal(unmask_actions.unmask_person, who, other, person, "别处") == "out_of_term"
+    assert refusal_code(unmask_actions.unmask_person, who, other, person, "别处") == "out_of_term"
     works.pass_days(61)
-    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
+    assert refusal_code(unmask_actions.unmask_person, *arguments) == "out_of_term"
     with begin_write() as now:
         actions.extend(who, queries.audit(audit.code), works.today() + timedelta(days=9), now)
     with begin_write() as now:
         assert unmask_actions.unmask_person(*arguments, now)
     with begin_write() as now:
         actions.end(who, queries.audit(audit.code), "人手不够", now)
-    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
-    assert json.loads(part("audit.ended", "facts"))["unmasked"] == 2
+    assert refusal_code(unmask_actions.unmask_person, *arguments) == "out_of_term"
+    assert json.loads(read_latest_log_part("audit.ended", "facts"))["unmasked"] == 2
 
 
 @pytest.mark.each_database
-def test_the_database_refuses_a_look_outside_the_term_and_a_shorter_term(works: Watched) -> None:
-    audit = opened(works)
+def test_database_rejects_unmasking_outside_audit_and_shortening_the_term(works: SupervisionScenario) -> None:
+    audit = open_test_audit(works)
     row = {
         "by_id": works.person("auditor"),
         "person_id": works.person("resident05"),
@@ -126,28 +128,28 @@ def test_the_database_refuses_a_look_outside_the_term_and_a_shorter_term(works: 
         db.session.flush()
     for changed in ({"audit_id": None}, {"path": "QH/"}, {"at": audit.ends_at}):
         with pytest.raises(DatabaseError, match="unmasking_in_term"):
-            _insert({"audit_id": audit.id, **row, **changed})
+            _insert_unmasking({"audit_id": audit.id, **row, **changed})
     with pytest.raises(DatabaseError, match="audit_fixed"), begin_write():
         db.session.execute(sa.update(Audit).values(ends_at=audit.ends_at - timedelta(days=1)))
 
 
-def _insert(row: dict) -> None:
+def _insert_unmasking(row: dict) -> None:
     with begin_write() as now:
         db.session.execute(sa.insert(Unmasking).values({"at": now, **row}))
 
 
-def test_an_audit_from_beginning_to_end(works: Watched) -> None:
+def test_audit_runs_from_sampling_to_report_and_follow_up(works: SupervisionScenario) -> None:
     works.drawn()
     who = works.as_("auditor")
-    audit = opened(works)
+    audit = open_test_audit(works)
     code = audit.code
     with begin_write() as now:
         sample = sample_actions.sample(who, queries.audit(code), "notices", 1, now)
-    sample_facts = json.loads(part("audit.sampled", "facts"))
+    sample_facts = json.loads(read_latest_log_part("audit.sampled", "facts"))
     assert set(sample_facts) == {"audit", "number", "population", "size", "what", "digest", "commitment"}
-    committed = json.loads(part("audit.opened", "facts"))["commitment"]
-    assert refusal(actions.hear, who, queries.audit(code), "草稿") == "needs_paper"
-    assert refusal(
+    committed = json.loads(read_latest_log_part("audit.opened", "facts"))["commitment"]
+    assert refusal_code(actions.send_draft_for_comment, who, queries.audit(code), "草稿") == "needs_paper"
+    assert refusal_code(
         sample_actions.write_paper, who, queries.audit(code), "a", "b", item=(1, 2), outcome="clean"
     ) == ("not_drawn")
     for outcome in ("exception", "clean"):
@@ -160,25 +162,27 @@ def test_an_audit_from_beginning_to_end(works: Watched) -> None:
         finding = finding_actions.raise_finding(who, works.project.subject, "defect", "合同缺附件", now)
         raised = finding.code
     with begin_write() as now:
-        actions.hear(who, queries.audit(code), "草稿：合同缺附件。", now)
-    assert refusal(actions.report, who, queries.audit(code), "报告") == "still_hearing"
-    assert refusal(sample_actions.sample, who, queries.audit(code), "notices", 1) == "not_running"
-    assert refusal(actions.respond, works.as_("resident05"), queries.audit(code), "我来说") == "not_allowed"
+        actions.send_draft_for_comment(who, queries.audit(code), "草稿：合同缺附件。", now)
+    assert refusal_code(actions.report, who, queries.audit(code), "报告") == "still_hearing"
+    assert refusal_code(sample_actions.sample, who, queries.audit(code), "notices", 1) == "not_running"
+    assert (
+        refusal_code(actions.respond, works.as_("resident05"), queries.audit(code), "我来说") == "not_allowed"
+    )
     with begin_write() as now:
         actions.respond(works.as_("officer"), queries.audit(code), "附件已经补上。", now)
     with begin_write() as now:
         actions.report(who, queries.audit(code), "报告：合同缺附件，已补。", now)
-    assert part("audit.reported", "report") == "报告：合同缺附件，已补。"
-    assert part("audit.reported", "response-1") == "附件已经补上。"
-    report_facts = json.loads(part("audit.reported", "facts"))
+    assert read_latest_log_part("audit.reported", "report") == "报告：合同缺附件，已补。"
+    assert read_latest_log_part("audit.reported", "response-1") == "附件已经补上。"
+    report_facts = json.loads(read_latest_log_part("audit.reported", "facts"))
     assert [f["finding"] for f in report_facts["findings"]] == [raised]
     secret = bytes.fromhex(report_facts["secret"])
     assert sample_facts["commitment"] == committed == sha256(secret).hexdigest()
-    _redrawn(report_facts["samples"][0], secret, sample_facts["digest"], sample.number)
-    _looked_at_again(works, code, raised)
+    _assert_sample_is_reproducible(report_facts["samples"][0], secret, sample_facts["digest"], sample.number)
+    _check_follow_up(works, code, raised)
 
 
-def _redrawn(sample: dict, secret: bytes, digest: str, number: int) -> None:
+def _assert_sample_is_reproducible(sample: dict, secret: bytes, digest: str, number: int) -> None:
     """A stranger draws the sample again by the recipe on the audit's page, with nothing but a hash function."""
     population = canonical.sha256_of(sorted(sample["codes"]))
     mixed = sha256(secret + bytes.fromhex(sample["log_root"])).digest()
@@ -194,22 +198,22 @@ def _redrawn(sample: dict, secret: bytes, digest: str, number: int) -> None:
     assert canonical.sha256_of(sorted(sample["codes"])).hex() == sample["population"]
 
 
-def _looked_at_again(works: Watched, code: str, raised: str) -> None:
+def _check_follow_up(works: SupervisionScenario, code: str, raised: str) -> None:
     who, app = works.as_("auditor"), works.app
     finding = finding_queries.finding(raised)
     soon = works.today() + timedelta(days=5)
     audit = queries.audit(code)
-    assert refusal(follow_up_actions.set_follow_up, who, audit, finding, soon) == "open_item"
+    assert refusal_code(follow_up_actions.set_follow_up, who, audit, finding, soon) == "open_item"
     with begin_write() as now:
         finding_actions.answer(works.as_("worker1"), finding, "已补", now)
     with begin_write() as now:
         finding_actions.close(who, finding, "看过", now)
-    assert refusal(follow_up_actions.set_follow_up, who, audit, finding, works.today()) == "follow_date"
+    assert refusal_code(follow_up_actions.set_follow_up, who, audit, finding, works.today()) == "follow_date"
     with begin_write() as now:
         follow_up = follow_up_actions.set_follow_up(who, audit, finding, soon, now)
         number = follow_up.id
     early = (who, audit, queries.follow_ups(audit.id)[0], "kept", "还在")
-    assert refusal(follow_up_actions.follow_up, *early) == "follow_early"
+    assert refusal_code(follow_up_actions.follow_up, *early) == "follow_early"
     works.pass_days(5)
     tick(app)
     db.session.rollback()
@@ -217,36 +221,36 @@ def _looked_at_again(works: Watched, code: str, raised: str) -> None:
     assert follow_up.reminded_at is not None
     with begin_write() as now:
         follow_up_actions.follow_up(who, audit, follow_up, "relapsed", "附件又不见了", now)
-    assert json.loads(part("audit.followed_up", "facts"))["outcome"] == "relapsed"
+    assert json.loads(read_latest_log_part("audit.followed_up", "facts"))["outcome"] == "relapsed"
     assert (
-        refusal(follow_up_actions.follow_up, who, audit, queries.follow_ups(audit.id)[0], "kept", "x")
+        refusal_code(follow_up_actions.follow_up, who, audit, queries.follow_ups(audit.id)[0], "kept", "x")
         == "followed"
     )
     assert number == queries.follow_ups(audit.id)[0].id
 
 
-def test_the_hearing_ends_by_time_too(works: Watched) -> None:
+def test_hearing_deadline_closes_responses_and_allows_report(works: SupervisionScenario) -> None:
     who = works.as_("auditor")
-    code = opened(works).code
+    code = open_test_audit(works).code
     with begin_write() as now:
-        actions.hear(who, queries.audit(code), "草稿", now)
+        actions.send_draft_for_comment(who, queries.audit(code), "草稿", now)
     works.pass_days(20)
     tick(works.app)
     db.session.rollback()
     assert queries.audit(code).reminded_at is not None
-    assert refusal(actions.respond, works.as_("officer"), queries.audit(code), "迟了") == "hearing_over"
+    assert refusal_code(actions.respond, works.as_("officer"), queries.audit(code), "迟了") == "hearing_over"
     with begin_write() as now:
         actions.report(who, queries.audit(code), "报告", now)
     assert queries.audit(code).state == "reported"
 
 
-def test_a_sample_cannot_be_taken_back(works: Watched) -> None:
+def test_sample_size_is_validated_and_sample_cannot_be_deleted(works: SupervisionScenario) -> None:
     who = works.as_("auditor")
-    code = opened(works).code
+    code = open_test_audit(works).code
     audit = queries.audit(code)
-    assert refusal(sample_actions.sample, who, audit, "notices", 0) == "sample_size"
-    assert refusal(sample_actions.sample, who, audit, "notices", 10_000) == "sample_size"
-    assert refusal(sample_actions.sample, who, audit, "payments", 1) == "empty_population"
+    assert refusal_code(sample_actions.sample, who, audit, "notices", 0) == "sample_size"
+    assert refusal_code(sample_actions.sample, who, audit, "notices", 10_000) == "sample_size"
+    assert refusal_code(sample_actions.sample, who, audit, "payments", 1) == "empty_population"
     with begin_write() as now:
         sample_actions.sample(who, queries.audit(code), "notices", 1, now)
     with pytest.raises(DatabaseError, match="audit_sample_no_delete"), begin_write():

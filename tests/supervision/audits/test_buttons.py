@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
-from supervision.audits.test_audit import opened, part
+from supervision.audits.test_audit import open_test_audit, read_latest_log_part
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.visits import Visits
 from micro_projects.community.people.actions import add_role_holding
 from micro_projects.execution.procurement import actions as procurement
@@ -18,12 +18,12 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def day(works: Watched, ahead: int) -> str:
+def day(works: SupervisionScenario, ahead: int) -> str:
     return (works.today() + timedelta(days=ahead)).isoformat()
 
 
-def test_a_draft_that_was_taken_back_is_heard_anew(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_withdrawn_draft_report_needs_a_new_hearing(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
     visits.presses("officer", at, "/respond", text="同意初稿")
     stale = visits.opens("worker1", at)
@@ -41,8 +41,8 @@ def test_a_draft_that_was_taken_back_is_heard_anew(works: Watched) -> None:
     assert "报告已公开" in visits.presses("auditor", at, "/report", report="合同拆分了").text
 
 
-def test_a_hearing_is_on_a_desk_for_as_long_as_one_can_answer(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_hearing_task_is_listed_until_answered_or_expired(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
     assert "征求意见中" in visits.sees("auditor", "/desk")
     visits.presses("officer", at, "/respond", text="同意初稿")
@@ -57,12 +57,12 @@ def test_a_hearing_is_on_a_desk_for_as_long_as_one_can_answer(works: Watched) ->
     assert "/respond" not in page.html
 
 
-def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(works: Watched) -> None:
+def test_contracts_sharing_a_number_are_sampled_and_reported_separately(works: SupervisionScenario) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().replaced()
     with begin_write() as now:
         procurement.reinvite(works.as_("officer"), works.project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=16_000).awarded("contractor2").contracted()
-    audit = opened(works)
+    audit = open_test_audit(works)
     visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
     visits.sends("auditor", f"{at}/samples", what="contracts", size="2")
     first, second = sorted(item.code for item in queries.items(audit.id))
@@ -75,15 +75,15 @@ def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(wor
     visits.presses("auditor", at, "/hear", draft="初稿")
     visits.presses("officer", at, "/respond", text="同意")
     visits.presses("auditor", at, "/report", report="合同没有签字")
-    assert "抽查2件，2件有例外" in part("audit.reported", "text")
+    assert "抽查2件，2件有例外" in read_latest_log_part("audit.reported", "text")
 
 
-def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_extending_and_abandoning_an_audit_are_disclosed(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     assert "只能延长" in visits.presses("auditor", at, "/extend", 422, ends=day(works, 30)).text
     visits.presses("auditor", at, "/hear", draft="初稿")
     assert "6月14日" in visits.presses("auditor", at, "/extend", ends=day(works, 90)).text
-    assert "ends_at" in part("audit.extended", "facts")
+    assert "ends_at" in read_latest_log_part("audit.extended", "facts")
     visits.presses("auditor", at, "/resume")
     visits.presses("auditor", at, "/end", 422, reason="")
     assert "/extend" not in visits.presses("auditor", at, "/end", reason="并入区里的审计").html
@@ -93,8 +93,8 @@ def test_an_audit_is_made_longer_and_given_up_in_public(works: Watched) -> None:
     assert "并入区里的审计" in page.text
 
 
-def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
-    audit, who = opened(works), works.as_("auditor")
+def test_follow_up_forms_and_reminders_are_separate_per_finding(works: SupervisionScenario) -> None:
+    audit, who = open_test_audit(works), works.as_("auditor")
     visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
     with begin_write() as now:
         raised = [findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now) for _ in range(3)]
@@ -121,7 +121,7 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
         == "附件还在"
     )
     visits.presses("auditor", at, look, outcome="kept", text="附件还在")
-    assert part("audit.followed_up", "words") == "附件还在"
+    assert read_latest_log_part("audit.followed_up", "words") == "附件还在"
     assert "整改保持住了" in visits.sees("", at)
     assert "1条发现事项该做后续检查" in visits.sees("auditor", "/desk")
     again = visits.presses("auditor", stale, look, 409, outcome="relapsed", text="又不见了")
@@ -130,8 +130,8 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
 
 
 @pytest.mark.each_database
-def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_auditor_who_joins_area_staff_loses_follow_up_task(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     who = works.as_("auditor")
     with begin_write() as now:
         finding = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
@@ -148,8 +148,10 @@ def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched)
 
 
 @pytest.mark.parametrize("handles", [False, True])
-def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_follow_up_reminder_goes_only_to_independent_auditor(
+    works: SupervisionScenario, handles: bool
+) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     who = works.as_("auditor")
     with begin_write() as now:
         finding = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
@@ -165,8 +167,8 @@ def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> N
     assert ("到了后续检查的日期" in visits.sees("auditor", "/letters")) != handles
 
 
-def test_a_sample_whose_form_is_sent_twice_is_drawn_once(works: Watched) -> None:
-    audit = opened(works)
+def test_a_sample_whose_form_is_sent_twice_is_drawn_once(works: SupervisionScenario) -> None:
+    audit = open_test_audit(works)
     visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
     page = visits.opens("auditor", at)
     for _ in range(2):

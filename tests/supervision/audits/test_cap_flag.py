@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.proposals import TEXT
 from micro_projects.compat.legacy import supervision
 from micro_projects.kernel.money import Money
@@ -17,7 +17,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def test_a_proposal_that_was_withdrawn_and_made_anew_is_one_work(works: Watched) -> None:
+def test_near_cap_flag_ignores_withdrawn_duplicate_proposal(works: SupervisionScenario) -> None:
     text, paths = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
     first = works.submitted(text)
     works.submitted(text)

@@ -6,10 +6,10 @@ from datetime import timedelta
 from io import BytesIO
 
 import pytest
-from supervision.audits.test_audit import opened, part
+from supervision.audits.test_audit import open_test_audit, read_latest_log_part
 
 from makers import outages
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import picture
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
@@ -23,7 +23,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.each_database
-def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works: Watched) -> None:
+def test_district_audit_hearing_includes_lower_offices_and_waits_for_deadline(
+    works: SupervisionScenario,
+) -> None:
     visits, today = Visits(works.app, works.clock), works.today()
     term = {"since": today - timedelta(days=9), "until": today, "ends": today + timedelta(days=60)}
     fields = {"place": "QH", "title": "全区抽查", "questions": "有没有拆分？"}
@@ -41,14 +43,14 @@ def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works:
     assert "worker1不同意" in page.text
 
 
-def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
-    code = opened(works).code
+def test_outage_extends_hearing_deadline(works: SupervisionScenario) -> None:
+    code = open_test_audit(works).code
     at = f"/audits/{code}"
     Visits(works.app, works.clock).presses("auditor", at, "/hear", draft="合同拆分了")
     db.session.rollback()
     first = queries.audit(code).hear_until
     works.clock.move_to(first - timedelta(hours=1))
-    outages.down(works.clock, first + timedelta(hours=1), served=False)
+    outages.simulate_outage(works.clock, first + timedelta(hours=1), served=False)
     lasting = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     assert "耽误的时间还要补上" in lasting
     visits = Visits(works.app, works.clock)
@@ -57,7 +59,7 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
         assert last_minute(first) not in visits.sees(who, at)
     page_text = visits.presses("officer", at, "/respond", 409, text="没有拆分").text
     assert ("定下以后才能办" in page_text, "没有拆分" in page_text) == (True, True)
-    outages.look(served=True)
+    outages.record_heartbeat(served=True)
     early = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     tick(works.app)
     db.session.rollback()
@@ -73,8 +75,8 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     assert "时间已到" in Visits(works.app, works.clock).sees("auditor", "/letters")
 
 
-def test_what_was_answered_to_a_withdrawn_draft_is_not_published(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_responses_to_withdrawn_draft_are_not_published(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     visits.presses("auditor", at, "/hear", draft="初稿：没有问题")
     visits.presses("officer", at, "/respond", text="完全同意")
     works.clock.forward(timedelta(minutes=5))
@@ -83,14 +85,14 @@ def test_what_was_answered_to_a_withdrawn_draft_is_not_published(works: Watched)
     visits.presses("worker1", at, "/respond", text="没有拆分")
     works.clock.forward(timedelta(minutes=5))
     visits.presses("auditor", at, "/report", report="合同拆分了")
-    assert part("audit.reported", "response-1") == "没有拆分"
+    assert read_latest_log_part("audit.reported", "response-1") == "没有拆分"
     assert "没有拆分" in visits.sees("", at)
     assert "完全同意" not in visits.sees("", at)
 
 
 @pytest.mark.each_database
-def test_an_auditor_who_handles_the_place_is_heard_and_reads_no_papers(works: Watched) -> None:
-    visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
+def test_auditor_on_audited_staff_can_respond_but_not_read_working_papers(works: SupervisionScenario) -> None:
+    visits, at = Visits(works.app, works.clock), f"/audits/{open_test_audit(works).code}"
     paper = {"title": "怀疑拆分", "text": "两份合同同一天签", "document": (BytesIO(picture()), "a.jpg")}
     visits.sends("auditor", f"{at}/papers/new", **paper)
     with begin_write() as now:

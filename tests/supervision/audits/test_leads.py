@@ -8,14 +8,14 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from makers.frauds import Job, Town
+from makers.frauds import FraudScenario, Job
 from makers.projects import Works
 from makers.purchases import ProjectForms
 from micro_projects.community.files import actions as files
 from micro_projects.community.files import storage
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people.actions import add_role_holding
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.demo.pictures import illustrate
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -25,13 +25,13 @@ from micro_projects.server.scheduler import tick
 from micro_projects.supervision.audits.flags.peers import cache
 from micro_projects.supervision.audits.flags.peers.queries import load_records
 from micro_projects.supervision.audits.flags.peers.rows import Share
-from micro_projects.supervision.audits.flags.queries import with_contracts
+from micro_projects.supervision.audits.flags.queries import load_projects_and_contracts
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support import papers
 from support.founded import PASSWORD
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 JOBS = tuple(Job(title, {1: 10_000}) for title in "岗亭 雨棚 报栏 井盖 道闸".split())
@@ -41,7 +41,7 @@ LIST = "/audit/flags/variation_pattern"
 @pytest.fixture
 def town(inside, clock, founded):
     """Five contracts, four of them raised by 8.9%."""
-    town = Town(inside, clock, founded)
+    town = FraudScenario(inside, clock, founded)
     town.oversee()
     town.begin()
     town.registered(1)
@@ -76,7 +76,7 @@ def test_a_lead_stays_examined_until_reopened_or_a_new_case_appears(town, client
     assert find_links(client, "/audit?place=FT-LH") == []
     assert "&lt;b&gt;钢材涨价" in client.get(link).text
     assert (
-        "钢材" not in db.session.scalars(select(JournalEntry.facts).filter_by(act="audit.examine_flag")).one()
+        "钢材" not in db.session.scalars(select(AuditEntry.facts).filter_by(act="audit.examine_flag")).one()
     )
 
     client.post(link, data={"note": "再看发票", "reopen": "1"})
@@ -95,9 +95,9 @@ def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client
     sign_in(client, "auditor")
     today, tomorrow = town.today(), town.today() + timedelta(days=1)
     assert find_links(client, "/audit?since=never&until=9999-12-31")
-    with counted() as full:
+    with record_statements() as full:
         assert find_links(client, f"/audit?place=FT&since={today}&until={today}")
-    with counted() as empty:
+    with record_statements() as empty:
         assert not find_links(client, "/audit?place=FT-XM")
     assert len(full) == len(empty)
     assert not find_links(client, f"/audit?since={tomorrow}")
@@ -106,7 +106,7 @@ def test_area_and_period_select_leads_in_the_same_number_of_queries(town, client
     assert client.get("/audit/flags/unknown").status_code == 404
 
 
-def test_a_large_district_reuses_its_comparisons_and_says_so(town, client, clock, monkeypatch):
+def test_large_district_caches_comparisons_and_shows_their_age(town, client, clock, monkeypatch):
     monkeypatch.setattr(cache, "FROM_PROJECTS", len(JOBS))
     sign_in(client, "auditor")
     before = find_links(client)
@@ -133,7 +133,7 @@ def test_only_independent_auditors_of_the_area_read_and_write_notes(town, client
 
 @pytest.mark.each_database
 def test_participation_is_counted_only_after_the_round_closes(inside, clock, founded):
-    story = Story(inside, clock, founded)
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle(channels="web paper", receipts=False, min_turnout=0)
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
@@ -144,7 +144,7 @@ def test_participation_is_counted_only_after_the_round_closes(inside, clock, fou
     papers.handed_in(story, ["resident04"])
     assert story.round.code not in str(load_records())
     code = story.close().code
-    with counted() as statements:
+    with record_statements() as statements:
         records = load_records()
     assert not re.search("sealed_ballot|cast_vote_record|paper_entry", " ".join(statements))
     assert Share(code, "web", 2, 3) in set(records.nights) & set(records.bursts)
@@ -173,13 +173,13 @@ def test_the_scheduler_hashes_older_photos_and_skips_lost_ones(works, inside):
 def test_a_reimbursement_counts_by_its_receipts_and_its_photo_is_compared(inside, clock, founded, client):
     works = Works(inside, clock, founded)
     works.oversee()
-    works.begin(Pack(procedure="simplified", by_kind=True))
+    works.begin(Ruleset(procedure="simplified", by_kind=True))
     codes = []
     for number in ("00120034", "00120099"):
         codes.append(works.born(Money.yuan(6_000), "service").code)
         ProjectForms(works).record_purchase(**{"receipts-0-number": number})
     assert {(w.amount, w.provider.name) for w in load_records().works} == {(5_800_00, "街坊茶点铺")}
-    assert with_contracts(["QH/"], {})[2] == []
+    assert load_projects_and_contracts(["QH/"], {})[2] == []
     sign_in(client, "auditor")
     (link,) = re.findall(r'href="(/audit/flags/reused_photo[^"]+)"', client.get("/audit").text)
     photos = re.findall(r'<a href="(/files/[^"]+)">([\w-]+)的照片', client.get(link).text)

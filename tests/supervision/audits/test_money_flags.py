@@ -14,7 +14,7 @@ from supervision.audits.test_rules import project
 from makers import honest
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.audits.flags import money_rules, rules
-from micro_projects.supervision.audits.flags.money_rules import Bid, Paid
+from micro_projects.supervision.audits.flags.money_rules import Bid, PaymentTiming
 from micro_projects.supervision.audits.flags.rules import Project
 
 BEGAN = datetime(2026, 3, 2, 9, tzinfo=UTC)
@@ -26,21 +26,23 @@ def code(n: int) -> str:
     return f"FT-LH-2026-{n:03}"
 
 
-def invited(n: int, quotes: Quotes) -> list[Bid]:
+def make_bids(n: int, quotes: Quotes) -> list[Bid]:
     """One invitation, won by the lowest."""
     winner = min(quotes, key=lambda bidder: (quotes[bidder], bidder))
     return [Bid(code(n), "莲花", n, f, f"{f}号公司", Money(fen), f == winner) for f, fen in quotes.items()]
 
 
-def by_code(rows: Sequence[money_rules.Ratio | money_rules.Turn | rules.Split]) -> set[str]:
+def flagged_codes(
+    rows: Sequence[money_rules.ConstantRatio | money_rules.BidRotation | rules.Split],
+) -> set[str]:
     return {project_code for row in rows for project_code in row.codes.split("、")}
 
 
-def marked(works: Sequence[Project], compared: set[str]) -> list[Project]:
+def mark_compared(works: Sequence[Project], compared: set[str]) -> list[Project]:
     return [work._replace(compared=work.code in compared) for work in works]
 
 
-def test_splits_as_defined() -> None:
+def test_split_contract_flag_matches_brute_force_definition() -> None:
     """Any set of one firm's uncompared contracts within 60 days, each under the limit and together at or over it, whose
     titles are like one of theirs."""
     draw = random.Random(7)
@@ -67,39 +69,39 @@ def test_splits_as_defined() -> None:
                 for work in subset
                 if work.contract
             )
-            and (max(_days(subset)) - min(_days(subset))).days <= 60
+            and (max(_signing_dates(subset)) - min(_signing_dates(subset))).days <= 60
             and sum(work.contract.fen for work in subset if work.contract) >= limit * 100
-            and any(all(_like(work.title, other.title) for other in subset) for work in subset)
+            and any(all(_are_titles_similar(work.title, other.title) for other in subset) for work in subset)
             for work in subset
         }
-        assert by_code(rules.split(marked(works, compared))) == expected
+        assert flagged_codes(rules.split(mark_compared(works, compared))) == expected
 
 
-def _like(title: str, other: str) -> bool:
+def _are_titles_similar(title: str, other: str) -> bool:
     """Two fifths of their pairs of characters are the same."""
     pairs = [{text[n : n + 2] for n in range(len(text) - 1)} for text in (title, other)]
     return Fraction(2 * len(pairs[0] & pairs[1]), len(pairs[0]) + len(pairs[1])) >= Fraction(2, 5)
 
 
-def _days(works: Sequence[Project]) -> list[date]:
+def _signing_dates(works: Sequence[Project]) -> list[date]:
     return [work.signed_on for work in works if work.signed_on]
 
 
-def test_an_early_contract_hides_no_later_ones_and_comparing_is_no_splitting() -> None:
+def test_split_flag_uses_sliding_window_and_skips_competitive_awards() -> None:
     days = [date(2026, 1, 5), date(2026, 3, 1), date(2026, 3, 20), date(2026, 4, 10)]
     works = [project(n, signed_on=day, contract=Money.yuan(18_000)) for n, day in enumerate(days)]
     (row,) = rules.split(works)
     assert row.codes == "、".join(map(code, (1, 2, 3)))
-    assert rules.split(marked(works, {code(1), code(2)})) == []
+    assert rules.split(mark_compared(works, {code(1), code(2)})) == []
 
 
-def test_ratios_as_defined() -> None:
+def test_constant_bid_ratio_flag_matches_definition() -> None:
     """Three invitations in a row in which one firm's losing price is the same part of another's winning one, within
     0.2 points."""
     draw = random.Random(3)
     for _ in range(100):
         invitations = [
-            invited(n, {1: 1_000_000, 2: 1_000_000 + draw.choice([20_000, 20_900, 21_900, 23_000])})
+            make_bids(n, {1: 1_000_000, 2: 1_000_000 + draw.choice([20_000, 20_900, 21_900, 23_000])})
             for n in range(5)
         ]
         ratios = [Fraction(loser.amount.fen, winner.amount.fen) for winner, loser in invitations]
@@ -111,9 +113,9 @@ def test_ratios_as_defined() -> None:
 
 
 @pytest.mark.parametrize("firms", [2, 3, 4, 5])
-def test_turns_as_defined(firms: int) -> None:
+def test_bid_rotation_flag_matches_definition(firms: int) -> None:
     """The order of winners comes round again, so often in a row that luck does it in fewer than one of a hundred runs."""
-    least = next(n for n in range(firms, 20) if _by_luck(firms, n) < Fraction(1, 100))
+    least = next(n for n in range(firms, 20) if _chance_of_rotation(firms, n) < Fraction(1, 100))
     draw = random.Random(firms)
     for _ in range(100):
         winners = [n % firms for n in range(least + 2)]
@@ -121,14 +123,14 @@ def test_turns_as_defined(firms: int) -> None:
         bids = [
             bid
             for n, winner in enumerate(winners)
-            for bid in invited(n, {f: 90_000 if f == winner else 100_000 + 7_000 * f for f in range(firms)})
+            for bid in make_bids(n, {f: 90_000 if f == winner else 100_000 + 7_000 * f for f in range(firms)})
         ]
         runs = [winners[at : at + least] for at in range(3)]
         expected = any(len(set(run[:firms])) == firms and run[firms:] == run[: least - firms] for run in runs)
-        assert bool(money_rules.in_turn(bids)) == expected
+        assert bool(money_rules.find_bid_rotations(bids)) == expected
 
 
-def _by_luck(bidders: int, run: int) -> Fraction:
+def _chance_of_rotation(bidders: int, run: int) -> Fraction:
     """How often winners drawn by lot come round in the same order: each first one in turn, then all are given."""
     probability = Fraction(1)
     for n in range(run):
@@ -137,66 +139,72 @@ def _by_luck(bidders: int, run: int) -> Fraction:
 
 
 @pytest.mark.parametrize(("minutes", "flagged"), [(0, True), (10, True), (11, False)])
-def test_a_payment_in_minutes(minutes: int, flagged: bool) -> None:
+def test_payment_approved_within_minutes_is_flagged(minutes: int, flagged: bool) -> None:
     later = BEGAN + timedelta(minutes=minutes)
-    paid = Paid(code(1), 2, Money.yuan(8_000), BEGAN, BEGAN, later)
+    paid = PaymentTiming(code(1), 2, Money.yuan(8_000), BEGAN, BEGAN, later)
     assert [(row.payment, row.minutes) for row in money_rules.hasty([paid])] == (
         [("FT-LH-2026-001-P2", minutes)] if flagged else []
     )
 
 
 @pytest.mark.parametrize(("hours", "flagged"), [(-5, True), (0, True), (23, True), (24, False)])
-def test_a_notice_hung_just_before_its_step(hours: int, flagged: bool) -> None:
-    row = money_rules.hung_last("FT-LH-2026-D2", "FT-LH-2026", BEGAN, BEGAN + timedelta(hours=hours))
+def test_notice_posted_just_before_taking_effect_is_flagged(hours: int, flagged: bool) -> None:
+    row = money_rules.flag_late_posting("FT-LH-2026-D2", "FT-LH-2026", BEGAN, BEGAN + timedelta(hours=hours))
     assert (row.hours if row else None) == (max(hours, 0) if flagged else None)
-    never = money_rules.hung_last("FT-LH-2026-D2", "FT-LH-2026", None, BEGAN)
+    never = money_rules.flag_late_posting("FT-LH-2026-D2", "FT-LH-2026", None, BEGAN)
     assert never is not None
     assert (never.on_board_at, never.hours) == (None, 0)
-    assert money_rules.hung_last("FT-LH-2026-D2", "FT-LH-2026", BEGAN, None) is None
+    assert money_rules.flag_late_posting("FT-LH-2026-D2", "FT-LH-2026", BEGAN, None) is None
 
 
-def planted() -> Iterator[tuple[str, list[Bid]]]:
+def make_bidding_rings() -> Iterator[tuple[str, list[Bid]]]:
     """Rings as they are made: each price is fitting by itself, and the lowest always wins."""
     yield (
         "a friend always 2 % above",
-        [b for n in (901, 902, 903) for b in invited(n, {20: n * 100, 21: n * 102})],
+        [b for n in (901, 902, 903) for b in make_bids(n, {20: n * 100, 21: n * 102})],
     )
     ring = {911: (30, 31, 32), 912: (31, 32, 30), 913: (32, 30, 31)}
     yield (
         "a ring that changes its winner, 5 and 10 % apart",
-        [b for n, (a, c, d) in ring.items() for b in invited(n, {a: n * 100, c: n * 105, d: n * 110})],
+        [b for n, (a, c, d) in ring.items() for b in make_bids(n, {a: n * 100, c: n * 105, d: n * 110})],
     )
     prices = random.Random(1)
     turns = {921 + n: (40 + n % 2, prices.uniform(1.02, 1.35)) for n in range(8)}
     yield (
         "two who win in turn, at prices drawn anew",
-        [b for n, (w, up) in turns.items() for b in invited(n, {w: n * 1000, 81 - w: int(n * 1000 * up)})],
+        [b for n, (w, up) in turns.items() for b in make_bids(n, {w: n * 1000, 81 - w: int(n * 1000 * up)})],
     )
 
 
-def test_planted_rings_are_named_among_honest_works() -> None:
-    bids = honest.town(random.Random(1), firms=12)[1]
-    rings = dict(planted())
+def test_bidding_rings_are_flagged_among_honest_projects() -> None:
+    bids = honest.generate_projects(random.Random(1), firms=12)[1]
+    rings = dict(make_bidding_rings())
     every = bids + [bid for ring in rings.values() for bid in ring]
-    flagged = by_code(money_rules.same_ratio(every)) | by_code(money_rules.in_turn(every))
+    flagged = flagged_codes(money_rules.same_ratio(every)) | flagged_codes(
+        money_rules.find_bid_rotations(every)
+    )
     assert [what for what, ring in rings.items() if not {bid.code for bid in ring} <= flagged] == []
 
 
 @pytest.mark.parametrize(("firms", "dearest"), [(3, 105), (4, 135), (12, 135)])
-def test_few_honest_works_are_accused(firms: int, dearest: int) -> None:
+def test_at_most_five_percent_of_honest_projects_are_flagged(firms: int, dearest: int) -> None:
     """Forty towns with thirty honest works each. In the narrowest market three firms quote within 5 % of each other."""
     accused = works = 0
     for n in range(40):
-        projects, bids = honest.town(random.Random(n), firms, dearest)
+        projects, bids = honest.generate_projects(random.Random(n), firms, dearest)
         compared = {invitation[0].code for invitation in money_rules.invitations(bids) if len(invitation) > 1}
         found = [
             *money_rules.same_ratio(bids),
-            *money_rules.in_turn(bids),
-            *rules.same_firm(projects),
-            *rules.split(marked(projects, compared)),
+            *money_rules.find_bid_rotations(bids),
+            *rules.find_dominant_contractors(projects),
+            *rules.split(mark_compared(projects, compared)),
         ]
-        alone = [*rules.varied(projects), *rules.dear(projects), *rules.apart(projects)]
-        accused += len(by_code(found) | {row.url.rpartition("/")[2] for row in alone})
+        alone = [
+            *rules.find_suspicious_variations(projects),
+            *rules.find_expensive_projects(projects),
+            *rules.find_accepted_but_unsolved(projects),
+        ]
+        accused += len(flagged_codes(found) | {row.url.rpartition("/")[2] for row in alone})
         works += len(projects)
     assert works == 1_200
     assert accused <= works * 5 // 100

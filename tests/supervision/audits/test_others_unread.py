@@ -21,7 +21,7 @@ OWN, NEIGHBOUR = "QH/FT/FT-LH/", "QH/FT/FT-XM/"
 YEARS = 3
 
 
-def steps(work: Callable[[], object]) -> int:
+def count_sqlite_steps(work: Callable[[], object]) -> int:
     """Of the second time: the first reads what tables there are."""
     taken = []
     work()
@@ -37,7 +37,7 @@ def steps(work: Callable[[], object]) -> int:
 def live_on(database_url, tmp_path, monkeypatch) -> Callable[[], None]:
     """Gives the played community more years like the one it had, as the district's benchmark does."""
     monkeypatch.syspath_prepend(str(ROOT / "benchmarks"))
-    from filled import Size, live_through
+    from filled import Size, add_past_years
 
     def add_years() -> None:
         past = str(tmp_path / "past.sqlite3")
@@ -48,54 +48,56 @@ def live_on(database_url, tmp_path, monkeypatch) -> Callable[[], None]:
             for (name,) in triggers:
                 connection.execute(f'DROP TRIGGER "{name}"')
             connection.commit()
-            live_through(connection, past, Size(1, years=YEARS))
+            add_past_years(connection, past, Size(1, years=YEARS))
 
     return add_years
 
 
-def grown(asked: dict[str, Callable[[], object]], live_on: Callable[[], None]) -> dict[str, int]:
+def measure_extra_steps_per_year(
+    asked: dict[str, Callable[[], object]], live_on: Callable[[], None]
+) -> dict[str, int]:
     """By how many steps each takes longer for a year more."""
-    before = {name: steps(work) for name, work in asked.items()}
+    before = {name: count_sqlite_steps(work) for name, work in asked.items()}
     live_on()
-    return {name: (steps(work) - before[name]) // YEARS for name, work in asked.items()}
+    return {name: (count_sqlite_steps(work) - before[name]) // YEARS for name, work in asked.items()}
 
 
-def test_finance_reads_no_payment_of_another_place(live_on):
+def test_finance_query_cost_is_independent_of_other_areas_history(live_on):
     finance = Actor(1, "", (Holding("finance", 2, NEIGHBOUR),), ())
     asked = {
         "desk": lambda: desk_queries.to_order(finance),
         "order": lambda: bank_queries.to_order(NEIGHBOUR),
         "own": lambda: bank_queries.to_order(OWN),
     }
-    more = grown(asked, live_on)
+    more = measure_extra_steps_per_year(asked, live_on)
     assert more.pop("own") > 150  # so they are counted
     assert max(more.values()) < 40, more  # a year's two contributions
 
 
-def test_the_flags_of_a_place_read_no_project_proposal_notice_or_money_of_another(live_on):
+def test_flag_query_cost_is_independent_of_other_areas_history(live_on):
     rulesets = supervision.packs([OWN])
     asked = {
         "projects": lambda: supervision.projects([NEIGHBOUR], rulesets),
         "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], rulesets),
-        "notices": lambda: flag_queries.posted([NEIGHBOUR]),
-        "money": lambda: money_queries.money([NEIGHBOUR], now()),
-        "own": lambda: money_queries.money([OWN], now()),
+        "notices": lambda: flag_queries.list_notice_postings([NEIGHBOUR]),
+        "money": lambda: money_queries.load_financial_rows([NEIGHBOUR], now()),
+        "own": lambda: money_queries.load_financial_rows([OWN], now()),
     }
-    more = grown(asked, live_on)
+    more = measure_extra_steps_per_year(asked, live_on)
     assert more.pop("own") > 1_000  # so they are counted
     assert max(more.values()) < 5, more
 
 
-def test_the_only_place_with_a_past_shows_what_the_district_shows(live_on):
+def test_flag_data_of_only_active_community_equals_district_data(live_on):
     live_on()
 
     def read(path: str) -> list[object]:
         rows = (
             supervision.projects([path], {}),
-            *money_queries.money([path], now()),
-            flag_queries.posted([path]),
+            *money_queries.load_financial_rows([path], now()),
+            flag_queries.list_notice_postings([path]),
         )
-        return [*rows, shown.looked([path], now())]
+        return [*rows, shown.evaluate_flags([path], now())]
 
     assert read(OWN) == read("QH/FT/") == read("QH/")
     assert sum(map(bool, read(OWN))) >= 5

@@ -8,11 +8,11 @@ from io import BytesIO
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import PDF, picture
 from micro_projects.community.files import actions as file_actions
 from micro_projects.community.files.preparing import prepare
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.queries import secret
 from micro_projects.community.places import queries as places
@@ -22,7 +22,7 @@ from micro_projects.supervision.audits.flags import desk_reading
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -37,7 +37,7 @@ def text(answer) -> str:
     return answer.get_data(as_text=True)
 
 
-def opened(works: Watched, client, place: str = "QH") -> str:
+def open_audit_by_form(works: SupervisionScenario, client, place: str = "QH") -> str:
     """The auditor opens an audit; its address."""
     today = works.today()
     answer = client.post(
@@ -56,7 +56,7 @@ def opened(works: Watched, client, place: str = "QH") -> str:
 
 
 @pytest.mark.parametrize("login", ["resident01", "worker1", "officer", "admin", "affairs"])
-def test_only_auditors_read_the_audit_pages(works: Watched, client, login: str) -> None:
+def test_only_auditors_read_the_audit_pages(works: SupervisionScenario, client, login: str) -> None:
     signed_in(client, login)
     for address in ("/audit", "/audit/journal", "/audit/files", "/audit/journal/1"):
         assert client.get(address).status_code == 403
@@ -64,7 +64,7 @@ def test_only_auditors_read_the_audit_pages(works: Watched, client, login: str) 
 
 
 @pytest.mark.unhung
-def test_the_auditor_sees_flags_with_figures(works: Watched, client) -> None:
+def test_the_auditor_sees_flags_with_figures(works: SupervisionScenario, client) -> None:
     from dataclasses import replace
 
     from makers.proposals import TEXT
@@ -76,7 +76,7 @@ def test_the_auditor_sees_flags_with_figures(works: Watched, client) -> None:
         works.submitted(replace(TEXT, title=title, estimate=Money.yuan(yuan)), f"resident{n:02d}")
     works.pass_days(10)
     signed_in(client, "auditor")
-    with counted() as seen:
+    with record_statements() as seen:
         page = text(client.get("/audit"))
     assert "贴着上限北段" in page
     assert "98.5" in page
@@ -86,7 +86,7 @@ def test_the_auditor_sees_flags_with_figures(works: Watched, client) -> None:
     assert len(seen) <= 26, "\n".join(s[:150] for s in seen)
 
 
-def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) -> None:
+def test_auditor_cannot_read_another_areas_flags_or_audit_trail(works: SupervisionScenario, client) -> None:
     from micro_projects.community.people import actions as people_actions
 
     works.drawn()
@@ -100,9 +100,7 @@ def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) 
             None,
             now,
         )
-    row = db.session.scalars(
-        db.select(JournalEntry.id).where(JournalEntry.act == "supervision.consent")
-    ).first()
+    row = db.session.scalars(db.select(AuditEntry.id).where(AuditEntry.act == "supervision.consent")).first()
     signed_in(client, "resident50")
     page = text(client.get("/audit/journal"))
     assert works.code not in page
@@ -113,7 +111,9 @@ def test_an_auditor_of_another_place_sees_nothing_of_it(works: Watched, client) 
 
 
 @pytest.mark.unhung
-def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, client, monkeypatch) -> None:
+def test_truncated_dashboard_links_to_full_flag_list_and_subareas(
+    works: SupervisionScenario, client, monkeypatch
+) -> None:
     works.drawn()
     works.pass_days(10)
     signed_in(client, "auditor")
@@ -128,11 +128,11 @@ def test_a_desk_that_is_not_everything_says_so_and_leads_down(works: Watched, cl
     assert client.get("/audit?place=nowhere").status_code == 404
 
 
-def test_of_several_places_audited_each_is_read_once() -> None:
+def test_nested_audited_areas_reduce_to_outermost_paths() -> None:
     assert desk_reading.outermost(["Q/A/", "Q/A/1/", "Q/B/2/"]) == ["Q/A/", "Q/B/2/"]
 
 
-def test_the_journal_is_filtered_and_paged(works: Watched, client) -> None:
+def test_audit_trail_page_is_filtered_within_query_budget(works: SupervisionScenario, client) -> None:
     works.drawn()
     signed_in(client, "auditor")
     page = text(client.get(f"/audit/journal?act=supervision.&code={works.code}"))
@@ -143,15 +143,17 @@ def test_the_journal_is_filtered_and_paged(works: Watched, client) -> None:
     assert (
         client.get("/audit/journal?since=never&until=9999-12-31&after=x&act=" + "x" * 500).status_code == 200
     )
-    with counted() as seen:
+    with record_statements() as seen:
         client.get("/audit/journal")
     assert len(seen) <= 5
 
 
-def test_unmasking_is_a_post_with_a_reason_journalled_and_counted_publicly(works: Watched, client) -> None:
+def test_unmasking_needs_a_reason_and_is_logged_and_publicly_counted(
+    works: SupervisionScenario, client
+) -> None:
     works.drawn()
     row = db.session.scalars(
-        db.select(JournalEntry).where(JournalEntry.act == "supervision.consent").limit(1)
+        db.select(AuditEntry).where(AuditEntry.act == "supervision.consent").limit(1)
     ).one()
     name = secret(row.person_id or 0, "name") or "?"
     signed_in(client, "auditor")
@@ -162,20 +164,22 @@ def test_unmasking_is_a_post_with_a_reason_journalled_and_counted_publicly(works
     assert refused.status_code == 403
     assert "先登记一项审计" in text(refused)
     assert name not in text(refused)
-    opened(works, client)
+    open_audit_by_form(works, client)
     before = desk_reading.unmasked("QH/").total
     answer = client.post(address, data={"reason": "核对抽签名单"})
     assert name in text(answer)
     assert "no-store" in answer.headers["Cache-Control"]
     assert desk_reading.unmasked("QH/FT/FT-LH/").total == before + 1
-    noted = db.session.scalars(db.select(JournalEntry).where(JournalEntry.act == "audit.unmask")).one()
+    noted = db.session.scalars(db.select(AuditEntry).where(AuditEntry.act == "audit.unmask")).one()
     assert name not in noted.facts
     assert "核对抽签名单" not in noted.facts
     client.post("/sign-out")
     assert "1次" in text(client.get("/c/FT-LH/oversight"))
 
 
-def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Watched, client) -> None:
+def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(
+    works: SupervisionScenario, client
+) -> None:
     ready = prepare(BytesIO(picture()))
     place = works.founded.place()
     with begin_write() as now:
@@ -188,7 +192,7 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Wat
     assert "报价单" in text(client.get("/audit/files"))
     assert client.post(f"/audit/files/{token}", data={"reason": ""}).status_code == 422
     assert "先登记一项审计" in text(client.post(f"/audit/files/{token}", data={"reason": "核对报价"}))
-    opened(works, client, "FT-LH")
+    open_audit_by_form(works, client, "FT-LH")
     assert desk_reading.unmasked("QH/").total == 0
     sent = client.post(f"/audit/files/{token}", data={"reason": "核对报价"})
     assert sent.mimetype == "image/jpeg"
@@ -196,8 +200,8 @@ def test_a_file_that_is_not_public_opens_for_the_auditor_by_post_only(works: Wat
     assert [desk_reading.unmasked(path).total for path in paths] == [1, 1, 0]
 
 
-def test_those_audited_open_nothing_that_is_attached_to_a_working_paper(works: Watched, client) -> None:
-    address = opened(works, signed_in(client, "auditor"), "FT-LH")
+def test_audited_staff_cannot_open_working_paper_attachments(works: SupervisionScenario, client) -> None:
+    address = open_audit_by_form(works, signed_in(client, "auditor"), "FT-LH")
     written = {"title": "询证函", "text": "见附件", "document": (BytesIO(picture()), "a.jpg")}
     assert client.post(f"{address}/papers/new", data=written).status_code == 303
     token = re.findall(r"/audit/files/([\w-]+)", text(client.get("/audit/files")))[0]
@@ -205,8 +209,8 @@ def test_those_audited_open_nothing_that_is_attached_to_a_working_paper(works: W
         assert signed_in(client, login).get(f"/files/{token}/480").status_code == status
 
 
-def test_working_papers_lead_to_their_attachments(works: Watched, client) -> None:
-    address = opened(works, signed_in(client, "auditor"), "FT-LH")
+def test_working_papers_link_to_their_attachments(works: SupervisionScenario, client) -> None:
+    address = open_audit_by_form(works, signed_in(client, "auditor"), "FT-LH")
     for title, body in (("现场照片", picture()), ("询证函", PDF)):
         written = {"title": title, "text": "见附件", "document": (BytesIO(body), "a")}
         assert client.post(f"{address}/papers/new", data=written).status_code == 303
@@ -224,11 +228,11 @@ def test_working_papers_lead_to_their_attachments(works: Watched, client) -> Non
     assert desk_reading.unmasked("QH/").total == 1
 
 
-def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) -> None:
+def test_auditor_of_another_area_cannot_read_working_papers(works: SupervisionScenario, client) -> None:
     """Neither the papers in order, nor those that the form of the next one shows."""
     works.drawn()
     signed_in(client, "auditor")
-    address = opened(works, client, "FT-LH")
+    address = open_audit_by_form(works, client, "FT-LH")
     client.post(f"{address}/samples", data={"what": "notices", "size": "1"})
     form = f"{address}/papers/new?sample=1&rank=1"
     client.post(form, data={"title": "公示张贴", "text": "看了照片", "outcome": "clean"})
@@ -246,10 +250,12 @@ def test_an_auditor_of_elsewhere_reads_no_working_paper(works: Watched, client) 
     assert client.post(form, data={"title": "", "text": ""}).status_code == 404
 
 
-def test_the_same_words_about_two_drawn_items_are_two_papers(works: Watched, client) -> None:
+def test_same_text_for_two_sampled_items_creates_two_working_papers(
+    works: SupervisionScenario, client
+) -> None:
     works.drawn()
     signed_in(client, "auditor")
-    address = opened(works, client, "FT-LH")
+    address = open_audit_by_form(works, client, "FT-LH")
     for _ in range(2):
         client.post(f"{address}/samples", data={"what": "notices", "size": "1"})
     first, other = (f"{address}/papers/new?sample={sample}&rank=1" for sample in (1, 2))
@@ -259,13 +265,13 @@ def test_the_same_words_about_two_drawn_items_are_two_papers(works: Watched, cli
     assert [text(client.get(form)).count("看了照片") for form in (first, other)] == [1, 1]
 
 
-def test_an_audit_over_the_pages(works: Watched, client) -> None:
+def test_audit_can_be_run_from_opening_to_report_through_pages(works: SupervisionScenario, client) -> None:
     works.drawn()
     signed_in(client, "auditor")
     bad = client.post("/audits/new", data={"title": "只写了名称"})
     assert bad.status_code == 422
     assert "只写了名称" in text(bad)
-    address = opened(works, client, "FT-LH")
+    address = open_audit_by_form(works, client, "FT-LH")
     page = text(client.get(address))
     assert "需抽" in page  # how many to draw is offered
     late = client.post(f"{address}/samples", data={"what": "notices", "size": "999"})
@@ -281,7 +287,7 @@ def test_an_audit_over_the_pages(works: Watched, client) -> None:
     assert client.post(paper, data=written).status_code == 303
     assert "看了照片" in text(client.get(f"{address}/papers"))
     assert client.post(f"{address}/hear", data={"draft": "草稿一份"}).status_code == 303
-    with counted() as seen:
+    with record_statements() as seen:
         assert "草稿一份" in text(client.get(address))
     assert len(seen) <= 12, "\n".join(s[:150] for s in seen)
     signed_in(client, "officer")
@@ -297,7 +303,7 @@ def test_an_audit_over_the_pages(works: Watched, client) -> None:
     signed_in(client, "auditor")
     assert client.post(f"{address}/report", data={"report": "报告全文"}).status_code == 303
     client.post("/sign-out")
-    with counted() as seen:
+    with record_statements() as seen:
         public = text(client.get(address))
     assert len(seen) <= 8
     assert "报告全文" in public
@@ -307,10 +313,10 @@ def test_an_audit_over_the_pages(works: Watched, client) -> None:
     assert "合同抽查" in text(client.get("/audits"))
 
 
-def test_the_audits_pages_read_in_english(works: Watched, client) -> None:
+def test_audit_pages_are_translated_to_english(works: SupervisionScenario, client) -> None:
     client.set_cookie("lang", "en", domain="127.0.0.1")
     signed_in(client, "auditor")
-    address = opened(works, client, "FT-LH")
+    address = open_audit_by_form(works, client, "FT-LH")
     client.post(f"{address}/samples", data={"what": "notices", "size": "1"})
     chinese = re.compile("[\u4e00-\u9fff]{5,}")
     for page in ("/audit", "/audit/journal", "/audit/files", "/audits", "/audits/new", address):

@@ -8,7 +8,7 @@ from micro_projects.compat.legacy import supervision
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.web.transactions import begin_write
 from support import papers
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -17,10 +17,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
     ("channels", "compared"),
     [("web paper", True), ("web booth", True), ("paper", False), ("web letter_code", False)],
 )
-def test_only_rounds_with_both_ways_are_compared(
+def test_paper_share_is_compared_only_for_rounds_with_web_and_paper(
     inside, clock, founded, channels: str, compared: bool
 ) -> None:
-    story = Story(inside, clock, founded)
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle(channels=channels, receipts=False, min_turnout=0)
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)
@@ -32,8 +32,8 @@ def test_only_rounds_with_both_ways_are_compared(
     assert list(supervision.channels([round_.path])) == [round_.code] * compared
 
 
-def test_a_void_round_is_neither_named_nor_a_measure_for_its_repetition(inside, clock, founded) -> None:
-    story = Story(inside, clock, founded)
+def test_void_round_is_excluded_from_paper_share_comparison(inside, clock, founded) -> None:
+    story = VotingScenario(inside, clock, founded)
     story.open_cycle(channels="web paper", receipts=False, min_turnout=0)
     story.advance({"长者饭堂": 60_000})
     story.to(story.freeze().opens_at)

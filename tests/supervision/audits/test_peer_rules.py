@@ -67,7 +67,7 @@ def test_a_repeated_pattern_ranks_first(flag):
     assert district.find()[flag][0] == codes
 
 
-def test_single_quotations_stand_out_only_where_others_compete():
+def test_single_bids_are_flagged_only_when_other_projects_have_competition():
     district = District(1, 2)
     works = district.records.works
     for work in works[:6]:
@@ -78,7 +78,7 @@ def test_single_quotations_stand_out_only_where_others_compete():
     assert district.find()["single_bid"] == [{work.code for work in works[:6]}]
 
 
-def test_a_checker_who_never_finds_a_fault_is_compared_with_colleagues():
+def test_inspector_who_never_rejects_is_flagged_against_colleagues():
     steps = [
         Step(f"{who}-{n}", Party("inspection", who, ""), NOON, passed=who == 0 or n % 3 > 0)
         for who in range(4)
@@ -147,7 +147,7 @@ def test_an_edited_photo_matches_only_its_original(edit):
     assert [lead.subjects for lead in find("reused_photo", photos=photos)] == [("A", "C")]
 
 
-def test_before_and_after_may_share_a_viewpoint_but_not_a_picture():
+def test_before_and_after_photos_are_flagged_only_when_identical():
     before, after = (
         make_photo("A", Image.open(BytesIO(illustrate("坡道", moment))), series="acceptance")
         for moment in ("before", "after")

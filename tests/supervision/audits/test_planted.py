@@ -25,7 +25,7 @@ from micro_projects.web.transactions import begin_write
 if TYPE_CHECKING:
     from flask import Flask
 
-    from makers.oversight import Watched
+    from makers.oversight import SupervisionScenario
     from micro_projects.demo.founding import Founded
     from micro_projects.kernel.clock import ManualClock
 
@@ -44,7 +44,7 @@ def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     return builder
 
 
-def slowly_paid(bank: Bank) -> None:
+def pay_over_several_days(bank: Bank) -> None:
     """Honest: each of the three takes a day."""
     number = bank.requested("advance", 4_000)
     for login, action in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
@@ -53,7 +53,7 @@ def slowly_paid(bank: Bank) -> None:
             action(bank.as_(login), bank.project, projects.payment(bank.project.id, number), now)
 
 
-def quoted(bank: Bank, **yuan: int) -> str:
+def award_to_lowest(bank: Bank, **yuan: int) -> str:
     """A project awarded to the lowest of several quotations."""
     bank.born().procuring().quoted(**yuan)
     contractor = projects.contractor_of(bank.as_(min(yuan, key=lambda login: yuan[login])).id)
@@ -64,12 +64,15 @@ def quoted(bank: Bank, **yuan: int) -> str:
 
 
 @pytest.mark.each_database
-def test_what_the_rules_let_through_is_named_on_the_desk(bank: Bank) -> None:
+def test_unmatched_debit_hasty_payment_and_bid_ring_are_flagged(bank: Bank) -> None:
     first = bank.paid("advance", 4_000).code
     out = Entry(bank.today(), Money.yuan(-3_000), "某咨询服务部", "755900000000099999", "服务费")
     bank.imported(csv_of([out], Money.yuan(100_000)))
-    ring = [quoted(bank, contractor2=cost, contractor3=cost * 103 // 100) for cost in (9_000, 11_000, 14_000)]
-    fair = quoted(bank, contractor2=12_000, contractor3=13_700)
+    ring = [
+        award_to_lowest(bank, contractor2=cost, contractor3=cost * 103 // 100)
+        for cost in (9_000, 11_000, 14_000)
+    ]
+    fair = award_to_lowest(bank, contractor2=12_000, contractor3=13_700)
     bank.pass_days(8)
     found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
 
@@ -84,35 +87,38 @@ def test_what_the_rules_let_through_is_named_on_the_desk(bank: Bank) -> None:
 
 
 @pytest.mark.unhung
-def test_a_finding_about_an_urgent_projects_notice_is_about_its_cycle(works: Watched) -> None:
+def test_finding_on_urgent_project_notice_attaches_to_cycle(works: SupervisionScenario) -> None:
     with begin_write() as now:
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
     late = supervision.late_postings([works.cycle.path], works.now + timedelta(days=7))
     (row,) = (posting for posting in late if posting.notice.endswith("-E8"))
-    assert findings.about(**shown.subject(row)).id == works.cycle.id
+    assert findings.get_subject(**shown.subject(row)).id == works.cycle.id
 
 
-def test_an_honest_payment_is_not_accused(bank: Bank) -> None:
-    slowly_paid(bank)
+def test_payment_approved_over_days_is_not_flagged_as_hasty(bank: Bank) -> None:
+    pay_over_several_days(bank)
     found = {flag.check.code: flag.rows for flag in supervision.found([bank.place.path], bank.now)}
     assert found["hasty"] == []
 
 
 @pytest.mark.each_database
-def test_each_project_says_itself_whether_it_was_compared(bank: Bank) -> None:
+def test_project_counts_as_compared_only_when_awarded_among_several_bids(bank: Bank) -> None:
     """However many newer quotations there are than the desk reads."""
-    several, alone = quoted(bank, contractor2=9_000, contractor3=9_900), quoted(bank, contractor2=9_000)
+    several, alone = (
+        award_to_lowest(bank, contractor2=9_000, contractor3=9_900),
+        award_to_lowest(bank, contractor2=9_000),
+    )
     open_ = bank.born().procuring().quoted(contractor2=9_000, contractor3=9_900).code
     compared = {project.code: project.compared for project in supervision.projects([bank.place.path], {})}
     assert [compared[code] for code in (several, alone, open_)] == [True, False, False]
 
 
 @pytest.mark.each_database
-def test_two_communities_of_one_name_are_two(bank: Bank) -> None:
+def test_same_named_communities_are_distinguished_by_code(bank: Bank) -> None:
     def area_names() -> set[str]:
         paths = [bank.place.path]
-        rows = [*supervision.projects(paths, {}), *money_queries.money(paths, bank.now).bids]
+        rows = [*supervision.projects(paths, {}), *money_queries.load_financial_rows(paths, bank.now).bids]
         return {row.place for row in rows}
 
     name = bank.place.name

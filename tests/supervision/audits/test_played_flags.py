@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.played
 
 
-def test_only_the_payment_signed_unread_is_named(inside: Flask) -> None:
+def test_demo_year_flags_only_the_hasty_payment(inside: Flask) -> None:
     found = supervision.found([places.place(COMMUNITY).path], now())
     flagged = {flag.check.code: [shown.subject(row) for row in flag.rows] for flag in found if flag.rows}
     assert flagged == {"hasty": [{"kind": "project", "code": f"{COMMUNITY}-2026-003", "payment": "2"}]}

@@ -40,28 +40,32 @@ def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     return builder
 
 
-def here() -> list[str]:
+def community_paths() -> list[str]:
     return [places.place("FT-LH").path]
 
 
-def test_the_first_firms_variations_are_not_the_next_ones(works: Works) -> None:
-    assert rules.varied(supervision.projects(here(), {})) == []
+def test_replaced_contractors_variations_do_not_count_against_successor(works: Works) -> None:
+    assert rules.find_suspicious_variations(supervision.projects(community_paths(), {})) == []
 
 
 @pytest.mark.each_database
-def test_a_works_price_is_what_all_its_firms_get(works: Works) -> None:
-    [rest], [total], _ = flag_queries.with_contracts(here(), {})
+def test_project_price_sums_all_its_contractors(works: Works) -> None:
+    [rest], [total], _ = flag_queries.load_projects_and_contracts(community_paths(), {})
     assert (rest.contract, total.contract) == (Money.yuan(5_000), Money.yuan(9_200))
 
 
-def test_a_firm_that_was_replaced_still_won_its_invitation(works: Works) -> None:
-    invitations = money_rules.invitations(money_queries.money(here(), works.now).bids)
+def test_replaced_contractors_winning_bid_is_still_counted(works: Works) -> None:
+    invitations = money_rules.invitations(
+        money_queries.load_financial_rows(community_paths(), works.now).bids
+    )
     assert [bids[0].amount for bids in invitations] == [Money.yuan(16_000), Money.yuan(5_000)]
 
 
-def named(works: Works, flag: str) -> list[Any]:
+def flagged_rows(works: Works, flag: str) -> list[Any]:
     return next(
-        list(result.rows) for result in supervision.found(here(), works.now) if result.check.code == flag
+        list(result.rows)
+        for result in supervision.found(community_paths(), works.now)
+        if result.check.code == flag
     )
 
 
@@ -71,44 +75,47 @@ def dear_works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     builder = Works(inside, clock, founded)
     builder.begin()
     builder.oversee()
-    return begun(builder.registered(), "resident01", contractor1=30_000)
+    return start_project(builder.registered(), "resident01", contractor1=30_000)
 
 
-def begun(works: Works, who: str, **yuan: int) -> Works:
+def start_project(works: Works, who: str, **yuan: int) -> Works:
     works.born(Money.yuan(31_000), who=who).procuring().quoted(**yuan).awarded()
     return works.contracted(amount=yuan["contractor1"]).executing()
 
 
 @pytest.mark.each_database
-def test_a_contract_stays_part_of_a_split_when_its_firm_is_replaced(dear_works: Works) -> None:
+def test_split_flag_includes_contract_of_replaced_contractor(dear_works: Works) -> None:
     first = dear_works.code
-    second = begun(dear_works, "resident02", contractor1=25_000).replaced().code
-    (row,) = named(dear_works, "split")
+    second = start_project(dear_works, "resident02", contractor1=25_000).replaced().code
+    (row,) = flagged_rows(dear_works, "split")
     assert (row.codes, row.total) == (f"{first}、{second}", Money.yuan(55_000))
-    assert [project.contract for project in supervision.projects(here(), {})] == [None, Money.yuan(30_000)]
+    assert [project.contract for project in supervision.projects(community_paths(), {})] == [
+        None,
+        Money.yuan(30_000),
+    ]
 
 
-def test_but_not_one_that_was_compared(dear_works: Works) -> None:
-    begun(dear_works, "resident02", contractor1=25_000, contractor2=26_000).replaced()
-    assert named(dear_works, "split") == []
+def test_split_flag_skips_replaced_contract_that_had_competing_bids(dear_works: Works) -> None:
+    start_project(dear_works, "resident02", contractor1=25_000, contractor2=26_000).replaced()
+    assert flagged_rows(dear_works, "split") == []
 
 
-def test_a_firm_that_wins_its_own_work_again_has_split_nothing(dear_works: Works) -> None:
+def test_rewinning_same_project_is_not_flagged_as_split(dear_works: Works) -> None:
     ProjectPages(dear_works.replaced()).next_firm("contractor1", 29_000)
-    assert named(dear_works, "split") == []
+    assert flagged_rows(dear_works, "split") == []
 
 
-def test_a_firm_with_five_works_is_named_though_it_lost_one(dear_works: Works) -> None:
+def test_repeat_contractor_flag_counts_replaced_contract(dear_works: Works) -> None:
     for n in range(2, 6):
-        begun(dear_works, f"resident0{n}", contractor1=30_000)
+        start_project(dear_works, f"resident0{n}", contractor1=30_000)
     ProjectPages(dear_works.replaced()).next_firm("contractor2", 29_000)
-    (row,) = named(dear_works, "same_firm")
+    (row,) = flagged_rows(dear_works, "same_firm")
     assert (row.contracts, row.total, row.percent) == (5, Money.yuan(150_000), "83.7")
 
 
-def test_variations_just_under_the_limit_are_named_after_their_contract_ended(dear_works: Works) -> None:
+def test_variations_just_under_limit_stay_flagged_after_contract_ends(dear_works: Works) -> None:
     ProjectPages(dear_works).vary(2_900)
     with begin_write() as now:
         variation_actions.confirm_variation(dear_works.as_("officer"), dear_works.project, now)
-    (row,) = named(dear_works.replaced(), "varied")
+    (row,) = flagged_rows(dear_works.replaced(), "varied")
     assert (row.contract, row.varied) == (Money.yuan(30_000), Money.yuan(2_900))

@@ -42,7 +42,7 @@ def project(n: int, **more: object) -> Project:
 @pytest.mark.parametrize(
     ("fen", "flagged"), [(9_699, False), (9_700, True), (10_000, True), (10_001, False), (0, False)]
 )
-def test_close_under_the_cap(fen: int, flagged: bool) -> None:
+def test_estimate_just_under_cap_is_flagged(fen: int, flagged: bool) -> None:
     assert flag_rules.near_cap(Money(fen), Money(10_000)) is flagged
 
 
@@ -50,17 +50,17 @@ def test_percent_is_rounded_down() -> None:
     assert flag_rules.percent(Money(9_999), Money(10_000)) == "99.9"
 
 
-def test_the_same_firm_again_and_again() -> None:
+def test_contractor_with_five_contracts_and_dominant_share_is_flagged() -> None:
     other = {"firm_id": 2, "firm": "乙公司", "contract": Money.yuan(50_000)}
     four = [*(project(n) for n in range(1, 5)), project(9, **other)]
-    assert flag_rules.same_firm(four) == []
-    assert flag_rules.same_firm([*four, project(5, place="别的社区")]) == []
-    (row,) = flag_rules.same_firm([*four, project(5)])
+    assert flag_rules.find_dominant_contractors(four) == []
+    assert flag_rules.find_dominant_contractors([*four, project(5, place="别的社区")]) == []
+    (row,) = flag_rules.find_dominant_contractors([*four, project(5)])
     assert (row.firm, row.contracts, row.total, row.percent) == ("甲公司", 5, Money.yuan(150_000), "75.0")
-    assert flag_rules.same_firm([*four, project(5, contract=Money(29_999_99))]) == []
+    assert flag_rules.find_dominant_contractors([*four, project(5, contract=Money(29_999_99))]) == []
 
 
-def test_contracts_that_look_split() -> None:
+def test_similar_contracts_within_sixty_days_are_flagged_as_split() -> None:
     near, far = DAY + timedelta(days=60), DAY + timedelta(days=61)
     (row,) = flag_rules.split([project(2, signed_on=near), project(1)])
     assert (row.codes, row.total) == ("FT-LH-2026-001、FT-LH-2026-002", Money.yuan(60_000))
@@ -83,55 +83,73 @@ def test_contracts_that_look_split() -> None:
         (9_000_00, True),
     ],
 )
-def test_variations_that_just_evade_the_council_or_are_very_large(fen: int, flagged: bool) -> None:
-    found = flag_rules.varied([project(1, varied=Money(fen), variations=2)])
+def test_variations_just_under_council_threshold_or_very_large_are_flagged(fen: int, flagged: bool) -> None:
+    found = flag_rules.find_suspicious_variations([project(1, varied=Money(fen), variations=2)])
     assert [row.variations for row in found] == [2] * flagged
 
 
-def test_dearer_than_those_alike() -> None:
+def test_contract_far_costlier_than_similar_ones_is_flagged() -> None:
     alike = [project(n, title=f"楼道加装扶手{n}号", contract=Money.yuan(20_000)) for n in (1, 2)]
     dear = project(3, title="楼道加装扶手3号", contract=Money.yuan(50_000))
     other = project(4, title="公园铺草皮", contract=Money.yuan(90_000))
-    (row,) = flag_rules.dear([*alike, dear, other])
+    (row,) = flag_rules.find_expensive_projects([*alike, dear, other])
     assert (row.title, row.percent, row.similar) == (dear.title, "250.0", 2)
-    assert flag_rules.dear([alike[0], dear]) == []
-    assert flag_rules.dear([*alike, project(3, title=dear.title, contract=Money(50_000_00 - 1))]) == []
+    assert flag_rules.find_expensive_projects([alike[0], dear]) == []
+    assert (
+        flag_rules.find_expensive_projects(
+            [*alike, project(3, title=dear.title, contract=Money(50_000_00 - 1))]
+        )
+        == []
+    )
 
 
-def test_what_was_counted_is_compared_by_one_of_it() -> None:
+def test_projects_with_quantities_are_compared_by_unit_price() -> None:
     def rails(n: int, metres: int, yuan: int, unit: str = "米") -> Project:
         counted = {"unit": unit, "quantity": metres * 1_000}
         return project(n, title=f"楼道加装扶手{n}号", contract=Money.yuan(yuan), **counted)
 
     alike = [rails(1, 10, 2_000), rails(2, 40, 8_000)]
-    (row,) = flag_rules.dear([*alike, rails(3, 20, 6_000)])
+    (row,) = flag_rules.find_expensive_projects([*alike, rails(3, 20, 6_000)])
     assert (row.median, row.percent) == (Money.yuan(4_000), "150.0")
     assert (
-        flag_rules.dear([*alike, rails(3, 100, 20_000)]) == []
+        flag_rules.find_expensive_projects([*alike, rails(3, 100, 20_000)]) == []
     )  # ten times the price of the first, of as much
-    assert flag_rules.dear([*alike, rails(3, 20, 6_000, "处")]) == []
+    assert flag_rules.find_expensive_projects([*alike, rails(3, 20, 6_000, "处")]) == []
 
 
-def test_paper_out_of_proportion() -> None:
+def test_unusually_high_paper_ballot_share_is_flagged() -> None:
     usual = {"web": 90, "paper": 10}
-    assert flag_rules.paper({"R1": usual, "R2": {"web": 81, "paper": 19}}) == []
-    (row,) = flag_rules.paper({"R1": usual, "R2": {"web": 80, "paper": 15, "booth": 5}})
+    assert flag_rules.find_high_paper_shares({"R1": usual, "R2": {"web": 81, "paper": 19}}) == []
+    (row,) = flag_rules.find_high_paper_shares({"R1": usual, "R2": {"web": 80, "paper": 15, "booth": 5}})
     assert (row.round, row.paper, row.percent, row.others) == ("R2", 20, "20.0", "10.0")
-    assert flag_rules.paper({"R1": {"web": 40, "paper": 60}, "R2": {"web": 50, "paper": 50}}) == []
-    (row,) = flag_rules.paper({"R1": {"web": 60, "paper": 40}})
+    assert (
+        flag_rules.find_high_paper_shares({"R1": {"web": 40, "paper": 60}, "R2": {"web": 50, "paper": 50}})
+        == []
+    )
+    (row,) = flag_rules.find_high_paper_shares({"R1": {"web": 60, "paper": 40}})
     assert row.percent == "40.0"
-    assert flag_rules.paper({"R1": {"web": 61, "paper": 39}}) == []
+    assert flag_rules.find_high_paper_shares({"R1": {"web": 61, "paper": 39}}) == []
 
 
-def test_a_vote_by_code_is_neither_paper_nor_booth() -> None:
-    assert flag_rules.paper({"R1": {"web": 50, "letter_code": 45, "paper": 5}}) == []
+def test_votes_by_code_do_not_count_towards_paper_share() -> None:
+    assert flag_rules.find_high_paper_shares({"R1": {"web": 50, "letter_code": 45, "paper": 5}}) == []
 
 
-def test_acceptance_and_residents_apart() -> None:
-    (row,) = flag_rules.apart([project(1, answers=10, yes=5), project(2, answers=10, yes=6)])
+def test_accepted_project_with_poor_resident_evaluation_is_flagged() -> None:
+    (row,) = flag_rules.find_accepted_but_unsolved(
+        [project(1, answers=10, yes=5), project(2, answers=10, yes=6)]
+    )
     assert (row.url, row.percent) == ("/projects/FT-LH-2026-001", "50.0")
-    assert flag_rules.apart([project(1, answers=9, yes=0), project(2, yes=0, failed=1)]) == []
-    assert flag_rules.apart([project(1, accepted=False, yes=0), project(2, answers=None, yes=None)]) == []
+    assert (
+        flag_rules.find_accepted_but_unsolved([project(1, answers=9, yes=0), project(2, yes=0, failed=1)])
+        == []
+    )
+    assert (
+        flag_rules.find_accepted_but_unsolved(
+            [project(1, accepted=False, yes=0), project(2, answers=None, yes=None)]
+        )
+        == []
+    )
 
 
 def chance(population: int, bad: int, size: int, seen: int) -> Fraction:
@@ -141,7 +159,7 @@ def chance(population: int, bad: int, size: int, seen: int) -> Fraction:
 
 
 @pytest.mark.parametrize("population", [1, 5, 9, 12])
-def test_the_size_offered_is_the_least_that_notices(population: int) -> None:
+def test_suggested_sample_size_is_smallest_with_95_percent_detection(population: int) -> None:
     bad = max(1, -(-population // 20))
     size = rules.offered_size(population)
     assert chance(population, bad, size, 0) <= Fraction(5, 100)
@@ -149,19 +167,19 @@ def test_the_size_offered_is_the_least_that_notices(population: int) -> None:
         assert chance(population, bad, size - 1, 0) > Fraction(5, 100)
 
 
-def test_of_many_the_size_offered_is_the_auditors_59() -> None:
+def test_suggested_sample_size_for_large_population_is_59() -> None:
     assert rules.offered_size(1_000_000) == 59
 
 
 @pytest.mark.parametrize(("population", "size", "seen"), [(10, 4, 0), (12, 5, 1), (9, 9, 2), (11, 3, 3)])
-def test_what_a_sample_proves_is_tight(population: int, size: int, seen: int) -> None:
+def test_upper_bound_on_exceptions_from_sample_is_tight(population: int, size: int, seen: int) -> None:
     most = rules.most_exceptions(population, size, seen)
     assert chance(population, most, size, seen) > Fraction(5, 100)
     if most < population - (size - seen):
         assert chance(population, most + 1, size, seen) <= Fraction(5, 100)
 
 
-def test_scope_and_term() -> None:
+def test_audit_scope_and_term_dates_are_validated() -> None:
     assert rules.scope_ok(DAY, DAY, DAY)
     assert not rules.scope_ok(DAY, DAY - timedelta(days=1), DAY)
     assert not rules.scope_ok(DAY, DAY + timedelta(days=1), DAY)
@@ -172,9 +190,12 @@ def test_scope_and_term() -> None:
 
 @pytest.mark.parametrize("fen", [0, 100_00])
 def test_where_every_variation_goes_to_the_council_none_is_flagged(fen: int) -> None:
-    assert flag_rules.varied([project(1, varied=Money(fen), variations=1, council_from=0)]) == []
+    assert (
+        flag_rules.find_suspicious_variations([project(1, varied=Money(fen), variations=1, council_from=0)])
+        == []
+    )
 
 
-def test_the_paper_flag_says_that_its_limit_counts_too() -> None:
-    assert flag_rules.paper({"R1": {"web": 60, "paper": 40}})
+def test_paper_flag_description_mentions_its_absolute_threshold() -> None:
+    assert flag_rules.find_high_paper_shares({"R1": {"web": 60, "paper": 40}})
     assert any("四成以上" in str(check) for check in CHECKS)

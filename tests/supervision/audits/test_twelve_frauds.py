@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from makers import frauds
-from makers.frauds import Town
+from makers.frauds import FraudScenario
 from micro_projects.compat.legacy import supervision
 
 if TYPE_CHECKING:
@@ -20,18 +20,18 @@ pytestmark = [pytest.mark.founded, pytest.mark.unhung, pytest.mark.integration]
 
 
 @pytest.fixture
-def town(inside: Flask, clock: ManualClock, founded: Founded) -> Town:
+def town(inside: Flask, clock: ManualClock, founded: Founded) -> FraudScenario:
     """The year, played by the acts people take."""
-    builder = Town(inside, clock, founded)
+    builder = FraudScenario(inside, clock, founded)
     builder.oversee()
     return builder.year()
 
 
-def of(town: Town, *jobs: frauds.Job) -> set[str]:
+def project_codes(town: FraudScenario, *jobs: frauds.Job) -> set[str]:
     return {town.codes[job.title] for job in jobs}
 
 
-def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
+def test_all_twelve_frauds_and_no_honest_projects_are_flagged(town: FraudScenario) -> None:
     rows: dict[str, list[Any]] = {
         flag.check.code: list(flag.rows) for flag in supervision.found([town.place.path], town.now)
     }
@@ -40,13 +40,14 @@ def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
         return {code for row in rows[flag] for code in row.codes.split("、")}
 
     detected = {
-        "one work in three contracts": codes("split") == of(town, *frauds.SPLIT),
-        "a friend always 4 % above": codes("same_ratio") == of(town, *frauds.RATIO),
-        "three firms in turn": codes("in_turn") == of(town, *frauds.RING),
-        "paid unread": {row.code for row in rows["hasty"]} == of(town, frauds.UNREAD),
+        "one work in three contracts": codes("split") == project_codes(town, *frauds.SPLIT),
+        "a friend always 4 % above": codes("same_ratio") == project_codes(town, *frauds.RATIO),
+        "three firms in turn": codes("in_turn") == project_codes(town, *frauds.RING),
+        "paid unread": {row.code for row in rows["hasty"]} == project_codes(town, frauds.UNREAD),
         "money out that the ledger does not know": any(row.amount.fen == -3_000_00 for row in rows["bank"]),
         "a payment said to be none": any(row.names for row in rows["bank"]),
-        "a notice nobody could read": {row.owner for row in rows["hung"]} == of(town, frauds.UNHUNG),
+        "a notice nobody could read": {row.owner for row in rows["hung"]}
+        == project_codes(town, frauds.NOT_POSTED),
         "dearer just below the council's limit": [row.title for row in rows["varied"]]
         == [frauds.CREEPING.title],
         "more than twice the price": [row.title for row in rows["dear"]] == [frauds.DEAR.title],
@@ -57,7 +58,7 @@ def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
     assert len(detected) == 12
     assert [fraud for fraud, is_detected in detected.items() if not is_detected] == []
 
-    honest = of(town, *frauds.HONEST)
+    honest = project_codes(town, *frauds.HONEST)
     flagged_text = " ".join(str(row) for found in rows.values() for row in found)
     assert len(honest) == 12
     assert {code for code in honest if code in flagged_text} == set()

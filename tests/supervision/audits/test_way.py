@@ -32,7 +32,7 @@ def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     return builder
 
 
-def pressed(client: Client, page: str, pattern: str) -> str:
+def follow_link(client: Client, page: str, pattern: str) -> str:
     """Follow the first link of the main part whose address has these words."""
     main = page.partition("<main")[2]
     found = re.search(rf'href="([^"]*{pattern}[^"]*)"', main)
@@ -40,19 +40,21 @@ def pressed(client: Client, page: str, pattern: str) -> str:
     return client.get(found[1].replace("&amp;", "&")).text
 
 
-def test_four_pages_to_a_doubtful_payment_and_one_to_its_finding(bank: Bank, client: Client) -> None:
+def test_auditor_reaches_flagged_payment_in_four_pages_and_finding_form_in_five(
+    bank: Bank, client: Client
+) -> None:
     assert "登录" in client.get("/sign-in").text
     answer = client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     start = client.get(answer.headers["Location"], follow_redirects=True).text
-    dashboard = pressed(client, start, '/audit(?=")')
-    payment = pressed(client, dashboard, f"/projects/{bank.code}/payments/1")
+    dashboard = follow_link(client, start, '/audit(?=")')
+    payment = follow_link(client, dashboard, f"/projects/{bank.code}/payments/1")
     assert "¥4,000.00" in payment
     for page in (dashboard, payment):
-        form = pressed(client, page, f"/findings/new/project/{bank.code}\\?payment=1")
+        form = follow_link(client, page, f"/findings/new/project/{bank.code}\\?payment=1")
         assert "第1号请款" in form or "第1笔" in form, form
 
 
-def test_whoever_has_another_office_too_begins_at_their_work(bank: Bank, client: Client) -> None:
+def test_sign_in_sends_non_auditors_to_tasks_and_honours_next_url(bank: Bank, client: Client) -> None:
     for login in ("officer", "resident01"):
         answer = client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
         assert answer.headers["Location"] == "/desk"

@@ -12,7 +12,7 @@ import sqlalchemy as sa
 
 from makers.projects import Works
 from makers.visits import Visits
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.execution.project import queries as projects
@@ -20,7 +20,7 @@ from micro_projects.extensions import Base, db
 from micro_projects.supervision.evaluations import queries, rate_queries
 from support.founded import PASSWORD
 from support.old_rows import old_rows
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -45,7 +45,7 @@ def logins(works: Works) -> list[str]:
     return [known[who.id] for who in works.drawn() if who.id in known]
 
 
-def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: Client) -> None:
+def test_evaluation_answers_are_collected_by_web_phone_and_paper(works: Works, client: Client) -> None:
     base = f"/projects/{works.code}"
     assert "等公开号码产生后抽签" in text(client, f"{base}/evaluation")
     works.evaluating()
@@ -77,13 +77,13 @@ def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: C
     assert slips.headers["Cache-Control"] == "no-store"
     evaluation = queries.newest(works.project.id)
     assert evaluation is not None
-    silent = queries.silent(evaluation.id)
+    silent = queries.list_pending_invitees(evaluation.id)
     page = pypdfium2.PdfDocument(slips.get_data())[0].get_textpage().get_text_range()
     assert silent[0].asked.slip in page
     enter = {"who": silent[-1].asked.slip.lower(), "solved": "no", "satisfaction": "2"}
     assert client.post(f"{base}/evaluation/enter", data=enter).status_code == 303
     assert client.post(f"{base}/evaluation/enter", data=enter).status_code == 409
-    assert queries.heard(evaluation.id) == {"web": 1, "phone": 1, "paper": 1}
+    assert queries.count_by_channel(evaluation.id) == {"web": 1, "phone": 1, "paper": 1}
     assert others
     works.pass_days(8)
     late = text(client, f"{base}/evaluation/enter")
@@ -91,7 +91,7 @@ def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: C
     assert "保存并" not in late
 
 
-def test_what_a_worker_notes_is_noted_of_the_resident_on_the_page(works: Works) -> None:
+def test_stale_call_form_is_not_recorded_for_next_resident(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
     first = visits.presses("worker1", at, "/call")
     second = visits.presses("worker1", first, "/note", outcome="unreached")
@@ -106,7 +106,7 @@ def test_what_a_worker_notes_is_noted_of_the_resident_on_the_page(works: Works) 
     assert '/slips">' in page.html  # the page stays when the file comes: its button can be pressed again
     printed = visits.browser("worker1").post(page.form("/slips").action, data=page.form("/slips").values)
     assert printed.mimetype == "application/pdf"
-    acts = list(db.session.scalars(sa.select(JournalEntry.act).where(JournalEntry.act.like("evaluation.%"))))
+    acts = list(db.session.scalars(sa.select(AuditEntry.act).where(AuditEntry.act.like("evaluation.%"))))
     assert [acts.count(f"evaluation.{act}") for act in ("note_call", "print_slips", "answer")] == [2, 1, 0]
 
 
@@ -122,7 +122,7 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
         assert sum(row.yes for row in rows) == 8, by
         assert [(row.asked, row.solved, row.silent, row.percent) for row in rows] == [(1, 1, 1, None)]
         assert "11人里8人说解决了" in text(client, f"/solved?by={by}")
-    with counted() as asked:
+    with record_statements() as asked:
         client.get("/solved")
     assert len(asked) <= 8
     file = client.get("/solved.csv").get_data(as_text=True).lstrip("\ufeff")
@@ -131,10 +131,10 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
     assert [figures[many][key] for key in ("answers", "said_solved", "marks")] == ["11", "8", "44"]
     contractor = projects.contractor_of(works.as_("contractor1").id)
     assert contractor is not None
-    assert rate_queries.of_firm(contractor.id) == (1, 1)
+    assert rate_queries.count_for_contractor(contractor.id) == (1, 1)
 
 
-def test_a_worker_hears_that_whom_they_call_has_answered_meanwhile(works: Works) -> None:
+def test_call_note_is_refused_when_resident_answered_meanwhile(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
     assert "在本人的“消息”里留一条通知" in visits.sees("worker1", at)
     call = visits.presses("worker1", at, "/call")
@@ -145,14 +145,14 @@ def test_a_worker_hears_that_whom_they_call_has_answered_meanwhile(works: Works)
     assert visits.presses("worker1", page, "/call").form("/note").values["rank"] == "2"
 
 
-def test_those_without_a_telephone_are_not_said_to_have_answered(works: Works) -> None:
+def test_call_refusal_explains_that_remaining_residents_have_no_phone(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/projects/{works.evaluating().code}/evaluation/asked"
     db.session.execute(sa.delete(PersonSecret).where(PersonSecret.kind == "phone"))
     db.session.commit()
     assert "没有留电话" in visits.presses("worker1", at, "/call", 409).text
 
 
-def test_a_number_typed_with_a_chinese_keyboard_finds_its_resident(works: Works) -> None:
+def test_full_width_phone_number_finds_resident(works: Works) -> None:
     at, phone = (
         f"/projects/{works.evaluating().code}/evaluation/enter",
         people.secret(works.drawn()[0].id, "phone"),
@@ -163,9 +163,7 @@ def test_a_number_typed_with_a_chinese_keyboard_finds_its_resident(works: Works)
 
 
 @pytest.mark.each_database
-def test_the_first_result_stays_on_the_projects_page_during_the_second_asking(
-    works: Works, client: Client
-) -> None:
+def test_project_page_shows_first_result_during_second_evaluation(works: Works, client: Client) -> None:
     works.evaluating().answered(10).pass_days(316)
     works.evaluating()
     assert "10人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
@@ -173,7 +171,7 @@ def test_the_first_result_stays_on_the_projects_page_during_the_second_asking(
     assert "11人回答，平均满意度4.0分" in text(client, f"/projects/{works.code}")
 
 
-def test_the_headline_counts_the_projects_of_firms_beyond_the_table(works: Works, client: Client) -> None:
+def test_solved_page_total_includes_contractors_cut_from_table(works: Works, client: Client) -> None:
     works.evaluating().answered(10).pass_days(16)
     project_id = works.project.id
     db.session.rollback()

@@ -21,7 +21,7 @@ from micro_projects.supervision.library.rules import Measure
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 from support.plain_sql import sql
-from support.statements import counted
+from support.statements import record_statements
 
 if TYPE_CHECKING:
     from support.client import Client
@@ -40,7 +40,7 @@ def text(client: Client, path: str) -> str:
     return str(answer.get_data(as_text=True))
 
 
-def test_what_it_really_cost_is_found_by_words_kind_and_place(works: Works, client: Client) -> None:
+def test_library_filters_by_text_kind_and_area_and_shows_actual_cost(works: Works, client: Client) -> None:
     past_project = queries.past(works.code).past
     assert (past_project.cost, past_project.resolved) == (Money.yuan(14_000), Money.yuan(18_000))
     for path, found in (
@@ -51,20 +51,20 @@ def test_what_it_really_cost_is_found_by_words_kind_and_place(works: Works, clie
         ("/library?q=路灯", False),
     ):
         assert (f'/library/{works.code}"' in text(client, path)) is found, path
-        with counted() as asked:
+        with record_statements() as asked:
             client.get(path)
         assert len(asked) <= 8
     assert "实际花了¥14,000.00" in text(client, f"/library/{works.code}")
 
 
-def test_visitors_see_first_what_was_done_lately(works: Works, client: Client) -> None:
+def test_home_and_community_pages_show_recently_finished_project(works: Works, client: Client) -> None:
     for path in ("/", "/c/FT-LH"):
         page = text(client, path)
         assert f'/projects/{works.code}"' in page, path
         assert "花了1.4万元" in page, path
 
 
-def test_the_lesson_is_asked_for_and_published(works: Works, client: Client) -> None:
+def test_worker_is_asked_for_lesson_learned_and_it_is_published(works: Works, client: Client) -> None:
     sign_in(client, "worker1")
     assert "写一两句经验" not in text(client, "/desk")
     works.evaluating().answered(10)
@@ -82,7 +82,7 @@ def test_the_lesson_is_asked_for_and_published(works: Works, client: Client) -> 
     assert "已解决" in page
 
 
-def test_guidance_without_scripts_keeps_what_was_typed(works: Works, client: Client) -> None:
+def test_price_guidance_without_javascript_keeps_form_input(works: Works, client: Client) -> None:
     sql("UPDATE phase SET ends_at = NULL WHERE name = 'proposing'")  # residents may still propose
     sign_in(client, "resident05")
     year = works.now.year
@@ -90,14 +90,14 @@ def test_guidance_without_scripts_keeps_what_was_typed(works: Works, client: Cli
     page = client.post(f"/c/FT-LH/{year}/proposals/new", data=typed).get_data(as_text=True)
     assert "只找到1个类似的，实际花了¥14,000，" in page
     assert "五号楼前装休息座椅" in page
-    with counted() as asked:
+    with record_statements() as asked:
         piece = text(client, "/c/FT-LH/costs?title=五号楼前装休息座椅&wish=两张&kind=goods")
     assert "只找到1个类似的" in piece
     assert len(asked) <= 12
     assert "还没有类似的项目" in text(client, "/c/FT-LH/costs?title=书法班&wish=&kind=service")
 
 
-def test_a_copy_says_where_it_came_from(works: Works, client: Client) -> None:
+def test_proposal_copied_from_library_links_to_its_source(works: Works, client: Client) -> None:
     sign_in(client, "resident05")
     answer = client.post(f"/library/{works.code}/copy")
     assert answer.status_code == 303
@@ -121,34 +121,34 @@ def test_a_copy_says_where_it_came_from(works: Works, client: Client) -> None:
 
 
 @pytest.mark.each_database
-def test_the_database_knows_what_it_cost(works: Works) -> None:
+def test_database_rejects_changing_past_project_cost(works: Works) -> None:
     db.session.rollback()
     with pytest.raises(DBAPIError, match="past_project_cost_update"):
         db.session.execute(sa.update(PastProject).values(cost=Money(1)))
     db.session.rollback()
 
 
-def test_the_guidance_repeats_the_number_as_it_was_typed(works: Works, client: Client) -> None:
+def test_price_guidance_repeats_quantity_as_typed(works: Works, client: Client) -> None:
     with begin_write() as now:
         actions.write_lesson(works.as_("worker1"), works.project, "先量好", Measure("座椅", "米", 4_000), now)
     typed = {"title": TEXT.title, "wish": f"{TEXT.wish}每张长2.05米。", "kind": "goods"}
     assert "您写了2.05米" in client.get("/c/FT-LH/costs", query_string=typed).get_data(as_text=True)
 
 
-def test_who_is_on_no_roll_is_not_asked_to_sign_in_again(works: Works, client: Client) -> None:
+def test_signed_in_non_resident_is_not_offered_copy_link(works: Works, client: Client) -> None:
     assert "登录后以此为模板起草" in text(client, f"/library/{works.code}")
     sign_in(client, "finance")
     assert "以此为模板起草" not in text(client, f"/library/{works.code}")
 
 
-def test_work_done_before_its_planned_start_took_no_days_below_zero(works: Works, client: Client) -> None:
+def test_duration_is_hidden_when_work_finished_before_planned_start(works: Works, client: Client) -> None:
     past_project = queries.past(works.code).past
     assert past_project.in_use_on < past_project.started_on
     page = text(client, f"/library/{works.code}")
     assert [label in page for label in ("从开工到启用", "<dt>启用</dt>")] == [False, True]
 
 
-def test_a_lesson_does_not_replace_one_that_was_not_read(works: Works) -> None:
+def test_stale_lesson_form_does_not_overwrite_newer_lesson(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/library/{works.code}/lesson"
     old = visits.opens("worker1", at)
     visits.presses("worker1", at, "/lesson", lesson="先量好再下单。")

@@ -7,12 +7,12 @@ import pytest
 from micro_projects.compat.legacy.deliberation import read_items
 from micro_projects.kernel.money import Money
 from micro_projects.supervision.library import rules
-from micro_projects.supervision.library.rules import Past
+from micro_projects.supervision.library.rules import PastPrice
 
 
-def past(title: str, yuan: int, quantity: int | None = None, unit: str = "张") -> Past:
+def past(title: str, yuan: int, quantity: int | None = None, unit: str = "张") -> PastPrice:
     thousandths = quantity * 1000 if quantity else None
-    return Past(
+    return PastPrice(
         "FT-LH-2025-001", title, unit if quantity else "", thousandths, Money.yuan(yuan), "SZ/FT/FT-LH/", 2025
     )
 
@@ -20,7 +20,7 @@ def past(title: str, yuan: int, quantity: int | None = None, unit: str = "张") 
 BENCHES = [past("长椅", 1_900, 4), past("座椅", 2_600, 5), past("石凳", 2_200, 8)]
 
 
-def test_three_similar_benches() -> None:
+def test_guidance_gives_total_and_unit_price_ranges_of_similar_projects() -> None:
     guidance = rules.guidance(BENCHES, "三号楼前装四张长椅")
     assert guidance is not None
     assert (guidance.low, guidance.high) == (Money.yuan(1_900), Money.yuan(2_600))
@@ -29,7 +29,7 @@ def test_three_similar_benches() -> None:
     assert guidance.would == (Money.yuan(1_100), Money.yuan(2_080))
 
 
-def test_too_little_to_say() -> None:
+def test_guidance_handles_no_match_single_match_and_mixed_units() -> None:
     assert rules.guidance([], "长椅") is None
     guidance = rules.guidance(BENCHES[:1], "四张长椅")
     assert guidance is not None
@@ -56,13 +56,13 @@ def test_too_little_to_say() -> None:
         ("0张", "张", None),
     ],
 )
-def test_how_many_a_text_speaks_of(text: str, unit: str, thousandths: int | None) -> None:
+def test_quantity_is_parsed_from_text(text: str, unit: str, thousandths: int | None) -> None:
     assert rules.number_of(text, unit) == thousandths
 
 
-def test_a_project_is_measured_by_its_dearest_countable_line() -> None:
+def test_project_quantity_comes_from_costliest_countable_item() -> None:
     items, wrong = read_items("木质座椅，张，10，3150\n遮阳棚，顶，4，800\n人工和安装，项，1，90000")
     assert not wrong
     assert rules.measure(items) == ("木质座椅", "张", 10_000)
     assert rules.measure(read_items("材料，批，1，900\n人工，项，1，100")[0]) is None
-    assert rules.each(Money.yuan(100), 3_000) == Money(3_333)
+    assert rules.compute_unit_price(Money.yuan(100), 3_000) == Money(3_333)

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from supervision.oversight.test_findings import kinds
+from supervision.oversight.test_findings import disclosed_kinds
 
-from makers.oversight import Watched
-from makers.projects import tied
+from makers.oversight import SupervisionScenario
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.project import parties
@@ -17,7 +17,7 @@ from micro_projects.supervision.oversight import queries
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def test_a_finding_that_is_taken_back_holds_nothing_and_counts_against_nobody(works: Watched) -> None:
+def test_withdrawn_finding_lifts_hold_and_is_not_counted_as_defect(works: SupervisionScenario) -> None:
     at = f"/findings/{works.drawn().found().code}"
     visits, (first, second) = Visits(works.app, works.clock), works.seated()
     defects = db.select(project_hooks.select_defect_count(Project.id)).where(Project.id == works.project.id)
@@ -34,11 +34,11 @@ def test_a_finding_that_is_taken_back_holds_nothing_and_counts_against_nobody(wo
     assert "复查：了结" not in page.text
     assert "由提出人撤回" in visits.sees("worker1", "/letters")
     assert parties.holds(works.project) == []
-    assert {"finding.hold", "finding.dropped", "finding.hold_lifted"} <= set(kinds(works))
+    assert {"finding.hold", "finding.dropped", "finding.hold_lifted"} <= set(disclosed_kinds(works))
     assert db.session.scalar(defects) == 0
 
 
-def test_an_answer_that_nobody_looked_at_in_time_holds_no_payment_afterwards(works: Watched) -> None:
+def test_hold_is_refused_while_review_of_answer_is_overdue(works: SupervisionScenario) -> None:
     at = f"/findings/{works.answered(works.drawn().found()).code}"
     visits, first = Visits(works.app, works.clock), works.seated()[0]
     works.pass_days(12)
@@ -50,7 +50,7 @@ def test_an_answer_that_nobody_looked_at_in_time_holds_no_payment_afterwards(wor
     assert "下一笔付款已暂缓" in visits.presses(first, page, "/hold").text
 
 
-def test_supervisors_resign_until_a_new_lot_is_due(works: Watched) -> None:
+def test_new_draw_is_due_after_all_supervisors_resign(works: SupervisionScenario) -> None:
     works.drawn().registered().procuring().quoted().awarded()
     at = f"/projects/{works.code}/oversight"
     visits, (first, second), (kin, *others) = (
@@ -58,7 +58,7 @@ def test_supervisors_resign_until_a_new_lot_is_due(works: Watched) -> None:
         works.seated(),
         works.standing_by(),
     )
-    tied(works, kin)
+    link_to_bidder(works, kin)
     assert "/leave" not in visits.presses(first, at, "/leave").html
     assert len(works.seated()) == 2
     assert kin not in works.seated() + works.standing_by()
@@ -71,7 +71,7 @@ def test_supervisors_resign_until_a_new_lot_is_due(works: Watched) -> None:
     assert "准备监督员抽签" in visits.sees("worker1", at)
 
 
-def test_who_held_payments_twice_is_not_offered_a_third_hold(works: Watched) -> None:
+def test_supervisor_is_not_offered_a_third_payment_hold(works: SupervisionScenario) -> None:
     works.drawn()
     *held, third = (f"/findings/{works.found(text=f'第{n}处').code}" for n in range(3))
     visits, (first, second) = Visits(works.app, works.clock), works.seated()
@@ -85,7 +85,7 @@ def test_who_held_payments_twice_is_not_offered_a_third_hold(works: Watched) -> 
     visits.presses(first, stale, works.code, 409, severity="defect", text="第四处", hold="y")
 
 
-def test_an_answer_is_judged_by_who_read_it(works: Watched) -> None:
+def test_review_from_stale_page_is_refused_when_answer_changed(works: SupervisionScenario) -> None:
     at = f"/findings/{works.answered(works.drawn().found()).code}"
     visits, first = Visits(works.app, works.clock), works.seated()[0]
     stale = visits.opens(first, at)

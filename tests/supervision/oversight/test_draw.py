@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
-from makers.oversight import VOLUNTEERS, Watched
-from makers.projects import tied
+from makers.oversight import VOLUNTEERS, SupervisionScenario
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
@@ -23,30 +23,30 @@ from micro_projects.supervision.oversight.models import Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_actions as seats
 from micro_projects.supervision.oversight.supervisors import supervision_actions as actions
 from micro_projects.web.transactions import begin_write
-from support.desks import desk_lines
+from support.desks import find_task_lines
 
 pytestmark = pytest.mark.founded
 
 
-def refusal(action, *args) -> str:
+def refusal_code(action, *args) -> str:
     with pytest.raises(Refused) as caught, begin_write() as now:
         action(*args, now)
     return caught.value.refusal.code
 
 
-def kinds(works: Watched) -> list[str]:
+def disclosed_kinds(works: SupervisionScenario) -> list[str]:
     return [entry.kind for entry in notices.entries_of(works.project.ref)]
 
 
-def test_a_funded_project_calls_for_supervisors_and_its_author_hears_of_it(works: Watched) -> None:
+def test_funded_project_opens_call_for_supervisors_and_subscribes_author(works: SupervisionScenario) -> None:
     works.born()
     call = queries.supervision(works.project.id)
     assert call.consent_until > works.now
-    assert "supervision.open" in kinds(works)
+    assert "supervision.open" in disclosed_kinds(works)
     assert works.person("resident01") in letters.followers(works.project.id)
 
 
-def test_two_are_drawn_the_others_stand_by_and_anyone_can_redraw(works: Watched) -> None:
+def test_draw_seats_two_supervisors_with_reserves_and_is_reproducible(works: SupervisionScenario) -> None:
     works.drawn()
     assert len(works.seated()) == rules.SEATS
     assert len(works.standing_by()) == len(VOLUNTEERS) - rules.SEATS
@@ -56,39 +56,41 @@ def test_two_are_drawn_the_others_stand_by_and_anyone_can_redraw(works: Watched)
     for login in works.seated():
         assert works.as_(login).holds(frozenset({"supervisor"}), works.project.path)
     draw = queries.lots(works.project.id)[0]
-    places = notices.lot_places(draw.id)
+    places = notices.draw_entrants(draw.id)
     order = draws.order_of(
         draws.seed_of(draw.population_hash, draw.log_root, "385"), [p.code for p in places]
     )
     member = {p.code: p.member_id for p in places}
     assert [member[code] for code in order] == [s.person_id for s in queries.seats(works.project.id)]
-    assert {"lot.prepared", "supervision.population", "lot.drawn", "supervision.seats"} <= set(kinds(works))
+    assert {"lot.prepared", "supervision.population", "lot.drawn", "supervision.seats"} <= set(
+        disclosed_kinds(works)
+    )
     assert letters.unread(works.person(works.seated()[0])) >= 2
 
 
-def test_who_is_not_seated_hears_the_result_too(works: Watched) -> None:
+def test_reserve_volunteers_are_notified_of_draw_result(works: SupervisionScenario) -> None:
     works.drawn()
     visits = Visits(works.app, works.clock)
     assert "这次没有轮到您" in visits.sees(works.standing_by()[0], "/letters")
     assert "这次没有轮到您" not in visits.sees(works.seated()[0], "/letters")
 
 
-def test_the_author_cannot_put_themselves_forward(works: Watched) -> None:
+def test_author_cannot_volunteer_as_supervisor(works: SupervisionScenario) -> None:
     works.born()
-    assert refusal(actions.consent, works.as_("resident01"), works.project) == "interested"
+    assert refusal_code(actions.consent, works.as_("resident01"), works.project) == "interested"
 
 
 @pytest.mark.parametrize(
     ("login", "code"),
     [("neighbour01", "not_on_roll"), ("contractor1", "not_on_roll"), ("worker1", "not_on_roll")],
 )
-def test_who_is_not_on_the_roll_cannot(works: Watched, login: str, code: str) -> None:
+def test_person_not_on_roll_cannot_volunteer(works: SupervisionScenario, login: str, code: str) -> None:
     works.born()
-    assert refusal(actions.consent, works.as_(login), works.project) == code
+    assert refusal_code(actions.consent, works.as_(login), works.project) == code
 
 
 @pytest.mark.parametrize("role", sorted(rules.NOT_FREE))
-def test_who_handles_projects_cannot_even_as_a_resident(works: Watched, role: str) -> None:
+def test_project_staff_cannot_volunteer_even_as_residents(works: SupervisionScenario, role: str) -> None:
     works.born()
     with begin_write() as now:
         people_actions.add_role_holding(
@@ -100,12 +102,12 @@ def test_who_handles_projects_cannot_even_as_a_resident(works: Watched, role: st
             None,
             now,
         )
-    assert refusal(actions.consent, works.as_("resident11"), works.project) == "handles_it"
+    assert refusal_code(actions.consent, works.as_("resident11"), works.project) == "handles_it"
     resting = replace(works.as_("resident11"), holdings=(), resting=works.as_("resident11").holdings)
-    assert refusal(actions.consent, resting, works.project) == "handles_it"
+    assert refusal_code(actions.consent, resting, works.project) == "handles_it"
 
 
-def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: Watched) -> None:
+def test_volunteer_who_became_staff_is_excluded_from_draw(works: SupervisionScenario) -> None:
     works.called()
     with begin_write() as now:
         people_actions.add_role_holding(
@@ -121,74 +123,74 @@ def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: W
     assert works.person("resident11") not in queries.candidates(draw.id)
 
 
-def test_who_came_to_have_an_interest_before_the_draw_is_passed_over(works: Watched) -> None:
+def test_volunteer_with_new_conflict_of_interest_is_skipped_in_draw(works: SupervisionScenario) -> None:
     works.called()
     works.registered().procuring().quoted().awarded()
     draw = works.prepared()
     assert works.person("resident13") in queries.candidates(draw.id)
-    tied(works, "resident13")
+    link_to_bidder(works, "resident13")
     works.numbered(draw)
     assert "resident13" not in works.seated() + works.standing_by()
 
 
-def test_consent_twice_withdrawn_and_late(works: Watched) -> None:
+def test_repeated_or_late_volunteering_and_withdrawal_are_refused(works: SupervisionScenario) -> None:
     works.born()
     with begin_write() as now:
         actions.consent(works.as_("resident11"), works.project, now)
-    assert refusal(actions.consent, works.as_("resident11"), works.project) == "already_in"
+    assert refusal_code(actions.consent, works.as_("resident11"), works.project) == "already_in"
     with begin_write() as now:
         actions.withdraw(works.as_("resident11"), works.project, now)
-    assert refusal(actions.withdraw, works.as_("resident11"), works.project) == "not_in"
+    assert refusal_code(actions.withdraw, works.as_("resident11"), works.project) == "not_in"
     with begin_write() as now:
         actions.consent(works.as_("resident11"), works.project, now)
     works.pass_days(5)
-    assert refusal(actions.withdraw, works.as_("resident11"), works.project) == "call_over"
-    assert refusal(actions.consent, works.as_("resident12"), works.project) == "call_over"
+    assert refusal_code(actions.withdraw, works.as_("resident11"), works.project) == "call_over"
+    assert refusal_code(actions.consent, works.as_("resident12"), works.project) == "call_over"
 
 
-def test_no_lot_while_the_call_runs(works: Watched) -> None:
+def test_draw_cannot_be_prepared_while_call_is_open(works: SupervisionScenario) -> None:
     works.born()
     due = works.now + timedelta(days=1)
-    assert refusal(seats.prepare_lot, works.as_("moderator"), works.project, "3D", due) == "call_running"
+    assert refusal_code(seats.prepare_lot, works.as_("moderator"), works.project, "3D", due) == "call_running"
 
 
-def test_the_public_number_must_not_be_known_yet(works: Watched) -> None:
+def test_draw_requires_a_future_public_number(works: SupervisionScenario) -> None:
     works.called()
     call = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", works.now)
-    assert refusal(*call) == "number_known"
+    assert refusal_code(*call) == "number_known"
 
 
-def test_one_lot_at_a_time_and_none_while_somebody_stands_by(works: Watched) -> None:
+def test_new_draw_is_refused_while_one_is_pending_or_seats_are_filled(works: SupervisionScenario) -> None:
     works.called()
     draw = works.prepared()
     due = works.now + timedelta(days=1)
     call = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", due)
-    assert refusal(*call) == "lot_waits"
+    assert refusal_code(*call) == "lot_waits"
     works.numbered(draw)
     due = works.now + timedelta(days=1)
-    assert refusal(seats.prepare_lot, works.as_("moderator"), works.project, "3D", due) == "no_seat"
+    assert refusal_code(seats.prepare_lot, works.as_("moderator"), works.project, "3D", due) == "no_seat"
 
 
 @pytest.mark.parametrize("login", ["resident11", "officer", "worker9", "moderator9", "admin"])
-def test_only_worker_and_moderator_of_the_place_prepare_it(works: Watched, login: str) -> None:
+def test_only_local_worker_or_moderator_can_prepare_draw(works: SupervisionScenario, login: str) -> None:
     works.called()
     due = works.now + timedelta(days=1)
-    assert refusal(seats.prepare_lot, works.as_(login), works.project, "3D", due) == "not_allowed"
+    assert refusal_code(seats.prepare_lot, works.as_(login), works.project, "3D", due) == "not_allowed"
 
 
-def test_too_few_residents_council_members_fill_up_after_them(works: Watched) -> None:
+def test_council_members_fill_seats_when_too_few_residents_volunteer(works: SupervisionScenario) -> None:
     works.drawn(("resident11",))
     assert works.seated()[0] == "resident11"
     assert works.seated()[1].startswith("council")
     assert len(works.standing_by()) >= rules.SEATS
 
 
-def test_nobody_consents_the_council_alone(works: Watched) -> None:
+def test_council_members_take_all_seats_when_nobody_volunteers(works: SupervisionScenario) -> None:
     works.drawn(())
     assert all(login.startswith("council") for login in works.seated())
 
 
-def test_who_leaves_is_replaced_by_the_next(works: Watched) -> None:
+def test_resigning_supervisor_is_replaced_by_next_reserve(works: SupervisionScenario) -> None:
     works.drawn()
     first, second = works.seated()
     following = works.standing_by()[0]
@@ -196,10 +198,10 @@ def test_who_leaves_is_replaced_by_the_next(works: Watched) -> None:
         seats.leave(works.as_(first), works.project, now)
     assert works.seated() == [second, following]
     assert not works.as_(first).holds(frozenset({"supervisor"}), works.project.path)
-    assert refusal(seats.leave, works.as_(first), works.project) == "not_allowed"
+    assert refusal_code(seats.leave, works.as_(first), works.project) == "not_allowed"
 
 
-def test_silence_calls_the_next_but_never_leaves_nobody(works: Watched) -> None:
+def test_overdue_supervisors_are_replaced_only_while_reserves_remain(works: SupervisionScenario) -> None:
     works.drawn(VOLUNTEERS[:4])
     gone, next_two = works.seated(), works.standing_by()
     with begin_write() as now:
@@ -211,7 +213,7 @@ def test_silence_calls_the_next_but_never_leaves_nobody(works: Watched) -> None:
     assert not set(gone) & set(works.seated())
 
 
-def test_with_nobody_standing_by_a_new_lot_is_due_and_late_ones_are_disclosed(works: Watched) -> None:
+def test_vacancy_without_reserves_needs_new_draw_and_delay_is_disclosed(works: SupervisionScenario) -> None:
     works.drawn(VOLUNTEERS[:4])
     for login in [*works.seated(), *works.standing_by()][:3]:
         with begin_write() as now:
@@ -220,17 +222,17 @@ def test_with_nobody_standing_by_a_new_lot_is_due_and_late_ones_are_disclosed(wo
     assert queries.supervision(works.project.id).lot_due_at is not None
     works.pass_days(12)
     works.pass_days(0.1)
-    assert kinds(works).count("supervision.overdue") == 1
+    assert disclosed_kinds(works).count("supervision.overdue") == 1
     works.numbered(works.prepared())
     assert len(works.seated()) == rules.SEATS
 
 
-def test_a_late_first_lot_is_disclosed_once(works: Watched) -> None:
+def test_overdue_first_draw_is_disclosed_once(works: SupervisionScenario) -> None:
     works.called()
     works.pass_days(20)
     works.pass_days(0.1)
     works.pass_days(0.1)
-    assert kinds(works).count("supervision.overdue") == 1
+    assert disclosed_kinds(works).count("supervision.overdue") == 1
 
 
 @pytest.mark.parametrize(
@@ -251,7 +253,9 @@ def test_a_late_first_lot_is_disclosed_once(works: Watched) -> None:
         "UPDATE supervision_candidate SET tier = 'resident'",
     ],
 )
-def test_the_database_keeps_who_supervises(works: Watched, statement: str) -> None:
+def test_database_rejects_tampering_with_supervisor_records(
+    works: SupervisionScenario, statement: str
+) -> None:
     works.drawn()
     with begin_write() as now:
         seats.leave(works.as_(works.seated()[0]), works.project, now)
@@ -259,7 +263,7 @@ def test_the_database_keeps_who_supervises(works: Watched, statement: str) -> No
         db.session.execute(db.text(statement))
 
 
-def test_the_contractor_cannot_be_seated_whatever_writes_it(works: Watched) -> None:
+def test_database_rejects_seating_project_author_as_supervisor(works: SupervisionScenario) -> None:
     works.drawn()
     seat = db.session.scalars(db.select(Supervisor).where(Supervisor.state == "reserve")).first()
     assert seat is not None
@@ -270,15 +274,15 @@ def test_the_contractor_cannot_be_seated_whatever_writes_it(works: Watched) -> N
         db.session.execute(db.text("UPDATE supervisor SET state = 'serving' WHERE id = :i"), {"i": number})
 
 
-def test_the_lot_leaves_the_desks_when_the_project_is_terminated(works: Watched, client) -> None:
+def test_draw_task_disappears_when_project_is_terminated(works: SupervisionScenario, client) -> None:
     draw = works.called().prepared()
     page = f"/lots/{draw.code}"
-    assert desk_lines(works.as_("worker1"), works.now, "公开抽签")
+    assert find_task_lines(works.as_("worker1"), works.now, "公开抽签")
     works.terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     assert works.project.state == "terminated"
-    assert not desk_lines(works.as_("worker1"), works.now, "公开抽签")
+    assert not find_task_lines(works.as_("worker1"), works.now, "公开抽签")
     assert "不用再抽" in client.get(page).text
     works.numbered(draw)  # from pages that were open before
     assert not queries.seats(works.project.id)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from makers.oversight import Watched
-from makers.projects import tied
+from makers.oversight import SupervisionScenario
+from makers.projects import link_to_bidder
 from micro_projects.community.letters import queries as letters
 from micro_projects.community.people import actions as people_actions
 from micro_projects.disclosure.log import queries as notices
@@ -20,51 +20,51 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def refusal(action, *args) -> str:
+def refusal_code(action, *args) -> str:
     with pytest.raises(Refused) as caught, begin_write() as now:
         action(*args, now)
     return caught.value.refusal.code
 
 
-def done(action, *args) -> None:
+def perform(action, *args) -> None:
     with begin_write() as now:
         action(*args, now)
 
 
-def kinds(works: Watched) -> list[str]:
+def disclosed_kinds(works: SupervisionScenario) -> list[str]:
     return [entry.kind for entry in notices.entries_of(works.project.ref)]
 
 
 @pytest.fixture
-def drawn(works: Watched) -> Watched:
+def drawn(works: SupervisionScenario) -> SupervisionScenario:
     return works.drawn()
 
 
-def test_a_finding_is_answered_looked_at_and_closed(drawn: Watched) -> None:
+def test_finding_is_answered_reviewed_and_closed(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     assert finding.code == f"{drawn.code}-F1"
     assert letters.unread(drawn.person("worker1")) == 1
     assert parties.open_findings(drawn.project) == [finding.id]
     drawn.answered(finding)
-    done(actions.close, drawn.as_(drawn.seated()[0]), finding, "看过了，好了")
+    perform(actions.close, drawn.as_(drawn.seated()[0]), finding, "看过了，好了")
     assert finding.state == "closed"
     assert parties.open_findings(drawn.project) == []
-    assert {"finding.raised", "finding.answered", "finding.closed"} <= set(kinds(drawn))
-    assert [word.settled for word in queries.words(finding.id)] == [None, True]
+    assert {"finding.raised", "finding.answered", "finding.closed"} <= set(disclosed_kinds(drawn))
+    assert [word.settled for word in queries.list_responses(finding.id)] == [None, True]
 
 
 @pytest.mark.parametrize(
     "login",
     ["resident20", "council01", "worker1", "officer", "contractor1", "admin", "moderator", "committee"],
 )
-def test_who_was_not_drawn_raises_nothing(drawn: Watched, login: str) -> None:
+def test_non_supervisor_cannot_raise_finding(drawn: SupervisionScenario, login: str) -> None:
     if login in drawn.seated():
         pytest.skip("drawn this time")
-    code = refusal(actions.raise_finding, drawn.as_(login), drawn.project.subject, "defect", "x")
+    code = refusal_code(actions.raise_finding, drawn.as_(login), drawn.project.subject, "defect", "x")
     assert code in ("not_allowed", "not_serving")
 
 
-def test_a_supervisor_of_another_project_raises_nothing(drawn: Watched) -> None:
+def test_supervisor_of_another_project_cannot_raise_finding(drawn: SupervisionScenario) -> None:
     stranger = drawn.standing_by()[0]
     done_at = drawn.today()
     with begin_write() as now:
@@ -78,18 +78,18 @@ def test_a_supervisor_of_another_project_raises_nothing(drawn: Watched) -> None:
             now,
         )
     call = (actions.raise_finding, drawn.as_(stranger), drawn.project.subject, "defect", "x")
-    assert refusal(*call) == "not_serving"
+    assert refusal_code(*call) == "not_serving"
 
 
-def test_a_supervisor_who_came_to_have_an_interest_acts_no_more(drawn: Watched) -> None:
+def test_supervisor_with_conflict_of_interest_cannot_raise_finding(drawn: SupervisionScenario) -> None:
     first = drawn.seated()[0]
     drawn.registered().procuring().quoted().awarded()
-    tied(drawn, first)
+    link_to_bidder(drawn, first)
     call = (actions.raise_finding, drawn.as_(first), drawn.project.subject, "defect", "x")
-    assert refusal(*call) == "interested"
+    assert refusal_code(*call) == "interested"
 
 
-def test_affairs_ask_and_auditors_find_about_anything_in_their_places(drawn: Watched) -> None:
+def test_affairs_committee_and_auditors_can_raise_findings_in_their_area(drawn: SupervisionScenario) -> None:
     with begin_write() as now:
         asked = actions.raise_finding(
             drawn.as_("affairs"), drawn.cycle.subject, "question", "预算依据是什么？", now
@@ -99,12 +99,12 @@ def test_affairs_ask_and_auditors_find_about_anything_in_their_places(drawn: Wat
         )
     assert (asked.raised_as, noted.raised_as) == ("affairs", "auditor")
     assert queries.open_of(drawn.cycle_id) == []  # a question is no defect
-    done(actions.answer, drawn.as_("officer"), asked, "依据是规则包第三条")
+    perform(actions.answer, drawn.as_("officer"), asked, "依据是规则包第三条")
     assert asked.state == "answered"
-    assert refusal(actions.close, drawn.as_(drawn.seated()[0]), asked, "") == "not_raiser"
+    assert refusal_code(actions.close, drawn.as_(drawn.seated()[0]), asked, "") == "not_raiser"
 
 
-def test_nobody_answers_their_own_finding(drawn: Watched) -> None:
+def test_nobody_answers_their_own_finding(drawn: SupervisionScenario) -> None:
     first = drawn.seated()[0]
     finding = drawn.found()
     with begin_write() as now:
@@ -117,7 +117,7 @@ def test_nobody_answers_their_own_finding(drawn: Watched) -> None:
             None,
             now,
         )
-    assert refusal(actions.answer, drawn.as_(first), finding, "没问题") == "own_finding"
+    assert refusal_code(actions.answer, drawn.as_(first), finding, "没问题") == "own_finding"
     with pytest.raises(Exception, match="finding_answer_other refused"), begin_write():
         db.session.execute(
             db.text(
@@ -131,55 +131,55 @@ def test_nobody_answers_their_own_finding(drawn: Watched) -> None:
     ("login", "code"),
     [("contractor2", "not_your_project"), ("worker9", "not_your_project"), ("resident20", "not_allowed")],
 )
-def test_only_who_handles_it_answers(drawn: Watched, login: str, code: str) -> None:
+def test_only_responsible_staff_can_answer_finding(drawn: SupervisionScenario, login: str, code: str) -> None:
     finding = drawn.found()
-    assert refusal(actions.answer, drawn.as_(login), finding, "x") in (code, "not_allowed")
+    assert refusal_code(actions.answer, drawn.as_(login), finding, "x") in (code, "not_allowed")
 
 
-def test_the_firm_answers_for_its_own_contract(drawn: Watched) -> None:
+def test_contractor_can_answer_findings_only_on_own_project(drawn: SupervisionScenario) -> None:
     drawn.registered().procuring().quoted().awarded().contracted()
     finding = drawn.found()
     assert letters.unread(drawn.person("contractor1")) >= 1
-    assert refusal(actions.answer, drawn.as_("contractor2"), finding, "x") == "not_your_project"
-    done(actions.answer, drawn.as_("contractor1"), finding, "已换新")
+    assert refusal_code(actions.answer, drawn.as_("contractor2"), finding, "x") == "not_your_project"
+    perform(actions.answer, drawn.as_("contractor1"), finding, "已换新")
     assert finding.state == "answered"
 
 
 @pytest.mark.parametrize("text", ["", "   "])
-def test_empty_words_are_no_words(drawn: Watched, text: str) -> None:
+def test_blank_finding_answer_or_review_text_is_refused(drawn: SupervisionScenario, text: str) -> None:
     first = drawn.as_(drawn.seated()[0])
-    assert refusal(actions.raise_finding, first, drawn.project.subject, "defect", text) == "says_nothing"
+    assert refusal_code(actions.raise_finding, first, drawn.project.subject, "defect", text) == "says_nothing"
     finding = drawn.found()
-    assert refusal(actions.answer, drawn.as_("worker1"), finding, text) == "says_nothing"
+    assert refusal_code(actions.answer, drawn.as_("worker1"), finding, text) == "says_nothing"
     drawn.answered(finding)
-    assert refusal(actions.send_back, first, finding, text) == "says_nothing"
+    assert refusal_code(actions.send_back, first, finding, text) == "says_nothing"
 
 
-def test_twice_is_refused_in_words(drawn: Watched) -> None:
+def test_answering_or_closing_finding_twice_is_refused(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     drawn.answered(finding)
-    assert refusal(actions.answer, drawn.as_("worker2"), finding, "again") == "wrong_state"
+    assert refusal_code(actions.answer, drawn.as_("worker2"), finding, "again") == "wrong_state"
     first = drawn.as_(drawn.seated()[0])
-    done(actions.close, first, finding, "")
-    assert refusal(actions.close, first, finding, "") == "wrong_state"
+    perform(actions.close, first, finding, "")
+    assert refusal_code(actions.close, first, finding, "") == "wrong_state"
 
 
-def test_only_the_raiser_looks_at_the_answer_until_they_left(drawn: Watched) -> None:
+def test_only_raiser_reviews_answer_unless_they_resigned(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     drawn.answered(finding)
     first, second = drawn.seated()
-    assert refusal(actions.close, drawn.as_(second), finding, "") == "not_raiser"
-    done(seat_actions.leave, drawn.as_(first), drawn.project)
-    done(actions.close, drawn.as_(second), finding, "好了")
+    assert refusal_code(actions.close, drawn.as_(second), finding, "") == "not_raiser"
+    perform(seat_actions.leave, drawn.as_(first), drawn.project)
+    perform(actions.close, drawn.as_(second), finding, "好了")
     assert finding.state == "closed"
 
 
-def test_a_finding_is_dropped_before_an_answer_with_a_reason(drawn: Watched) -> None:
+def test_withdrawing_unanswered_finding_needs_reason_and_lifts_hold(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     first = drawn.as_(drawn.seated()[0])
-    done(actions.hold_payments, first, finding)
-    assert refusal(actions.drop, first, finding, " ") == "says_nothing"
-    done(actions.drop, first, finding, "看错了楼")
+    perform(actions.hold_payments, first, finding)
+    assert refusal_code(actions.drop, first, finding, " ") == "says_nothing"
+    perform(actions.drop, first, finding, "看错了楼")
     assert finding.state == "closed"
     assert parties.holds(drawn.project) == []
 
@@ -187,63 +187,63 @@ def test_a_finding_is_dropped_before_an_answer_with_a_reason(drawn: Watched) -> 
 # -- holds --------------------------------------------------------------------------------------------
 
 
-def test_a_hold_stops_the_payment_and_ends_with_the_finding(drawn: Watched) -> None:
+def test_hold_blocks_payment_until_finding_is_closed(drawn: SupervisionScenario) -> None:
     drawn.registered().procuring().quoted().awarded().contracted().executing()
     finding = drawn.found()
     first = drawn.as_(drawn.seated()[0])
-    done(actions.hold_payments, first, finding)
+    perform(actions.hold_payments, first, finding)
     assert "暂缓付款" in parties.holds(drawn.project)[0]
     with pytest.raises(Refused) as caught:
         drawn.paid("advance", 4_000)
     assert caught.value.refusal.code == "payment_blocked"
     drawn.answered(finding)
     assert parties.holds(drawn.project)
-    done(actions.close, first, finding, "好了")
+    perform(actions.close, first, finding, "好了")
     assert parties.holds(drawn.project) == []
-    assert {"finding.hold", "finding.hold_lifted"} <= set(kinds(drawn))
+    assert {"finding.hold", "finding.hold_lifted"} <= set(disclosed_kinds(drawn))
 
 
-def test_a_hold_needs_an_open_finding_about_the_project_and_once(drawn: Watched) -> None:
+def test_hold_needs_open_project_finding_not_already_used(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     first, second = (drawn.as_(login) for login in drawn.seated())
-    done(actions.hold_payments, second, finding)
-    assert refusal(actions.hold_payments, first, finding) == "already_held"
+    perform(actions.hold_payments, second, finding)
+    assert refusal_code(actions.hold_payments, first, finding) == "already_held"
     other = drawn.found(text="另一处")
     drawn.answered(other)
-    done(actions.close, first, other, "")
-    assert refusal(actions.hold_payments, first, other) == "no_finding"
+    perform(actions.close, first, other, "")
+    assert refusal_code(actions.hold_payments, first, other) == "no_finding"
     with begin_write() as now:
         about_cycle = actions.raise_finding(drawn.as_("auditor"), drawn.cycle.subject, "note", "x", now)
-    assert refusal(actions.hold_payments, first, about_cycle) == "not_on_project"
-    assert refusal(actions.hold_payments, drawn.as_("auditor"), finding) == "not_allowed"
+    assert refusal_code(actions.hold_payments, first, about_cycle) == "not_on_project"
+    assert refusal_code(actions.hold_payments, drawn.as_("auditor"), finding) == "not_allowed"
 
 
-def test_two_answers_end_a_hold_and_forbid_another(drawn: Watched) -> None:
+def test_two_answers_end_a_hold_and_forbid_another(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
     first = drawn.as_(drawn.seated()[0])
-    done(actions.hold_payments, first, finding)
+    perform(actions.hold_payments, first, finding)
     drawn.answered(finding)
-    done(actions.send_back, first, finding, "还松")
+    perform(actions.send_back, first, finding, "还松")
     assert parties.holds(drawn.project)
     drawn.answered(finding, "又拧了一遍")
     assert parties.holds(drawn.project) == []
-    done(actions.send_back, first, finding, "还是松")
+    perform(actions.send_back, first, finding, "还是松")
     assert parties.open_findings(drawn.project) == [finding.id]
     assert rules.hold_ends(finding.answers)
     other = drawn.found(text="第二处")
     for _ in range(rules.HOLDING_ANSWERS):
         drawn.answered(other)
-        done(actions.send_back, first, other, "不行")
-    assert refusal(actions.hold_payments, first, other) == "held_enough"
+        perform(actions.send_back, first, other, "不行")
+    assert refusal_code(actions.hold_payments, first, other) == "held_enough"
 
 
 @pytest.mark.each_database
-def test_one_person_cannot_stop_payments_for_ever(drawn: Watched) -> None:
+def test_payment_holds_per_supervisor_are_limited(drawn: SupervisionScenario) -> None:
     first, second = (drawn.as_(login) for login in drawn.seated())
     found = [drawn.found(text=f"第{n}处") for n in range(rules.HOLDS_EACH + 1)]
     for finding in found[: rules.HOLDS_EACH]:
-        done(actions.hold_payments, first, finding)
-    assert refusal(actions.hold_payments, first, found[-1]) == "held_twice"
+        perform(actions.hold_payments, first, finding)
+    assert refusal_code(actions.hold_payments, first, found[-1]) == "held_twice"
     with pytest.raises(Exception, match="payment_hold_enough refused"), begin_write():
         db.session.execute(
             db.text(
@@ -252,20 +252,20 @@ def test_one_person_cannot_stop_payments_for_ever(drawn: Watched) -> None:
             ),
             {"i": found[-1].id},
         )
-    done(actions.hold_payments, second, found[-1])
+    perform(actions.hold_payments, second, found[-1])
 
 
-def test_the_more_serious_the_sooner(drawn: Watched) -> None:
+def test_serious_finding_has_earlier_deadline(drawn: SupervisionScenario) -> None:
     serious, defect = drawn.found("serious"), drawn.found("defect")
     assert serious.due_at < defect.due_at
     drawn.answered(serious)
-    done(actions.send_back, drawn.as_(drawn.seated()[0]), serious, "没有改")
+    perform(actions.send_back, drawn.as_(drawn.seated()[0]), serious, "没有改")
     assert serious.due_at < defect.due_at
 
 
-def test_a_hold_names_the_finding_its_words_and_whose_turn_it_is(drawn: Watched) -> None:
+def test_hold_message_quotes_finding_and_says_who_acts_next(drawn: SupervisionScenario) -> None:
     finding = drawn.found(text="座椅螺丝没有拧紧")
-    done(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
+    perform(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
     [held] = parties.holds(drawn.project)
     assert f"{finding.code}“座椅螺丝没有拧紧”" in held
     assert "等待书面答复" in held
@@ -273,26 +273,26 @@ def test_a_hold_names_the_finding_its_words_and_whose_turn_it_is(drawn: Watched)
     assert "等提出人复查" in parties.holds(drawn.project)[0]
 
 
-def test_an_answer_nobody_looks_at_ends_the_hold_and_is_disclosed(drawn: Watched) -> None:
+def test_overdue_review_lifts_hold_and_is_disclosed(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
-    done(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
+    perform(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
     drawn.answered(finding)
     drawn.pass_days(12)
     assert parties.holds(drawn.project) == []
-    assert kinds(drawn).count("finding.overdue") == 1
+    assert disclosed_kinds(drawn).count("finding.overdue") == 1
     assert parties.open_findings(drawn.project) == [finding.id]
 
 
-def test_silence_to_a_finding_is_disclosed_once_and_never_lifts_the_hold(drawn: Watched) -> None:
+def test_unanswered_finding_is_disclosed_once_and_keeps_hold(drawn: SupervisionScenario) -> None:
     finding = drawn.found()
-    done(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
+    perform(actions.hold_payments, drawn.as_(drawn.seated()[0]), finding)
     drawn.pass_days(40)
     drawn.pass_days(1)
-    assert kinds(drawn).count("finding.overdue") == 1
+    assert disclosed_kinds(drawn).count("finding.overdue") == 1
     assert parties.holds(drawn.project)
     drawn.answered(finding)
     drawn.pass_days(12)
-    assert kinds(drawn).count("finding.overdue") == 2
+    assert disclosed_kinds(drawn).count("finding.overdue") == 2
 
 
 @pytest.mark.parametrize(
@@ -312,17 +312,17 @@ def test_silence_to_a_finding_is_disclosed_once_and_never_lifts_the_hold(drawn: 
         "WHERE f.state = 'raised' AND f.id NOT IN (SELECT finding_id FROM payment_hold)",
     ],
 )
-def test_the_database_keeps_findings(drawn: Watched, statement: str) -> None:
+def test_database_rejects_tampering_with_findings(drawn: SupervisionScenario, statement: str) -> None:
     closed, _, held = drawn.found(), drawn.found(text="二"), drawn.found(text="三")
     first = drawn.as_(drawn.seated()[0])
     drawn.answered(closed)
-    done(actions.close, first, closed, "")
-    done(actions.hold_payments, first, held)
+    perform(actions.close, first, closed, "")
+    perform(actions.hold_payments, first, held)
     with pytest.raises(Exception, match="refused"), begin_write():
         db.session.execute(db.text(statement))
 
 
-def test_a_finding_that_was_answered_and_sent_back_is_not_taken_back(drawn: Watched) -> None:
+def test_finding_cannot_be_withdrawn_once_answered(drawn: SupervisionScenario) -> None:
     finding, first = drawn.answered(drawn.found()), drawn.as_(drawn.seated()[0])
-    done(actions.send_back, first, finding, "还是松的")
-    assert refusal(actions.drop, first, finding, "看错了楼") == "answered_already"
+    perform(actions.send_back, first, finding, "还是松的")
+    assert refusal_code(actions.drop, first, finding, "看错了楼") == "answered_already"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 import pytest
-from execution.projects.test_not_late import checked, waited
+from execution.projects.test_not_late import get_pending_step, verify_payment
 
 from makers import projects
 from micro_projects.execution.payments.actions import release_payment, return_payment
@@ -15,20 +15,20 @@ from micro_projects.supervision.oversight.findings import actions
 from micro_projects.web.transactions import begin_write
 
 if TYPE_CHECKING:
-    from makers.oversight import Watched
+    from makers.oversight import SupervisionScenario
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
 @pytest.mark.parametrize("by_the_clock", [False, True])
-def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_clock: bool) -> None:
+def test_held_payment_has_no_deadline_until_hold_ends(works: SupervisionScenario, by_the_clock: bool) -> None:
     works.born().drawn().registered().procuring().quoted().awarded().contracted().executing()
     works.requested("advance", 4_000)
-    checked(works)
+    verify_payment(works)
     finding, first = works.found(), works.as_(works.seated()[0])
     with begin_write() as now:
         actions.hold_payments(first, finding, now)
-    assert waited(works, "release_payment").due_at is None
+    assert get_pending_step(works, "release_payment").due_at is None
     works.pass_days(40)
     works.answered(finding)
     if by_the_clock:
@@ -36,26 +36,26 @@ def test_a_held_payment_has_no_limit_until_the_hold_ends(works: Watched, by_the_
     else:
         with begin_write() as now:
             actions.close(first, finding, "好了", now)
-    wait = waited(works, "release_payment")
+    wait = get_pending_step(works, "release_payment")
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)
 
 
-def test_the_clock_takes_away_a_limit_that_ran_on_under_a_hold(works: Watched) -> None:
+def test_scheduler_clears_deadline_left_running_during_hold(works: SupervisionScenario) -> None:
     works.born().drawn().registered().procuring().quoted().awarded().contracted().executing()
     works.requested("advance", 4_000)
-    checked(works)
-    due, finding = waited(works, "release_payment").due_at, works.found()
+    verify_payment(works)
+    due, finding = get_pending_step(works, "release_payment").due_at, works.found()
     with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
-    wait = waited(works, "release_payment")
+    wait = get_pending_step(works, "release_payment")
     with begin_write():
         wait.due_at = due  # as an earlier release left it
     works.pass_days(40)
-    wait = waited(works, "release_payment")
+    wait = get_pending_step(works, "release_payment")
     assert (wait.overdue_at, wait.due_at) == (None, None)
 
 
-def test_nobody_is_promised_a_second_hold_after_the_review(works: Watched) -> None:
+def test_second_hold_on_same_finding_is_refused_after_first_expires(works: SupervisionScenario) -> None:
     finding = works.drawn().found()
     with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
@@ -67,21 +67,21 @@ def test_nobody_is_promised_a_second_hold_after_the_review(works: Watched) -> No
 
 @pytest.mark.parametrize("sent_back", [False, True])
 @pytest.mark.parametrize("what", ["settle", "terminate_officer"])
-def test_nobody_is_late_to_end_a_project_whose_payment_is_held(
-    works: Watched, monkeypatch: pytest.MonkeyPatch, what: str, sent_back: bool
+def test_project_closing_deadline_is_suspended_while_payment_is_held(
+    works: SupervisionScenario, monkeypatch: pytest.MonkeyPatch, what: str, sent_back: bool
 ) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing()
     if what == "settle":
         monkeypatch.setattr(projects, "SUPERVISOR", works.seated()[0])
         works.verified(1, 2).accepted().pass_days(14)
     works.requested("advance", 4_000)
-    checked(works)
+    verify_payment(works)
     finding = works.found()
     with begin_write() as now:
         actions.hold_payments(works.as_(works.seated()[0]), finding, now)
     if what != "settle":
         works.terminating()
-    assert waited(works, what).due_at is None
+    assert get_pending_step(works, what).due_at is None
     works.pass_days(60)
     with begin_write() as now:
         if sent_back:
@@ -94,5 +94,5 @@ def test_nobody_is_late_to_end_a_project_whose_payment_is_held(
                 release_payment(
                     works.as_("finance"), works.project, queries.payment(works.project.id, 1), now
                 )
-    wait = waited(works, what)
+    wait = get_pending_step(works, what)
     assert (wait.overdue_at, wait.due_at > works.now) == (None, True)

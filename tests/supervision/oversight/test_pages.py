@@ -7,7 +7,7 @@ from io import BytesIO
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import picture
 from micro_projects.community.files import storage
 from micro_projects.extensions import db
@@ -17,8 +17,8 @@ from micro_projects.supervision.oversight.findings import queries as finding_que
 from micro_projects.supervision.oversight.visits import actions as visits
 from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
-from support.leafing import leafed
-from support.statements import counted
+from support.leafing import read_all_pages
+from support.statements import record_statements
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
@@ -33,14 +33,14 @@ def text(answer) -> str:
     return answer.get_data(as_text=True)
 
 
-def visit_data(works: Watched, **more) -> dict:
+def visit_data(works: SupervisionScenario, **more) -> dict:
     return {"visited_on": works.today().isoformat(), "text": "座椅已装好两张", "safety": "no", **more}
 
 
 # -- the call -----------------------------------------------------------------------------------------
 
 
-def test_a_resident_puts_themselves_forward_and_changes_their_mind(works: Watched, client) -> None:
+def test_resident_can_volunteer_and_withdraw_on_page(works: SupervisionScenario, client) -> None:
     works.born()
     address = f"/projects/{works.code}/supervise"
     assert "登录后报名" in text(client.get(address))
@@ -56,7 +56,7 @@ def test_a_resident_puts_themselves_forward_and_changes_their_mind(works: Watche
     assert "我要报名" in text(client.get(address))
 
 
-def test_the_author_reads_why_not_and_is_refused(works: Watched, client) -> None:
+def test_author_is_told_why_they_cannot_volunteer(works: SupervisionScenario, client) -> None:
     works.born()
     signed_in(client, "resident01")
     address = f"/projects/{works.code}/supervise"
@@ -64,7 +64,7 @@ def test_the_author_reads_why_not_and_is_refused(works: Watched, client) -> None
     assert client.post(address, data={"declared": "y"}).status_code == 403
 
 
-def test_the_lot_is_prepared_on_a_page_and_keeps_what_was_typed(works: Watched, client) -> None:
+def test_draw_form_keeps_input_on_error_and_prepares_one_draw(works: SupervisionScenario, client) -> None:
     works.called()
     signed_in(client, "worker1")
     address = f"/projects/{works.code}/supervise/lot"
@@ -81,7 +81,9 @@ def test_the_lot_is_prepared_on_a_page_and_keeps_what_was_typed(works: Watched, 
 
 @pytest.mark.parametrize("address", ["supervise/lot", "visits/new"])
 @pytest.mark.parametrize("login", ["resident20", "officer", "contractor1", "auditor"])
-def test_who_has_no_part_in_it_is_turned_away(works: Watched, client, address: str, login: str) -> None:
+def test_supervision_forms_return_403_to_unrelated_users(
+    works: SupervisionScenario, client, address: str, login: str
+) -> None:
     works.born()
     signed_in(client, login)
     assert client.get(f"/projects/{works.code}/{address}").status_code == 403
@@ -91,7 +93,7 @@ def test_who_has_no_part_in_it_is_turned_away(works: Watched, client, address: s
 # -- visits -------------------------------------------------------------------------------------------
 
 
-def test_a_supervisor_records_a_visit_with_a_photo(works: Watched, client) -> None:
+def test_a_supervisor_records_a_visit_with_a_photo(works: SupervisionScenario, client) -> None:
     works.drawn()
     signed_in(client, works.seated()[0])
     address = f"/projects/{works.code}/visits/new"
@@ -121,8 +123,8 @@ def test_a_supervisor_records_a_visit_with_a_photo(works: Watched, client) -> No
         ({"safety": "maybe"}, 422, ""),
     ],
 )
-def test_a_visit_refused_keeps_what_was_typed_and_a_good_photo(
-    works: Watched, client, more, status, said
+def test_refused_visit_form_keeps_input_and_valid_photo(
+    works: SupervisionScenario, client, more, status, said
 ) -> None:
     works.drawn()
     signed_in(client, works.seated()[0])
@@ -140,7 +142,7 @@ def test_a_visit_refused_keeps_what_was_typed_and_a_good_photo(
     assert queries.visits(works.project.id) == []
 
 
-def test_the_database_takes_visits_of_serving_supervisors_only(works: Watched) -> None:
+def test_database_accepts_visits_only_from_serving_supervisors(works: SupervisionScenario) -> None:
     works.drawn()
     with pytest.raises(Exception, match="inspection_by_supervisor refused"), begin_write():
         db.session.execute(
@@ -154,7 +156,7 @@ def test_the_database_takes_visits_of_serving_supervisors_only(works: Watched) -
 # -- findings -----------------------------------------------------------------------------------------
 
 
-def test_a_finding_from_raising_to_closing_on_pages(works: Watched, client) -> None:
+def test_finding_can_be_raised_answered_and_closed_through_pages(works: SupervisionScenario, client) -> None:
     works.drawn()
     first = works.seated()[0]
     signed_in(client, first)
@@ -183,7 +185,7 @@ def test_a_finding_from_raising_to_closing_on_pages(works: Watched, client) -> N
     assert "已拧紧" in page
 
 
-def test_a_late_finding_says_whose_it_is(works: Watched, client) -> None:
+def test_overdue_finding_shows_who_is_responsible(works: SupervisionScenario, client) -> None:
     works.drawn()
     finding = works.found()
     works.pass_days(12)
@@ -193,7 +195,7 @@ def test_a_late_finding_says_whose_it_is(works: Watched, client) -> None:
         assert "社区工作者、承接单位或街道专员" in page
 
 
-def test_public_pages_need_few_statements_however_much_there_is(works: Watched, client) -> None:
+def test_public_oversight_pages_use_constant_query_count(works: SupervisionScenario, client) -> None:
     works.drawn()
     addresses = [
         f"/projects/{works.code}/oversight",
@@ -206,7 +208,7 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
     for _ in range(2):
         counts.append([])
         for address in addresses:
-            with counted() as seen:
+            with record_statements() as seen:
                 assert client.get(address).status_code == 200
             counts[-1].append(len(seen))
         for n in range(6):
@@ -218,16 +220,16 @@ def test_public_pages_need_few_statements_however_much_there_is(works: Watched, 
     assert counts[0] == counts[1]
 
 
-def test_the_first_of_a_projects_many_visits_is_reached(works: Watched, client) -> None:
+def test_visit_pagination_reaches_every_visit(works: SupervisionScenario, client) -> None:
     works.drawn()
     by = works.as_(works.seated()[0])
     with begin_write() as now:
         codes = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
-    pages = leafed(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
+    pages = read_all_pages(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
     assert [code for page in pages for code in page] == codes[::-1]
 
 
-def test_the_community_page_pages_by_key(works: Watched, client) -> None:
+def test_community_findings_use_keyset_pagination(works: SupervisionScenario, client) -> None:
     works.drawn()
     for n in range(33):
         works.found(text=f"第{n:02d}处")
@@ -239,7 +241,7 @@ def test_the_community_page_pages_by_key(works: Watched, client) -> None:
     assert "第01处" in text(client.get(following[1]))
 
 
-def test_the_auditor_changes_nothing_but_findings(works: Watched, client) -> None:
+def test_auditor_can_raise_finding_but_not_answer_or_hold_payment(works: SupervisionScenario, client) -> None:
     works.drawn()
     signed_in(client, "auditor")
     new = f"/findings/new/project/{works.code}"
@@ -262,12 +264,12 @@ def test_the_auditor_changes_nothing_but_findings(works: Watched, client) -> Non
         "/projects/none/supervise",
     ],
 )
-def test_what_is_not_there_is_a_page_that_says_so(works: Watched, client, address: str) -> None:
+def test_unknown_oversight_urls_return_404(works: SupervisionScenario, client, address: str) -> None:
     signed_in(client, "auditor")
     assert client.get(address).status_code == 404
 
 
-def test_desks_name_what_waits(works: Watched, client) -> None:
+def test_task_lists_show_pending_draw_answer_and_visit(works: SupervisionScenario, client) -> None:
     works.called()
     signed_in(client, "worker1")
     assert "监督员抽签" in text(client.get("/desk"))
@@ -278,7 +280,7 @@ def test_desks_name_what_waits(works: Watched, client) -> None:
     assert "到现场看看并记录" in text(client.get("/desk"))
 
 
-def test_every_page_reads_in_english(works: Watched, client) -> None:
+def test_oversight_pages_are_translated_to_english(works: SupervisionScenario, client) -> None:
     works.drawn()
     finding = works.answered(works.found(text="loose screws"), "tightened")
     client.set_cookie("lang", "en", domain="127.0.0.1")

@@ -8,10 +8,10 @@ from io import BytesIO
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from makers.pictures import picture
 from makers.project_pages import ProjectPages
-from makers.projects import tied
+from makers.projects import link_to_bidder
 from micro_projects.community.files import storage
 from micro_projects.execution.milestones import actions as milestone_actions
 from micro_projects.execution.milestones.models import MilestoneCheck
@@ -25,7 +25,7 @@ from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 KEY = "0123456789abcdef" * 2
-ASKED = {"Accept": "application/problem+json"}
+JSON_HEADERS = {"Accept": "application/problem+json"}
 
 
 def text(answer) -> str:
@@ -38,7 +38,7 @@ def signed_in(client, login: str):
     return client
 
 
-def entry(works: Watched, **more) -> dict:
+def visit_payload(works: SupervisionScenario, **more) -> dict:
     """A visit as the phone sends it, with what was read before."""
     title = works.project.title
     read = f"居民监督员到项目{works.code}“{title}”现场查看：1项看过，1项不符合，照片1张。"
@@ -56,20 +56,20 @@ def entry(works: Watched, **more) -> dict:
 
 
 def send(client, address: str, data: dict):
-    return client.post(address, data=data, content_type="multipart/form-data", headers=ASKED)
+    return client.post(address, data=data, content_type="multipart/form-data", headers=JSON_HEADERS)
 
 
 @pytest.fixture
-def watched(works: Watched, client) -> Watched:
+def watched(works: SupervisionScenario, client) -> SupervisionScenario:
     works.drawn()
     signed_in(client, works.seated()[0])
     return works
 
 
-def test_a_visit_sent_twice_is_there_once_and_answered_alike(watched: Watched, client) -> None:
+def test_visit_sent_twice_is_stored_once_with_same_response(watched: SupervisionScenario, client) -> None:
     address = f"/supervise/{watched.code}/visit"
-    first = send(client, address, entry(watched))
-    again = send(client, address, entry(watched, text="etwas anderes"))
+    first = send(client, address, visit_payload(watched))
+    again = send(client, address, visit_payload(watched, text="etwas anderes"))
     assert first.status_code == again.status_code == 200
     assert first.json == again.json == {"url": f"/inspections/{watched.code}-V1"}
     [visit] = queries.visits(watched.project.id)
@@ -81,15 +81,17 @@ def test_a_visit_sent_twice_is_there_once_and_answered_alike(watched: Watched, c
     assert (kept.at - kept.written_at).total_seconds() == pytest.approx(3600, abs=1)
 
 
-def test_what_is_published_is_what_was_read_on_the_phone(watched: Watched, client) -> None:
+def test_visit_is_refused_when_previewed_text_differs_from_published(
+    watched: SupervisionScenario, client
+) -> None:
     address = f"/supervise/{watched.code}/visit"
-    other = send(client, address, entry(watched, read="居民监督员没有看到问题。"))
+    other = send(client, address, visit_payload(watched, read="居民监督员没有看到问题。"))
     assert other.status_code == 409
     assert not queries.visits(watched.project.id)
     assert not list(storage.tokens())
     [sentence] = other.json["read"]
     assert "1项不符合" in sentence
-    assert send(client, address, entry(watched, read=sentence)).status_code == 200
+    assert send(client, address, visit_payload(watched, read=sentence)).status_code == 200
 
 
 @pytest.mark.parametrize(
@@ -103,46 +105,48 @@ def test_what_is_published_is_what_was_read_on_the_phone(watched: Watched, clien
         ({"written_at": "yesterday"}, "内容不完整"),
     ],
 )
-def test_what_is_refused_says_why_and_leaves_nothing(watched: Watched, client, more: dict, said: str) -> None:
-    answer = send(client, f"/supervise/{watched.code}/visit", entry(watched, **more))
+def test_invalid_visit_is_refused_with_reason_and_stores_nothing(
+    watched: SupervisionScenario, client, more: dict, said: str
+) -> None:
+    answer = send(client, f"/supervise/{watched.code}/visit", visit_payload(watched, **more))
     assert answer.status_code == 422
     assert said in answer.json["title"] + answer.json["detail"]
     assert not queries.visits(watched.project.id)
     assert not list(storage.tokens())
 
 
-def test_whose_term_ended_meanwhile_reads_so(watched: Watched, client) -> None:
+def test_visit_from_former_supervisor_gets_403_problem_json(watched: SupervisionScenario, client) -> None:
     with begin_write() as now:
         seat_actions.leave(watched.as_(watched.seated()[0]), watched.project, now)
-    answer = send(client, f"/supervise/{watched.code}/visit", entry(watched))
+    answer = send(client, f"/supervise/{watched.code}/visit", visit_payload(watched))
     assert answer.status_code == 403
     assert answer.mimetype == "application/problem+json"
     assert answer.json["title"]
 
 
-def test_a_session_that_ended_leads_to_the_sign_in_page(watched: Watched, client) -> None:
+def test_expired_session_redirects_phone_to_sign_in(watched: SupervisionScenario, client) -> None:
     known = client.get("/supervise/session").json
     assert set(known) == {"now", "owner", "token"}
     client.post("/sign-out")
     assert client.get("/supervise/session").status_code == 302
-    assert send(client, f"/supervise/{watched.code}/visit", entry(watched)).status_code == 302
+    assert send(client, f"/supervise/{watched.code}/visit", visit_payload(watched)).status_code == 302
     signed_in(client, watched.seated()[1])
     assert client.get("/supervise/session").json["owner"] != known["owner"]
 
 
-def test_a_key_of_somebody_elses_phone_opens_nothing(watched: Watched, client) -> None:
+def test_idempotency_key_of_another_supervisor_is_refused(watched: SupervisionScenario, client) -> None:
     address = f"/supervise/{watched.code}/visit"
-    assert send(client, address, entry(watched)).status_code == 200
+    assert send(client, address, visit_payload(watched)).status_code == 200
     signed_in(client, watched.seated()[1])
-    assert send(client, address, entry(watched)).status_code == 422
+    assert send(client, address, visit_payload(watched)).status_code == 422
     assert len(queries.visits(watched.project.id)) == 1
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_ten_at_once_are_one_visit(watched: Watched, client) -> None:
+def test_ten_concurrent_submissions_create_one_visit(watched: SupervisionScenario, client) -> None:
     address = f"/supervise/{watched.code}/visit"
-    bodies = [entry(watched, photo1=(BytesIO(picture()), "photo.jpg")) for _ in range(10)]
+    bodies = [visit_payload(watched, photo1=(BytesIO(picture()), "photo.jpg")) for _ in range(10)]
     token = client.get("/supervise/session").json["token"]
     cookie = client.get_cookie("login", domain="127.0.0.1")
 
@@ -156,7 +160,7 @@ def test_ten_at_once_are_one_visit(watched: Watched, client) -> None:
     assert len(queries.visits(watched.project.id)) == 1
 
 
-def test_a_milestone_is_inspected_from_the_phone_once(watched: Watched, client) -> None:
+def test_a_milestone_is_inspected_from_the_phone_once(watched: SupervisionScenario, client) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     signed_in(client, watched.seated()[0])
     address = f"/supervise/{watched.code}/milestones/1"
@@ -180,7 +184,7 @@ def test_a_milestone_is_inspected_from_the_phone_once(watched: Watched, client) 
     assert late.json["title"]
 
 
-def test_the_tasks_are_listed_most_urgent_first(watched: Watched, client) -> None:
+def test_the_tasks_are_listed_most_urgent_first(watched: SupervisionScenario, client) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     watched.answered(watched.found(text="座椅螺丝没有拧紧"))
     signed_in(client, watched.seated()[0])
@@ -193,7 +197,7 @@ def test_the_tasks_are_listed_most_urgent_first(watched: Watched, client) -> Non
     assert "您现在没有监督的项目" in text(client.get("/supervise"))
 
 
-def test_the_ordinary_forms_work_without_scripts(watched: Watched, client) -> None:
+def test_the_ordinary_forms_work_without_scripts(watched: SupervisionScenario, client) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     signed_in(client, watched.seated()[0])
     moved = client.get(f"/projects/{watched.code}/visits/new")
@@ -210,7 +214,9 @@ def test_the_ordinary_forms_work_without_scripts(watched: Watched, client) -> No
     assert 'alt="装好的座椅"' in text(client.get(f"/projects/{watched.code}/milestones/1"))
 
 
-def test_scripts_are_asked_for_again_and_nothing_else_is_served(watched: Watched, client) -> None:
+def test_service_worker_is_served_uncached_and_other_scripts_are_404(
+    watched: SupervisionScenario, client
+) -> None:
     worker = client.get("/supervise/worker.js")
     assert worker.mimetype == "text/javascript"
     assert worker.headers["Service-Worker-Allowed"] == "/supervise"
@@ -231,28 +237,34 @@ def test_scripts_are_asked_for_again_and_nothing_else_is_served(watched: Watched
     ],
 )
 @pytest.mark.database_specific
-def test_the_database_keeps_what_came_from_phones(watched: Watched, client, statement: str) -> None:
-    assert send(client, f"/supervise/{watched.code}/visit", entry(watched)).status_code == 200
+def test_database_rejects_tampering_with_phone_submissions(
+    watched: SupervisionScenario, client, statement: str
+) -> None:
+    assert send(client, f"/supervise/{watched.code}/visit", visit_payload(watched)).status_code == 200
     with pytest.raises(Exception, match=r"refused|(?i:unique)"), begin_write():
         db.session.execute(db.text(statement))
 
 
 @pytest.mark.each_database
-def test_who_is_tied_to_the_firm_is_not_sent_to_inspect(watched: Watched, client) -> None:
+def test_supervisor_linked_to_contractor_gets_no_inspection_task(
+    watched: SupervisionScenario, client
+) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     first, second = watched.seated()
-    tied(watched, first)
+    link_to_bidder(watched, first)
     assert "查验节点" not in text(signed_in(client, first).get("/supervise"))
     assert "查验节点" in text(signed_in(client, second).get("/supervise"))
 
 
-def inspection(works: Watched) -> dict:
+def inspection(works: SupervisionScenario) -> dict:
     photo = {"photo": (BytesIO(picture()), "photo.jpg"), "alt": "装好的座椅"}
     return {"key": KEY, "written_at": int(works.now.timestamp()), "passed": "yes", "text": "看过了", **photo}
 
 
 @pytest.mark.each_database
-def test_an_inspection_sent_again_leads_to_no_milestone_of_the_next_firm(watched: Watched, client) -> None:
+def test_resent_inspection_after_contractor_change_links_to_project(
+    watched: SupervisionScenario, client
+) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     address, login = f"/supervise/{watched.code}/milestones/1", watched.seated()[0]
     assert send(signed_in(client, login), address, inspection(watched)).status_code == 200
@@ -262,7 +274,9 @@ def test_an_inspection_sent_again_leads_to_no_milestone_of_the_next_firm(watched
 
 
 @pytest.mark.each_database
-def test_what_was_seen_of_one_firms_work_does_not_pass_the_next_firms(watched: Watched, client) -> None:
+def test_stale_inspection_cannot_pass_replacement_contractors_milestone(
+    watched: SupervisionScenario, client
+) -> None:
     watched.registered().procuring().quoted().awarded().contracted().executing().delivered(1)
     address, login = f"/supervise/{watched.code}/milestones/1", watched.seated()[0]
     shown = re.findall(r'name="page-shown" value="(\w+)"', text(signed_in(client, login).get(address)))[0]

@@ -13,7 +13,7 @@ from micro_projects.execution.project import parties
 from micro_projects.extensions import db
 from micro_projects.supervision.oversight.findings import queries
 from support.notifications import count_notifications
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.founded
 
@@ -71,7 +71,7 @@ def test_documents_are_shown_with_the_finding_and_its_answer(works, visits):
     assert text.index("F1 附件1") < text.index("见回单") < text.index("F1 附件2")
 
 
-def test_impossible_terms_are_refused_and_the_text_is_kept(works, visits):
+def test_invalid_finding_fields_are_refused_and_text_is_kept(works, visits):
     today = works.today()
     for fields in (
         {"amount": "0"},
@@ -106,10 +106,10 @@ def test_an_overdue_finding_escalates_until_it_is_answered(works, visits):
 
 
 @pytest.mark.each_database
-def test_the_register_and_its_exports_agree(works, visits):
+def test_findings_register_matches_its_exports(works, visits):
     def count_queries():
         visits.sees("", "/reports/FT/findings")
-        with counted() as statements:
+        with record_statements() as statements:
             visits.sees("", "/reports/FT/findings")
         return len(statements)
 

@@ -7,9 +7,9 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from makers.oversight import Watched
+from makers.oversight import SupervisionScenario
 from micro_projects.community.letters import queries as letters
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.letters.models import Notification
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -22,7 +22,7 @@ from micro_projects.web.transactions import begin_write
 from support.founded import PASSWORD
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
-WORDS = {"looked": "每周看一次座椅。", "good": "装得很稳。", "wrong": "有一张晚了三天。"}
+REPORT_FIELDS = {"looked": "每周看一次座椅。", "good": "装得很稳。", "wrong": "有一张晚了三天。"}
 
 
 def text(answer) -> str:
@@ -36,7 +36,7 @@ def signed_in(client, login: str):
 
 
 @pytest.mark.parametrize("login", ["", "resident20"])
-def test_everybody_reads_the_sheet_on_the_web_and_on_paper(works: Watched, client, login: str) -> None:
+def test_supervisor_guide_is_public_as_page_and_pdf(works: SupervisionScenario, client, login: str) -> None:
     works.drawn()
     if login:
         signed_in(client, login)
@@ -47,7 +47,7 @@ def test_everybody_reads_the_sheet_on_the_web_and_on_paper(works: Watched, clien
     assert client.get(f"{here}.pdf").data.startswith(b"%PDF")
 
 
-def test_the_sheet_is_one_page_and_large_print_is_larger(works: Watched, client) -> None:
+def test_guide_pdf_is_one_page_and_large_print_is_longer(works: SupervisionScenario, client) -> None:
     from micro_projects.web.pdf.render import pages
 
     works.born()
@@ -56,12 +56,14 @@ def test_the_sheet_is_one_page_and_large_print_is_larger(works: Watched, client)
     assert pages(client.get(f"{here}-large.pdf").data) > 1
 
 
-def test_reading_is_confirmed_once_and_shown(works: Watched, client) -> None:
+def test_supervisors_confirm_reading_guide_and_status_is_shown(works: SupervisionScenario, client) -> None:
     works.drawn()
     first, second = works.seated()
     signed_in(client, first)
     here = f"/projects/{works.code}/supervise/guide"
-    notified_urls = db.session.scalars(db.select(Letter.url).where(Letter.person_id == works.person(first)))
+    notified_urls = db.session.scalars(
+        db.select(Notification.url).where(Notification.person_id == works.person(first))
+    )
     assert here in set(notified_urls)
     assert "先读一读监督员须知" in text(client.get("/supervise"))
     assert client.post(here).headers["Location"].endswith("/supervise")
@@ -74,7 +76,9 @@ def test_reading_is_confirmed_once_and_shown(works: Watched, client) -> None:
 
 
 @pytest.mark.each_database
-def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(works: Watched, client) -> None:
+def test_former_supervisor_is_asked_for_report_reminded_once_then_shown_missing(
+    works: SupervisionScenario, client
+) -> None:
     works.drawn()
     first, second = works.seated()
     with begin_write() as now:
@@ -87,9 +91,9 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     for _ in range(3):
         works.pass_days(rules.REPORT_DAYS)
     assert letters.unread(works.person(first)) == before + 2
-    assert "oversight.report" not in [job.name for job in scheduler.awake()]
+    assert "oversight.report" not in [job.name for job in scheduler.list_candidate_jobs()]
     assert "没有写" in text(client.get(here))
-    assert [report.name for report in report_queries.told(works.project.id)] == [name(works, first)]
+    assert [report.name for report in report_queries.list_reports(works.project.id)] == [name(works, first)]
     with pytest.raises(Refused) as caught, begin_write() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
@@ -97,7 +101,9 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("down", [timedelta(), timedelta(days=2)], ids=["at once", "after an outage"])
-def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watched, down: timedelta) -> None:
+def test_report_request_and_reminder_are_sent_on_first_due_tick(
+    works: SupervisionScenario, down: timedelta
+) -> None:
     def done_at(at: datetime) -> int:
         works.clock.move_to(at)
         works.pass_days(0)
@@ -123,13 +129,13 @@ def test_each_is_asked_and_reminded_at_the_first_tick_when_it_is_due(works: Watc
     assert done_at(start + week + minute + down) == 3
 
 
-def name(works: Watched, login: str) -> str:
+def name(works: SupervisionScenario, login: str) -> str:
     from micro_projects.community.people.queries import names
 
     return names([works.person(login)])[works.person(login)]
 
 
-def test_who_only_stood_by_is_not_said_to_have_served(works: Watched, client) -> None:
+def test_discharged_reserve_is_not_listed_as_having_served(works: SupervisionScenario, client) -> None:
     served, stood_by = works.drawn().seated()[0], works.standing_by()[-1]
     with begin_write() as now:
         for seat in queries.seats(works.project.id):
@@ -141,26 +147,26 @@ def test_who_only_stood_by_is_not_said_to_have_served(works: Watched, client) ->
     assert listed["候补过，没有上任"] == name(works, stood_by)
 
 
-def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Watched, client) -> None:
+def test_final_report_is_previewed_then_published_and_immutable(works: SupervisionScenario, client) -> None:
     works.drawn()
     first = works.seated()[0]
     with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     signed_in(client, first)
     here = f"/projects/{works.code}/supervise/report"
-    empty = client.post(here, data={**WORDS, "wrong": " "})
+    empty = client.post(here, data={**REPORT_FIELDS, "wrong": " "})
     assert empty.status_code == 422
-    assert WORDS["good"] in text(empty)
+    assert REPORT_FIELDS["good"] in text(empty)
     client.confirms = False
-    shown = text(client.post(here, data=WORDS))
-    assert all(sentence in shown for sentence in WORDS.values())
-    assert not report_queries.told(works.project.id)
+    shown = text(client.post(here, data=REPORT_FIELDS))
+    assert all(sentence in shown for sentence in REPORT_FIELDS.values())
+    assert not report_queries.list_reports(works.project.id)
     client.confirms = True
-    assert client.post(here, data=WORDS).status_code == 303
+    assert client.post(here, data=REPORT_FIELDS).status_code == 303
     page = text(client.get(f"/projects/{works.code}/oversight"))
-    assert all(sentence in page for sentence in WORDS.values())
+    assert all(sentence in page for sentence in REPORT_FIELDS.values())
     assert "supervision.report" in [entry.kind for entry in notices.entries_of(works.project.ref)]
-    again = client.post(here, data=WORDS)
+    again = client.post(here, data=REPORT_FIELDS)
     assert "已经公开，不能再改" in text(again)
     assert signed_in(client, "resident20").get(here).status_code == 403
 
@@ -176,12 +182,12 @@ def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Wa
     ],
 )
 @pytest.mark.database_specific
-def test_the_database_keeps_reports(works: Watched, statement: str) -> None:
+def test_database_rejects_tampering_with_final_reports(works: SupervisionScenario, statement: str) -> None:
     works.drawn()
     first = works.seated()[0]
     with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     with begin_write() as now:
-        report_actions.report(works.as_(first), works.project, *WORDS.values(), now)
+        report_actions.report(works.as_(first), works.project, *REPORT_FIELDS.values(), now)
     with pytest.raises(Exception, match="refused"), begin_write():
         db.session.execute(db.text(statement))

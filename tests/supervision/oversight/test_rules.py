@@ -6,10 +6,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from micro_projects.supervision.oversight.supervisors import seat_rules as rules
-from micro_projects.supervision.oversight.supervisors.seat_rules import TIERS, Standing
+from micro_projects.supervision.oversight.supervisors.seat_rules import TIERS, SeatCandidate
 
 
-def test_a_tier_joins_whole_only_while_those_before_are_too_few() -> None:
+def test_next_candidate_tier_joins_draw_only_when_earlier_tiers_are_too_small() -> None:
     by_tier = {"resident": [1, 2], "council": [3, 4, 5], "neighbour": [6]}
     assert rules.population(by_tier, set(), 4) == {
         1: "resident",
@@ -23,59 +23,63 @@ def test_a_tier_joins_whole_only_while_those_before_are_too_few() -> None:
     assert rules.population({}, set(), 4) == {}
 
 
-def test_a_resident_who_sits_in_the_council_takes_part_once_as_a_resident() -> None:
+def test_council_member_who_volunteers_enters_draw_once_as_resident() -> None:
     assert rules.population({"resident": [1], "council": [1, 2]}, set(), 4) == {1: "resident", 2: "council"}
 
 
-def test_residents_stand_before_council_members_in_the_lots_order() -> None:
+def test_residents_rank_before_council_members_in_draw_order() -> None:
     tiers = {1: "resident", 2: "resident", 3: "council", 4: "neighbour"}
     assert rules.ranked([4, 3, 2, 1], tiers) == [2, 1, 3, 4]
 
 
-def stand(spec: str) -> list[Standing]:
+def parse_candidates(spec: str) -> list[SeatCandidate]:
     """``a1 B2``: in order; a capital lives in the project's grid, the digit is the household."""
-    return [Standing(token, "resident", token[0].isupper(), token[1]) for token in spec.split()]
+    return [SeatCandidate(token, "resident", token[0].isupper(), token[1]) for token in spec.split()]
 
 
-def names(people: list[Standing]) -> str:
+def names(people: list[SeatCandidate]) -> str:
     return " ".join(sorted(str(candidate.who) for candidate in people))
 
 
-def test_the_first_in_order_are_seated_when_they_are_mixed_already() -> None:
-    assert names(rules.seated(stand("A1 b2 C3"), [], 2)) == "A1 b2"
+def test_first_drawn_are_seated_when_grid_and_household_rules_hold() -> None:
+    assert names(rules.seated(parse_candidates("A1 b2 C3"), [], 2)) == "A1 b2"
 
 
-def test_the_last_gives_way_to_somebody_of_the_projects_grid() -> None:
-    assert names(rules.seated(stand("a1 b2 c3 D4 E5"), [], 2)) == "D4 a1"
+def test_last_seat_goes_to_candidate_from_project_grid() -> None:
+    assert names(rules.seated(parse_candidates("a1 b2 c3 D4 E5"), [], 2)) == "D4 a1"
 
 
-def test_the_last_gives_way_when_all_are_one_household() -> None:
-    assert names(rules.seated(stand("A1 b1 c2"), [], 2)) == "A1 c2"
-    assert names(rules.seated(stand("a1 B1 c2"), [], 2)) == "B1 c2"  # who brings the grid in stays
+def test_seats_are_not_all_given_to_one_household() -> None:
+    assert names(rules.seated(parse_candidates("A1 b1 c2"), [], 2)) == "A1 c2"
+    assert names(rules.seated(parse_candidates("a1 B1 c2"), [], 2)) == "B1 c2"  # who brings the grid in stays
 
 
-def test_the_grid_goes_first_where_only_one_of_the_two_can_be() -> None:
-    assert names(rules.seated(stand("b2 C1"), stand("a1"), 1)) == "C1"
+def test_grid_rule_takes_priority_over_household_rule() -> None:
+    assert names(rules.seated(parse_candidates("b2 C1"), parse_candidates("a1"), 1)) == "C1"
 
 
-def test_who_serves_already_counts() -> None:
-    assert names(rules.seated(stand("b2 C3"), stand("A1"), 1)) == "b2"
-    assert names(rules.seated(stand("b1 c2"), stand("A1"), 1)) == "c2"
+def test_serving_supervisors_count_towards_grid_and_household_rules() -> None:
+    assert names(rules.seated(parse_candidates("b2 C3"), parse_candidates("A1"), 1)) == "b2"
+    assert names(rules.seated(parse_candidates("b1 c2"), parse_candidates("A1"), 1)) == "c2"
 
 
-def test_nobody_is_seated_before_those_of_an_earlier_tier() -> None:
-    waiting = [Standing("n", "neighbour", True, "9"), *stand("a1"), Standing("c", "council", True, "8")]
+def test_earlier_candidate_tiers_are_seated_first() -> None:
+    waiting = [
+        SeatCandidate("n", "neighbour", True, "9"),
+        *parse_candidates("a1"),
+        SeatCandidate("c", "council", True, "8"),
+    ]
     assert names(rules.seated(waiting, [], 2)) == "a1 c"
 
 
 person = st.builds(
-    Standing, st.uuids().map(str), st.sampled_from(TIERS), st.booleans(), st.sampled_from("123")
+    SeatCandidate, st.uuids().map(str), st.sampled_from(TIERS), st.booleans(), st.sampled_from("123")
 )
 
 
 @given(st.lists(person, max_size=9), st.lists(person, max_size=2), st.integers(0, 4))
-def test_seats_are_filled_and_mixed_as_far_as_can_be(
-    waiting: list[Standing], serving: list[Standing], free: int
+def test_seating_fills_seats_by_tier_and_prefers_project_grid(
+    waiting: list[SeatCandidate], serving: list[SeatCandidate], free: int
 ) -> None:
     taken = rules.seated(waiting, serving, free)
     assert len(taken) == min(free, len(waiting)) == len(set(taken))

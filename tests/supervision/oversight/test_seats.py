@@ -6,14 +6,14 @@ import json
 
 import pytest
 
-from makers.oversight import VOLUNTEERS, Watched
+from makers.oversight import VOLUNTEERS, SupervisionScenario
 from micro_projects.community.people import queries as people
 from micro_projects.community.places import queries as places
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import Refused
 from micro_projects.proposals.points.actions import set_point
-from micro_projects.proposals.points.rules import Where
+from micro_projects.proposals.points.rules import Location
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.models import Supervision
@@ -23,7 +23,7 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def serve_elsewhere(works: Watched, login: str, projects: int) -> None:
+def serve_elsewhere(works: SupervisionScenario, login: str, projects: int) -> None:
     """Let somebody serve on other projects, each drawn from them alone."""
     mine = works.code
     for _ in range(projects):
@@ -32,7 +32,7 @@ def serve_elsewhere(works: Watched, login: str, projects: int) -> None:
     works.code = mine
 
 
-def test_who_supervises_as_many_as_one_may_is_refused(works: Watched) -> None:
+def test_volunteer_at_project_limit_is_refused(works: SupervisionScenario) -> None:
     works.born()
     with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
@@ -43,14 +43,14 @@ def test_who_supervises_as_many_as_one_may_is_refused(works: Watched) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
         supervision_actions.consent(works.as_("resident11"), works.project, now)
     assert caught.value.refusal.code == "enough_projects"
-    assert seat_queries.full([works.person("resident11"), works.person("resident12")], 1) == {
+    assert seat_queries.find_at_capacity([works.person("resident11"), works.person("resident12")], 1) == {
         works.person("resident11")
     }
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_who_became_full_after_the_lot_is_passed_over_and_seated_by_no_one(works: Watched) -> None:
+def test_candidate_who_reaches_project_limit_during_draw_is_not_seated(works: SupervisionScenario) -> None:
     works.called()
     draw = works.prepared()
     mine = works.code
@@ -69,22 +69,24 @@ def test_who_became_full_after_the_lot_is_passed_over_and_seated_by_no_one(works
     assert disclosed["passed_over"] == [known[seat.person_id].code]
 
 
-def facts(works: Watched, kind: str) -> dict:
+def facts(works: SupervisionScenario, kind: str) -> dict:
     """What the newest disclosure of a kind said of the project."""
     entry = [log_entry for log_entry in notices.entries_of(works.project.ref) if log_entry.kind == kind][-1]
     return json.loads(next(part.body for part in notices.parts(entry) if part.name == "facts"))
 
 
-def test_the_call_keeps_the_packs_number(works: Watched) -> None:
+def test_call_for_supervisors_stores_project_limit_from_ruleset(works: SupervisionScenario) -> None:
     works.born()
     assert db.session.get_one(Supervision, works.project.id).load == works.cycle.pack.supervisor_load
 
 
-def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(works: Watched) -> None:
+def test_draw_seats_one_from_project_grid_and_two_households(works: SupervisionScenario) -> None:
     works.called()
     grid = places.code_of(people.entry_of(works.person(VOLUNTEERS[-1])).grid_id)
     with begin_write() as now:
-        set_point(works.as_("resident01"), proposals.by_id(works.project.proposal_id), Where(grid=grid), now)
+        set_point(
+            works.as_("resident01"), proposals.by_id(works.project.proposal_id), Location(grid=grid), now
+        )
     works.numbered(works.prepared())
     known = seat_queries.drawn(works.project.id)
     seated = [known[works.person(login)].standing for login in works.seated()]
@@ -100,7 +102,7 @@ def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(wor
     }
 
 
-def test_people_of_one_household_share_a_mark_that_holds_for_this_project_only(works: Watched) -> None:
+def test_household_pseudonym_is_shared_within_one_project_only(works: SupervisionScenario) -> None:
     works.born()
     first, second = works.person("resident11"), works.person("resident12")
     door = people.entry_of(first).household

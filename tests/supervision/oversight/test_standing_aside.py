@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from execution.projects.test_own_firm import owns
+from execution.projects.test_own_firm import make_shareholder
 
-from makers.oversight import VOLUNTEERS, Watched
-from makers.projects import tied
+from makers.oversight import VOLUNTEERS, SupervisionScenario
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RollEntry
@@ -22,24 +22,24 @@ from micro_projects.web.transactions import begin_write
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def on_desk(works: Watched, login: str, what: str) -> bool:
-    return what in [item.what for item in desk.desk(works.as_(login), works.now)]
+def has_task(works: SupervisionScenario, login: str, what: str) -> bool:
+    return what in [item.what for item in desk.list_tasks(works.as_(login), works.now)]
 
 
-def called(works: Watched, login: str) -> tuple[bool, bool]:
+def is_invited_by_task_and_form(works: SupervisionScenario, login: str) -> tuple[bool, bool]:
     """On the desk, and by a form."""
     page = Visits(works.app, works.clock).opens(login, f"/projects/{works.code}/supervise")
-    return on_desk(works, login, desk.CALL), 'name="declared"' in page.html
+    return has_task(works, login, desk.CALL), 'name="declared"' in page.html
 
 
 @pytest.mark.each_database
-def test_who_is_tied_to_the_firm_is_offered_only_to_resign(works: Watched) -> None:
+def test_supervisor_linked_to_contractor_is_offered_only_resignation(works: SupervisionScenario) -> None:
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().requested(
         "advance", 4_000
     )
     finding, at = f"/findings/{works.found().code}", f"/projects/{works.code}"
     visits, (first, second) = Visits(works.app, works.clock), works.seated()
-    tied(works, first)
+    link_to_bidder(works, first)
     with begin_write() as now:  # of another project
         seat = (works.person("resident20"), "supervisor", works.today(), None)
         people_actions.add_role_holding(works.as_("admin"), works.founded.community, *seat, now)
@@ -52,36 +52,42 @@ def test_who_is_tied_to_the_firm_is_offered_only_to_resign(works: Watched) -> No
     )
     for login, may in ((first, False), (second, True), ("resident20", False)):
         assert [link in visits.opens(login, page).html for page, link in offers] == [may] * len(offers)
-        assert on_desk(works, login, desk.SERVE) is may
+        assert has_task(works, login, desk.SERVE) is may
     assert "您与这个项目有利害关系" in visits.sees(first, f"{at}/oversight")
     visits.presses(first, f"{at}/oversight", "/leave")
 
 
 @pytest.mark.each_database
-def test_who_supervises_as_many_as_one_may_is_not_called(works: Watched) -> None:
+def test_supervisor_at_project_limit_is_not_invited_to_volunteer(works: SupervisionScenario) -> None:
     first = works.drawn().seated()[0]
     works.born()
-    assert called(works, first) == (True, True)
+    assert is_invited_by_task_and_form(works, first) == (True, True)
     with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
-    assert (called(works, first), called(works, "resident21")) == ((False, False), (True, True))
+    assert (is_invited_by_task_and_form(works, first), is_invited_by_task_and_form(works, "resident21")) == (
+        (False, False),
+        (True, True),
+    )
 
 
 @pytest.mark.each_database
-def test_nobody_of_the_authors_household_is_called(works: Watched) -> None:
+def test_authors_household_is_not_invited_to_volunteer(works: SupervisionScenario) -> None:
     works.born()
     with pytest.raises(Refused, match="interested"), begin_write() as now:
         supervision_actions.consent(works.as_("resident02"), works.project, now)
-    assert (called(works, "resident02"), called(works, "resident03")) == ((False, False), (True, True))
+    assert (
+        is_invited_by_task_and_form(works, "resident02"),
+        is_invited_by_task_and_form(works, "resident03"),
+    ) == ((False, False), (True, True))
 
 
-def test_nor_drawn_as_a_member_of_the_council(works: Watched) -> None:
+def test_council_members_in_authors_household_are_excluded_from_draw(works: SupervisionScenario) -> None:
     works.born(who="council01").pass_days(5)
     drawn = queries.candidates(works.prepared().id)
     assert [works.person(f"council0{n}") in drawn for n in (1, 2, 3)] == [False, False, True]
 
 
-def test_who_serves_and_came_to_live_with_the_author_raises_nothing(works: Watched) -> None:
+def test_supervisor_who_joins_authors_household_cannot_raise_findings(works: SupervisionScenario) -> None:
     first = works.drawn().seated()[0]
     author, serving = (
         db.session.query(RollEntry).filter_by(person_id=works.person(login)).one()
@@ -95,10 +101,10 @@ def test_who_serves_and_came_to_live_with_the_author_raises_nothing(works: Watch
 
 
 @pytest.mark.each_database
-def test_who_must_stand_aside_gives_way_though_nobody_stands_by(works: Watched) -> None:
+def test_conflicted_supervisors_are_removed_even_without_reserves(works: SupervisionScenario) -> None:
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     for login in works.seated() + works.standing_by():
-        tied(works, login)
+        link_to_bidder(works, login)
     works.delivered(1).pass_days(10)
     assert {seat.left_for for seat in queries.seats(works.project.id)} == {"conflict"}
     works.numbered(works.prepared())
@@ -106,11 +112,11 @@ def test_who_must_stand_aside_gives_way_though_nobody_stands_by(works: Watched) 
     assert "查验节点" in Visits(works.app, works.clock).sees(works.seated()[0], "/supervise")
 
 
-def test_they_are_not_called_silent_and_go_before_who_was(works: Watched) -> None:
+def test_conflicted_supervisor_is_replaced_before_an_inactive_one(works: SupervisionScenario) -> None:
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     (first, second), (third, fourth) = works.seated(), works.standing_by()
-    tied(works, second)
-    tied(works, fourth)
+    link_to_bidder(works, second)
+    link_to_bidder(works, fourth)
     works.delivered(1).pass_days(10)
     assert works.seated() == [first, third]
     assert {seat.left_for for seat in queries.seats(works.project.id) if seat.state == "ended"} == {
@@ -118,7 +124,7 @@ def test_they_are_not_called_silent_and_go_before_who_was(works: Watched) -> Non
     }
 
 
-def holding(works: Watched) -> Finding:
+def raise_finding_with_hold(works: SupervisionScenario) -> Finding:
     """The first supervisor holds the payments of a project whose work has begun."""
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     finding = works.found()
@@ -127,12 +133,12 @@ def holding(works: Watched) -> Finding:
     return finding
 
 
-def test_who_is_tied_to_the_firm_lifts_no_hold_and_gives_way_to_who_looks_at_the_answer(
-    works: Watched,
+def test_conflicted_raiser_cannot_lift_hold_and_another_supervisor_reviews(
+    works: SupervisionScenario,
 ) -> None:
-    finding, visits = holding(works), Visits(works.app, works.clock)
+    finding, visits = raise_finding_with_hold(works), Visits(works.app, works.clock)
     at, (first, second) = f"/findings/{finding.code}", works.seated()
-    tied(works, first)
+    link_to_bidder(works, first)
     assert "/drop" not in visits.opens(first, at).html
     with pytest.raises(Refused, match="interested"), begin_write() as now:
         finding_actions.drop(works.as_(first), finding, "看错了", now)
@@ -142,10 +148,12 @@ def test_who_is_tied_to_the_firm_lifts_no_hold_and_gives_way_to_who_looks_at_the
     assert parties.holds(works.project) == []
 
 
-def test_who_came_to_be_tied_after_the_answer_does_not_close_it_nor_keep_it_open(works: Watched) -> None:
-    finding = works.answered(holding(works))
+def test_review_passes_to_another_supervisor_when_raiser_becomes_conflicted(
+    works: SupervisionScenario,
+) -> None:
+    finding = works.answered(raise_finding_with_hold(works))
     first, second = works.seated()
-    tied(works, first)
+    link_to_bidder(works, first)
     with pytest.raises(Refused, match="interested"), begin_write() as now:
         finding_actions.close(works.as_(first), finding, "好了", now)
     works.pass_days(20)
@@ -153,9 +161,9 @@ def test_who_came_to_be_tied_after_the_answer_does_not_close_it_nor_keep_it_open
         finding_actions.close(works.as_(second), finding, "好了", now)
 
 
-def test_who_is_tied_to_the_firm_is_not_seated_after_the_award(works: Watched) -> None:
+def test_reserve_linked_to_contractor_is_not_seated_after_award(works: SupervisionScenario) -> None:
     (first, second), (tied_one, next_one, *_) = works.drawn().seated(), works.standing_by()
-    owns(works.registered(), tied_one).procuring().quoted().awarded()
+    make_shareholder(works.registered(), tied_one).procuring().quoted().awarded()
     with begin_write() as now:
         seat_actions.leave(works.as_(first), works.project, now)
     assert tied_one not in works.seated() + works.standing_by()

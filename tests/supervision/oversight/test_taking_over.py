@@ -7,8 +7,8 @@ import inspect
 import pytest
 
 from makers import projects as project_makers
-from makers.oversight import VOLUNTEERS, Watched
-from makers.projects import tied
+from makers.oversight import VOLUNTEERS, SupervisionScenario
+from makers.projects import link_to_bidder
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people.models import RoleHolding
@@ -24,26 +24,26 @@ from micro_projects.supervision.oversight.models import Finding
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
 from support.notifications import count_notifications
-from support.statements import counted
-from support.terms import leaves, takes_office
+from support.statements import record_statements
+from support.terms import end_staff_role, takes_office
 
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
-def leaves_office(works: Watched, role: str) -> None:
+def leaves_office(works: SupervisionScenario, role: str) -> None:
     """Whoever holds it, from today."""
     with begin_write() as now:
         for term in db.session.scalars(db.select(RoleHolding).filter_by(role=role)).all():
             people_actions.end_role(works.as_("admin"), places.by_id(term.place_id), term, works.today(), now)
 
 
-def raised_by(works: Watched, login: str) -> str:
+def raised_by(works: SupervisionScenario, login: str) -> str:
     """The code of a finding of somebody in office."""
     with begin_write() as now:
         return actions.raise_finding(works.as_(login), works.project.subject, "defect", "单据不全", now).code
 
 
-def test_the_others_in_the_seat_are_told_and_not_who_left(works: Watched) -> None:
+def test_review_passes_to_serving_supervisors_after_raiser_resigns(works: SupervisionScenario) -> None:
     code, visits = works.drawn().found().code, Visits(works.app, works.clock)
     raiser, at = works.seated()[0], f"/findings/{code}"
     with begin_write() as now:
@@ -69,8 +69,8 @@ def test_the_others_in_the_seat_are_told_and_not_who_left(works: Watched) -> Non
         assert "在任的居民监督员" in sentences[kind]
 
 
-def test_after_the_project_s_end_affairs_review_and_the_retention_goes_back(
-    works: Watched, monkeypatch: pytest.MonkeyPatch
+def test_affairs_committee_reviews_after_project_closes_and_unblocks_retention(
+    works: SupervisionScenario, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(project_makers, "SUPERVISOR", works.drawn().seated()[0])
     works.registered().to_the_end()
@@ -91,8 +91,8 @@ def test_after_the_project_s_end_affairs_review_and_the_retention_goes_back(
 
 
 @pytest.mark.parametrize(("raiser", "other"), [("auditor", "affairs"), ("affairs", "auditor")])
-def test_an_office_that_nobody_holds_any_more_leaves_it_to_the_other(
-    works: Watched, raiser: str, other: str
+def test_review_passes_between_auditor_and_affairs_when_role_is_vacant(
+    works: SupervisionScenario, raiser: str, other: str
 ) -> None:
     code, visits = raised_by(works.drawn(), raiser), Visits(works.app, works.clock)
     works.answered(findings.finding(code))
@@ -103,7 +103,7 @@ def test_an_office_that_nobody_holds_any_more_leaves_it_to_the_other(
     assert "已经了结" in visits.presses(other, f"/findings/{code}", "/review", outcome="close").text
 
 
-def test_a_successor_in_the_office_reviews_but_never_their_own_answer(works: Watched) -> None:
+def test_successor_in_role_reviews_but_not_their_own_answer(works: SupervisionScenario) -> None:
     code, visits = raised_by(works.drawn(), "affairs"), Visits(works.app, works.clock)
     leaves_office(works, "affairs")
     with begin_write() as now:
@@ -123,8 +123,8 @@ def test_a_successor_in_the_office_reviews_but_never_their_own_answer(works: Wat
 
 
 @pytest.mark.parametrize("role", ["worker", "officer"])
-def test_a_supervisor_gives_way_on_the_day_they_begin_to_handle_the_project(
-    works: Watched, role: str
+def test_supervisor_is_replaced_on_the_day_they_become_project_staff(
+    works: SupervisionScenario, role: str
 ) -> None:
     first, other, *_ = before = works.drawn().seated()
     takes_office(works.founded, first, role, "FT-LH" if role == "worker" else "FT", in_days=2)
@@ -139,14 +139,14 @@ def test_a_supervisor_gives_way_on_the_day_they_begin_to_handle_the_project(
     )
 
 
-def test_a_supervisor_whose_term_was_ended_does_not_keep_the_seat(works: Watched) -> None:
+def test_supervisor_loses_seat_when_role_is_ended(works: SupervisionScenario) -> None:
     before = works.drawn().seated()
-    leaves(works.founded, before[0], "supervisor")
+    end_staff_role(works.founded, before[0], "supervisor")
     works.pass_days(1)
     assert (before[0] in works.seated(), len(works.seated())) == (False, len(before))
 
 
-def test_nor_because_they_supervise_another_project_there(works: Watched) -> None:
+def test_ending_role_removes_only_the_seat_on_that_project(works: SupervisionScenario) -> None:
     both = VOLUNTEERS[:2]
     first = works.drawn(both).code
     works.drawn(both)
@@ -162,19 +162,19 @@ def test_nor_because_they_supervise_another_project_there(works: Watched) -> Non
     assert who in works.seated()
 
 
-def test_a_tick_goes_through_the_seats_only_after_somebody_acted(works: Watched) -> None:
+def test_discharge_job_queries_seats_only_after_a_change(works: SupervisionScenario) -> None:
     due_of = inspect.unwrap(scheduler.due_of)
     (job,) = (candidate for candidate in scheduler.jobs() if candidate.name == "oversight.discharge")
     first = works.drawn().seated()[0]
     assert due_of(job, works.now) == []
-    with counted() as asked:
+    with record_statements() as asked:
         assert due_of(job, works.now) == []
     assert [statement for statement in asked if "supervisor" in statement] == []
-    leaves(works.founded, first, "supervisor")
+    end_staff_role(works.founded, first, "supervisor")
     assert len(due_of(job, works.now)) == 1
 
 
-def held_and_answered(works: Watched) -> Finding:
+def held_and_answered(works: SupervisionScenario) -> Finding:
     """The first supervisor holds the payments of a project whose work has begun, and has an answer."""
     works.drawn(VOLUNTEERS[:4]).registered().procuring().quoted().awarded().contracted().executing()
     finding = works.found()
@@ -183,12 +183,12 @@ def held_and_answered(works: Watched) -> Finding:
     return works.answered(finding)
 
 
-def resigns(works: Watched) -> None:
+def resigns(works: SupervisionScenario) -> None:
     with begin_write() as now:
         seat_actions.leave(works.as_(works.seated()[0]), works.project, now)
 
 
-def test_who_takes_over_an_answer_is_told_once_and_has_the_whole_time(works: Watched) -> None:
+def test_new_reviewer_is_notified_once_and_gets_full_review_period(works: SupervisionScenario) -> None:
     finding = held_and_answered(works)
     works.pass_days(3)
     resigns(works)
@@ -200,10 +200,10 @@ def test_who_takes_over_an_answer_is_told_once_and_has_the_whole_time(works: Wat
     assert [count_notifications(who, "提出人已经卸任，请您") for who in works.seated()] == [1, 1]
 
 
-def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) -> None:
+def test_hold_does_not_expire_while_reviewer_is_conflicted(works: SupervisionScenario) -> None:
     finding, visits = held_and_answered(works), Visits(works.app, works.clock)
     first, second = works.seated()
-    tied(works, first)
+    link_to_bidder(works, first)
     assert finding.code not in visits.sees(first, "/desk")
     while first in works.seated() and findings.holds(works.project.id):
         works.pass_days(1)
@@ -214,11 +214,11 @@ def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) 
     assert not findings.holds(works.project.id)
 
 
-def test_nobody_is_asked_to_look_by_a_day_that_is_past(works: Watched) -> None:
+def test_new_reviewer_is_not_notified_of_an_expired_deadline(works: SupervisionScenario) -> None:
     finding, visits = held_and_answered(works), Visits(works.app, works.clock)
     resigns(works)
     before = works.seated()
-    tied(works, before[0])
+    link_to_bidder(works, before[0])
     works.pass_days(20)
     [new] = set(works.seated()) - set(before)
     assert findings.finding(finding.code).unreviewed
@@ -226,7 +226,7 @@ def test_nobody_is_asked_to_look_by_a_day_that_is_past(works: Watched) -> None:
     assert finding.code in visits.sees(new, "/desk")
 
 
-def test_who_has_an_interest_takes_over_nothing_but_ends_their_own(works: Watched) -> None:
+def test_conflicted_official_reviews_only_their_own_findings(works: SupervisionScenario) -> None:
     code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
     takes_office(works.founded, "resident01", "affairs", "FT-LH")  # the author
     leaves_office(works, "auditor")
@@ -245,7 +245,9 @@ def test_who_has_an_interest_takes_over_nothing_but_ends_their_own(works: Watche
 
 
 @pytest.mark.parametrize("answered_first", [False, True])
-def test_the_administrator_hears_when_nobody_is_left_to_look(works: Watched, answered_first: bool) -> None:
+def test_administrator_is_notified_when_no_reviewer_remains(
+    works: SupervisionScenario, answered_first: bool
+) -> None:
     code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
     if answered_first:
         works.answered(findings.finding(code))
@@ -261,8 +263,8 @@ def test_the_administrator_hears_when_nobody_is_left_to_look(works: Watched, ans
     visits.presses("resident30", f"/findings/{code}", "/review", outcome="close")
 
 
-def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
-    works: Watched, monkeypatch: pytest.MonkeyPatch
+def test_affairs_committee_is_notified_of_pending_review_at_project_close(
+    works: SupervisionScenario, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(project_makers, "SUPERVISOR", works.drawn().seated()[0])
     works.registered().to_the_end()
@@ -276,7 +278,7 @@ def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
     assert counts == [1, 0]
 
 
-def test_an_auditor_who_handles_the_place_raises_nothing_as_auditor(works: Watched) -> None:
+def test_auditor_on_area_staff_cannot_raise_finding_as_auditor(works: SupervisionScenario) -> None:
     visits, at = Visits(works.drawn().app, works.clock), f"/findings/new/project/{works.code}"
     takes_office(works.founded, "worker2", "auditor", "FT-LH")
     assert at not in visits.opens("worker2", f"/projects/{works.code}/oversight").html
@@ -287,7 +289,7 @@ def test_an_auditor_who_handles_the_place_raises_nothing_as_auditor(works: Watch
     assert findings.finding(raised_by(works, "worker2")).raised_as == "affairs"
 
 
-def test_nor_takes_over_what_another_raised(works: Watched) -> None:
+def test_auditor_on_area_staff_cannot_take_over_review(works: SupervisionScenario) -> None:
     code, visits = raised_by(works.drawn(), "auditor"), Visits(works.app, works.clock)
     leaves_office(works, "auditor")
     takes_office(works.founded, "worker2", "auditor", "FT-LH")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from supervision.oversight.test_draw import kinds
+from supervision.oversight.test_draw import disclosed_kinds
 
-from makers.oversight import VOLUNTEERS, Watched
+from makers.oversight import VOLUNTEERS, SupervisionScenario
 from makers.visits import Visits
 from micro_projects.community.people import actions as people_actions
 from micro_projects.community.people import queries as people
@@ -23,63 +23,63 @@ from micro_projects.supervision.oversight import queries
 from micro_projects.supervision.oversight.supervisors import seat_actions
 from micro_projects.web.transactions import begin_write
 from support import examined
-from support.desks import desk_lines
+from support.desks import find_task_lines
 
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 FOUR = VOLUNTEERS[:4]
 
 
-def lot_is_due(works: Watched) -> bool:
-    return bool(desk_lines(works.as_("worker1"), works.now, "的监督员抽签"))
+def is_draw_due(works: SupervisionScenario) -> bool:
+    return bool(find_task_lines(works.as_("worker1"), works.now, "的监督员抽签"))
 
 
-def resigns(works: Watched, login: str) -> None:
+def resigns(works: SupervisionScenario, login: str) -> None:
     with begin_write() as now:
         seat_actions.leave(works.as_(login), works.project, now)
 
 
-def becomes_worker(works: Watched, *logins: str) -> None:
+def becomes_worker(works: SupervisionScenario, *logins: str) -> None:
     with begin_write() as now:
         for person in map(works.person, logins):
             since, place = works.today(), works.founded.community
             people_actions.add_role_holding(works.as_("admin"), place, person, "worker", since, None, now)
 
 
-def leaves_roll(works: Watched, reason: str, *logins: str) -> None:
+def leaves_roll(works: SupervisionScenario, reason: str, *logins: str) -> None:
     with begin_write() as now:
         for entry in [people.entry_of(works.person(login)) for login in logins]:
             roll_actions.remove_from_roll(works.as_("worker1"), works.founded.place(), entry, reason, now)
 
 
-def terminated(works: Watched) -> None:
+def terminated(works: SupervisionScenario) -> None:
     works.terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
 
 
-def test_a_lot_that_leaves_a_seat_empty_is_followed_by_another(works: Watched) -> None:
+def test_draw_that_leaves_a_seat_empty_requires_another(works: SupervisionScenario) -> None:
     draw = works.called(FOUR).prepared()
     becomes_worker(works, *FOUR)
     works.numbered(draw)
     assert works.seated() == []
-    assert lot_is_due(works)
+    assert is_draw_due(works)
     works.numbered(works.prepared())
     assert len(works.seated()) == 2
-    assert not lot_is_due(works)
+    assert not is_draw_due(works)
 
 
-def test_no_lot_is_due_once_the_one_that_waited_has_filled_the_seats(works: Watched) -> None:
+def test_no_further_draw_is_due_when_pending_draw_fills_seats(works: SupervisionScenario) -> None:
     works.drawn(FOUR)
     for _ in range(3):
         resigns(works, works.seated()[0])
     draw = works.prepared()
     resigns(works, works.seated()[0])
-    assert not lot_is_due(works)
+    assert not is_draw_due(works)
     works.numbered(draw).pass_days(20)
-    assert "supervision.overdue" not in kinds(works)
+    assert "supervision.overdue" not in disclosed_kinds(works)
 
 
-def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
+def test_reserves_who_became_available_again_do_not_block_new_draw(works: SupervisionScenario) -> None:
     works.drawn(FOUR)
     first, waiting = works.code, works.standing_by()
     works.drawn(tuple(waiting))
@@ -95,7 +95,7 @@ def test_who_stands_by_and_is_free_again_blocks_no_lot(works: Watched) -> None:
     assert works.seated() == waiting
 
 
-def test_nobody_is_blamed_for_a_lot_in_which_nobody_can_stand(works: Watched) -> None:
+def test_overdue_draw_without_candidates_blames_nobody(works: SupervisionScenario) -> None:
     works.called(())
     with begin_write():
         db.session.execute(
@@ -110,15 +110,15 @@ def test_nobody_is_blamed_for_a_lot_in_which_nobody_can_stand(works: Watched) ->
     assert ("没有可以抽签的人" in sentence, "召集人" in sentence) == (True, False)
 
 
-def test_no_lot_is_asked_for_a_project_that_is_over(works: Watched) -> None:
+def test_terminated_project_needs_no_supervisor_draw(works: SupervisionScenario) -> None:
     terminated(works.called())
     works.pass_days(20)
-    assert "supervision.overdue" not in kinds(works)
+    assert "supervision.overdue" not in disclosed_kinds(works)
     page = Visits(works.app, works.clock).sees("worker1", f"/projects/{works.code}/oversight")
     assert "准备监督员抽签" not in page
 
 
-def test_who_came_to_handle_projects_while_standing_by_is_not_seated(works: Watched) -> None:
+def test_reserve_who_became_staff_is_not_seated(works: SupervisionScenario) -> None:
     following, other = works.drawn(FOUR).standing_by()
     becomes_worker(works, following)
     resigns(works, works.seated()[0])
@@ -126,7 +126,7 @@ def test_who_came_to_handle_projects_while_standing_by_is_not_seated(works: Watc
 
 
 @pytest.mark.each_database
-def test_who_died_while_standing_by_is_not_seated(works: Watched) -> None:
+def test_deceased_reserve_is_not_seated(works: SupervisionScenario) -> None:
     following, other = works.drawn(FOUR).standing_by()
     stays, next_ = map(works.person, (works.seated()[1], other))
     leaves_roll(works, "去世", following)
@@ -136,7 +136,7 @@ def test_who_died_while_standing_by_is_not_seated(works: Watched) -> None:
 
 
 @pytest.mark.each_database
-def test_who_stands_by_for_the_council_is_not_seated_after_their_term(works: Watched) -> None:
+def test_reserve_who_left_council_is_not_seated(works: SupervisionScenario) -> None:
     works.drawn(("resident11",))
     *former, member = [login for login in works.standing_by() if login.startswith("council")]
     with begin_write() as now:
@@ -147,18 +147,18 @@ def test_who_stands_by_for_the_council_is_not_seated_after_their_term(works: Wat
     assert examined.findings() == []
 
 
-def test_an_import_elsewhere_that_never_came_in_force_moves_nobody_away(works: Watched) -> None:
+def test_unapplied_roll_import_elsewhere_does_not_disqualify_reserve(works: SupervisionScenario) -> None:
     following = works.drawn(FOUR).standing_by()[0]
     works.pass_days(1)
     with begin_write() as now:
         line = RollLine(2, "杨军", "", "", "7-707", None)
         ahead = [Newcomer(line, "written-ahead", works.person(following))]
-        renewal_actions.put_on(works.as_("admin"), places.place("FT-XM").id, ahead, now, chain.LEFT)
+        renewal_actions.insert_entries(works.as_("admin"), places.place("FT-XM").id, ahead, now, chain.LEFT)
     resigns(works, works.seated()[0])
     assert following in works.seated()
 
 
-def test_the_silent_stay_where_those_standing_by_have_moved_away(works: Watched) -> None:
+def test_inactive_supervisors_stay_when_reserves_have_moved_away(works: SupervisionScenario) -> None:
     works.drawn(FOUR).registered().procuring().quoted().awarded().contracted().executing()
     silent = works.seated()
     leaves_roll(works, "迁出", *works.standing_by())
@@ -166,15 +166,15 @@ def test_the_silent_stay_where_those_standing_by_have_moved_away(works: Watched)
     assert works.seated() == silent
 
 
-def test_two_late_inspections_do_not_dismiss_who_took_over_at_the_first(works: Watched) -> None:
+def test_two_overdue_inspections_replace_supervisors_only_once(works: SupervisionScenario) -> None:
     works.drawn(()).registered().procuring().quoted().awarded().contracted().executing()
     silent = works.seated()
     works.delivered(1).delivered(2).pass_days(12)
     assert not set(silent) & set(works.seated())
-    assert kinds(works).count("supervision.seats") == 2
+    assert disclosed_kinds(works).count("supervision.seats") == 2
 
 
-def test_the_silent_stay_where_those_standing_by_cannot_take_over(works: Watched) -> None:
+def test_inactive_supervisors_stay_when_reserves_became_staff(works: SupervisionScenario) -> None:
     works.drawn(FOUR).registered().procuring().quoted().awarded().contracted().executing()
     silent = works.seated()
     becomes_worker(works, *works.standing_by())
@@ -182,7 +182,7 @@ def test_the_silent_stay_where_those_standing_by_cannot_take_over(works: Watched
     assert works.seated() == silent
 
 
-def test_doctor_finds_nothing_in_who_is_seated_or_passed_over_after_a_resignation(works: Watched) -> None:
+def test_integrity_checks_pass_after_resignation_skips_a_reserve(works: SupervisionScenario) -> None:
     becomes_worker(works, works.drawn(FOUR).standing_by()[0])
     resigns(works, works.seated()[0])
     assert examined.findings() == []

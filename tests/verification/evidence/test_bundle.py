@@ -26,7 +26,7 @@ from micro_projects.verification.evidence.tree import Tree
 from micro_projects.verification.verifying.command import run as verify
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
-from support.statements import counted
+from support.statements import record_statements
 
 pytestmark = pytest.mark.integration
 
@@ -36,7 +36,7 @@ RUN = "from micro_projects.cli.main import main; main()"
 LAW = "《中华人民共和国个人信息保护法》第四十七条"
 
 
-def _made(code: str, size: int | None = None) -> bytes:
+def _make_bundle(code: str, size: int | None = None) -> bytes:
     db.session.rollback()
     return b"".join(bundle.make(code, size))
 
@@ -46,21 +46,23 @@ def _open(data: bytes) -> zipfile.ZipFile:
 
 
 @pytest.mark.played
-def test_a_played_year_and_one_of_its_projects(inside, founded, client, environment, tmp_path, capsys):
+def test_year_and_project_bundles_verify_and_are_reproducible(
+    inside, founded, client, environment, tmp_path, capsys
+):
     """One walk through a whole year, because playing it is what takes the time."""
-    year = _made(YEAR)
-    _is_as_written(year, YEAR)
-    _says_what_everybody_may_read(year, client)
-    for name, data in (("year.zip", year), ("project.zip", _made(PROJECT))):
+    year = _make_bundle(YEAR)
+    _assert_documented_format(year, YEAR)
+    _assert_matches_public_urls(year, client)
+    for name, data in (("year.zip", year), ("project.zip", _make_bundle(PROJECT))):
         (tmp_path / name).write_bytes(data)
         assert verify([str(tmp_path / name)]) == 0, capsys.readouterr().out
-    _same_in_another_process(year, environment, tmp_path)
-    _same_after_more_was_disclosed(year, founded)
-    _sent_by_the_button(client)
-    _a_redaction_changes_it(founded, tmp_path, capsys)
+    _assert_same_in_another_process(year, environment, tmp_path)
+    _assert_same_after_log_grows(year, founded)
+    _assert_download_matches(client)
+    _assert_redaction_removes_text(founded, tmp_path, capsys)
 
 
-def _is_as_written(data: bytes, scope: str) -> None:
+def _assert_documented_format(data: bytes, scope: str) -> None:
     """docs/reference/evidence-bundle.md: stored, sorted, one time stamp; the manifest names every file but itself."""
     opened = _open(data)
     members = opened.infolist()
@@ -80,7 +82,7 @@ def _is_as_written(data: bytes, scope: str) -> None:
     assert any(name.startswith("data/rounds/") and name.endswith(".pb") for name in names)
 
 
-def _says_what_everybody_may_read(data: bytes, client) -> None:
+def _assert_matches_public_urls(data: bytes, client) -> None:
     """Each entry of the bundle is, but for where its files are, what the page gives a stranger."""
     opened = _open(data)
     for name in opened.namelist():
@@ -99,13 +101,13 @@ def _says_what_everybody_may_read(data: bytes, client) -> None:
             assert opened.read(name) == client.get(f"/log/QH/{name.removeprefix('logs/QH/')}").data
 
 
-def _same_in_another_process(data: bytes, environment: dict[str, str], folder: Path) -> None:
+def _assert_same_in_another_process(data: bytes, environment: dict[str, str], folder: Path) -> None:
     command = [sys.executable, "-c", RUN, "evidence", YEAR, "-o", str(folder / "again.zip")]
     subprocess.run(command, check=True, capture_output=True, env=os.environ | environment, timeout=600)
     assert (folder / "again.zip").read_bytes() == data
 
 
-def _same_after_more_was_disclosed(data: bytes, founded) -> None:
+def _assert_same_after_log_grows(data: bytes, founded) -> None:
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
     place = founded.place()
     with begin_write() as now:
@@ -119,8 +121,8 @@ def _same_after_more_was_disclosed(data: bytes, founded) -> None:
         )
     _sign()
     assert queries.heads(queries.scope(YEAR))[-1].checkpoint.size > size
-    assert _made(YEAR, size) == data
-    assert _made(YEAR) != data
+    assert _make_bundle(YEAR, size) == data
+    assert _make_bundle(YEAR) != data
 
 
 def _sign() -> None:
@@ -129,13 +131,13 @@ def _sign() -> None:
     db.session.rollback()
 
 
-def _sent_by_the_button(client) -> None:
+def _assert_download_matches(client) -> None:
     for address, code in (("/evidence/FT-LH/2026.zip", YEAR), (f"/evidence/{PROJECT}.zip", PROJECT)):
-        with counted() as asked:
+        with record_statements() as asked:
             answer = client.get(
                 address, buffered=True
             )  # read to its end where it was begun, as a server does
-        assert answer.data == _made(code)
+        assert answer.data == _make_bundle(code)
         assert len(asked) < 60
         again = client.get(address, headers={"If-None-Match": answer.headers["ETag"]})
         assert (again.status_code, again.data) == (304, b"")
@@ -143,11 +145,11 @@ def _sent_by_the_button(client) -> None:
     assert client.get("/evidence/FT-LH-2026-999.zip").status_code == 404
 
 
-def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
+def _assert_redaction_removes_text(founded, folder: Path, capsys) -> None:
     """Withheld: gone from every file; all else is as before and verifies; older heads are refused."""
-    before = _open(_made(YEAR))
+    before = _open(_make_bundle(YEAR))
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
-    index, part = _a_comment(before)
+    index, part = _find_unique_comment(before)
     text = json.loads(before.read(f"logs/QH/disclosures/{index}.json"))["parts"][part]["text"]
     entry, log = redaction_queries.entry("QH", index)
     with begin_write() as now:
@@ -157,9 +159,9 @@ def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
         redactions.confirm(founded.actor("district", now), row, log, now)
     _sign()
     with pytest.raises(Refused) as refused:
-        _made(YEAR, size)
+        _make_bundle(YEAR, size)
     assert refused.value.refusal.code == "before_redaction"
-    data = _made(YEAR)
+    data = _make_bundle(YEAR)
     for name in _open(data).namelist():
         if name.startswith(("logs/", "index.html")):
             assert text.encode() not in _open(data).read(name), name
@@ -168,7 +170,7 @@ def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
     assert verify([str(folder / "redacted.zip")]) == 0, capsys.readouterr().out
 
 
-def _a_comment(opened: zipfile.ZipFile) -> tuple[int, str]:
+def _find_unique_comment(opened: zipfile.ZipFile) -> tuple[int, str]:
     """Somebody's own words that are said once only: withheld here, the same words elsewhere stay."""
     logs = [name for name in opened.namelist() if name.startswith("logs/QH/disclosures/")]
     every = {name: opened.read(name).decode() for name in logs}
@@ -182,13 +184,13 @@ def _a_comment(opened: zipfile.ZipFile) -> tuple[int, str]:
 
 
 @pytest.mark.founded
-def test_nothing_before_it_is_signed(inside):
+def test_bundle_is_404_before_anything_is_signed(inside):
     with pytest.raises(Refused) as refused:
-        _made("FT-LH/2026")
+        _make_bundle("FT-LH/2026")
     assert refused.value.refusal.status == 404
 
 
-def test_the_tree_is_the_published_one():
+def test_bundle_merkle_tree_matches_log_root_proofs_and_tiles():
     leaves = [hashlib.sha256(bytes([n % 256, n // 256])).digest() for n in range(700)]
     tree = Tree(leaves)
     assert tree.root == merkle.root_of(leaves)

@@ -14,7 +14,7 @@ from zipfile import ZipFile
 import pytest
 from click.testing import CliRunner
 from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import asked, found
+from verification.verifying.conftest import finding_codes, run_verifier
 
 from makers.cycles import dates
 from makers.project_pages import ProjectPages
@@ -24,7 +24,7 @@ from micro_projects.community.people import actions as people_actions
 from micro_projects.community.places import actions as place_actions
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import actions as cycle_actions
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.disclosure.log import queries as log
 from micro_projects.disclosure.log.models import LogEntry
 from micro_projects.disclosure.redactions import actions as redactions
@@ -60,12 +60,12 @@ def verify(inside, tmp_path: Path) -> Verify:
         sign_due(inside)
         db.session.rollback()
         (tmp_path / "bundle.zip").write_bytes(b"".join(bundle.make(code)))
-        return asked(tmp_path / "bundle.zip")[1]
+        return run_verifier(tmp_path / "bundle.zip")[1]
 
     return report
 
 
-def withhold(works: Works, entry: LogEntry, names: list[str]) -> None:
+def redact_parts(works: Works, entry: LogEntry, names: list[str]) -> None:
     entry, of_log = redaction_queries.entry("QH", entry.index)
     with begin_write() as now:
         row = redactions.request(works.as_("officer"), entry, of_log, names, "personal", "第四十七条", now)
@@ -73,7 +73,7 @@ def withhold(works: Works, entry: LogEntry, names: list[str]) -> None:
         redactions.confirm(works.as_("district"), row, of_log, now)
 
 
-def test_a_projects_bundle_verifies_while_others_go_on(works: Works, verify: Verify) -> None:
+def test_project_bundle_verifies_while_other_projects_progress(works: Works, verify: Verify) -> None:
     first = works.to_execution().code
     works.born(who="resident02", title="东门路灯")
     works.clock.forward(timedelta(hours=1))
@@ -81,61 +81,55 @@ def test_a_projects_bundle_verifies_while_others_go_on(works: Works, verify: Ver
     assert verify(first)["findings"] == []
 
 
-def test_a_proposal_without_an_entry_of_its_own_has_a_bundle_that_verifies(
+def test_bundle_verifies_for_proposal_without_own_log_entry(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:
     code = works.screened(False).code
     report = verify(code)
     assert report["findings"] == []
-    assert ("files", "manifest_of") in found(report, "cannot"), "nothing is disclosed of it before D1"
+    assert ("files", "manifest_of") in finding_codes(report, "cannot"), "nothing is disclosed of it before D1"
     while not log.posted("FT-LH-2026-D1"):
         works.pass_days(7)
     report = verify(code)
     assert report["findings"] == []
-    assert ("files", "manifest_of") not in found(report, "cannot")
+    assert ("files", "manifest_of") not in finding_codes(report, "cannot")
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = with_manifest({name: opened.read(name) for name in opened.namelist()}, "FT-LH-2026-999")
     expected = {("files", "manifest_of"), ("readable", "page_differs")}  # the page names its subject too
-    assert found(asked(zipped(files, tmp_path / "b.zip"))[1]) == expected, "D1 names them all"
+    assert finding_codes(run_verifier(zipped(files, tmp_path / "b.zip"))[1]) == expected, "D1 names them all"
 
 
-def test_withheld_words_are_named_by_their_number_and_that_is_no_forgery(
-    works: Works, verify: Verify
-) -> None:
+def test_bundle_with_redacted_comments_verifies(works: Works, verify: Verify) -> None:
     for who in ("resident01", "resident02", "resident03"):
         works.screened(who=who)
     while not log.posted("FT-LH-2026-D1"):
         works.pass_days(7)
     entry = log.entry_of(log.notice("FT-LH-2026-D1"))
-    withhold(works, entry, [part.name for part in log.parts(entry) if part.name.startswith("said-")])
+    redact_parts(works, entry, [part.name for part in log.parts(entry) if part.name.startswith("said-")])
     assert verify(YEAR)["findings"] == []
 
 
 @pytest.mark.each_database
-def test_a_year_that_is_only_planned_has_no_bundle_and_no_broken_one(
-    works: Works, verify: Verify, client
-) -> None:
+def test_planned_year_has_no_bundle_or_download_link(works: Works, verify: Verify, client) -> None:
     with begin_write() as at:
         phases = dates(at + timedelta(days=365))
-        cycle_actions.plan(works.as_("moderator"), works.founded.place(), 2027, Pack(), phases, at)
+        cycle_actions.plan(works.as_("moderator"), works.founded.place(), 2027, Ruleset(), phases, at)
     assert verify(YEAR)["findings"] == []
     answer = client.get("/evidence/FT-LH/2027.zip")
     assert (answer.status_code, "还没有公开过任何内容" in answer.text) == (404, True)
     assert ["/evidence/" in client.get(f"/c/FT-LH/{y}/proof").text for y in (2026, 2027)] == [True, False]
 
 
-def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
-    works: Works, verify: Verify
-) -> None:
+def test_fully_redacted_contract_does_not_fail_final_account_check(works: Works, verify: Verify) -> None:
     works.born().registered().to_the_end()
     (signed,) = (entry for entry in log.entries_of(works.project.ref) if entry.kind == "money.contract")
-    withhold(works, signed, ["facts", "text"])
+    redact_parts(works, signed, ["facts", "text"])
     report = verify(works.code)
     assert report["findings"] == []
-    assert ("ledger", "no_facts") in found(report, "cannot")
+    assert ("ledger", "no_facts") in finding_codes(report, "cannot")
 
 
-def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
+def test_project_stage_as_older_version_wrote_it_is_noted_not_failed(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:
     works.to_execution().verified(1, 2).accepted().pass_days(14)
@@ -144,12 +138,14 @@ def test_tables_as_an_earlier_version_misread_them_are_named_and_no_forgery(
         files = {name: opened.read(name) for name in opened.namelist()}
     for stage, status, code in ((b"accepted", 0, "table_earlier"), (b"closed", 1, "table_other")):
         table = files["data/projects.csv"].replace(b",settling,", b"," + stage + b",")
-        ended, report = asked(zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip"))
+        ended, report = run_verifier(
+            zipped(with_manifest(files | {"data/projects.csv": table}), tmp_path / "b.zip")
+        )
         assert ended == status
-        assert ("readable", code) in found(report) | found(report, "cannot")
+        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
 
 
-def test_nor_is_a_final_value_with_an_advance_that_was_owed_back(
+def test_final_value_as_older_version_wrote_it_is_noted_not_failed(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:
     ProjectPages(works.to_execution().paid("advance", 4_000).replaced()).next_firm("contractor1", 9_000)
@@ -160,14 +156,14 @@ def test_nor_is_a_final_value_with_an_advance_that_was_owed_back(
         files = {name: opened.read(name) for name in opened.namelist()}
     for yuan, status, code in ((b"13000", 0, "table_earlier"), (b"13001", 1, "table_other")):
         changed = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
-        ended, report = asked(
+        ended, report = run_verifier(
             zipped(with_manifest(files | {"data/oc4ids.json": changed}), tmp_path / "b.zip")
         )
-        assert ("readable", code) in found(report) | found(report, "cannot")
+        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
         assert ended == status
 
 
-def test_nor_is_a_table_that_misread_only_a_new_firms_progress(
+def test_replacement_progress_as_older_version_wrote_it_is_noted_not_failed(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:
     works.to_execution().verified(1, 2).accepted().pass_days(14)
@@ -182,12 +178,12 @@ def test_nor_is_a_table_that_misread_only_a_new_firms_progress(
         table = io.StringIO()
         csv.writer(table).writerows(rows)
         changed = with_manifest(files | {"data/projects.csv": table.getvalue().encode()})
-        ended, report = asked(zipped(changed, tmp_path / "b.zip"))
-        assert ("readable", code) in found(report) | found(report, "cannot")
+        ended, report = run_verifier(zipped(changed, tmp_path / "b.zip"))
+        assert ("readable", code) in finding_codes(report) | finding_codes(report, "cannot")
         assert ended == status
 
 
-def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
+def test_bundle_includes_entries_disclosed_while_signing_key_was_lost(
     works: Works, verify: Verify, inside
 ) -> None:
     settings = inside.extensions["settings"]
@@ -196,13 +192,13 @@ def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
     log_keys.destroy(settings.keys, "QH", 1)
     works.paid("advance", 4_000)
     (signed,) = (entry for entry in log.entries_of(works.project.ref) if entry.kind == "money.contract")
-    withhold(works, signed, ["text"])
+    redact_parts(works, signed, ["text"])
     succession.after_loss(settings.keys, settings.base_url)
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
     for code in (works.code, YEAR):
         report = verify(code)
         assert report["findings"] == []
-        cannot = {code for _check, code in found(report, "cannot")}
+        cannot = {code for _check, code in finding_codes(report, "cannot")}
         assert cannot & {"unsigned_named", "unsigned_missing", "postings_missing"} == {"unsigned_named"}
 
 
@@ -222,7 +218,7 @@ def test_a_log_that_was_never_signed_is_in_the_bundle(
 
     works.to_execution()
     sign_due(inside)
-    withhold(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
+    redact_parts(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
     lose_the_log()
     works.paid("advance", 4_000)
     lose_the_log()
@@ -232,7 +228,7 @@ def test_a_log_that_was_never_signed_is_in_the_bundle(
         files = {name: opened.read(name) for name in opened.namelist()}
     for report in reports:
         assert report["findings"] == []
-        cannot = {code for _check, code in found(report, "cannot")}
+        cannot = {code for _check, code in finding_codes(report, "cannot")}
         assert cannot & {"unsigned_named", "unsigned_missing", "predecessor_missing"} == {"unsigned_named"}
     for log_id in ("QH", "QH-3"):
         bare = {
@@ -240,28 +236,26 @@ def test_a_log_that_was_never_signed_is_in_the_bundle(
             for path, body in files.items()
             if not path.endswith((f"/{log_id}/key", f"/{log_id}/checkpoint"))
         }
-        assert asked(zipped(with_manifest(bare), tmp_path / "b.zip"))[0] == 1, "these were signed"
+        assert run_verifier(zipped(with_manifest(bare), tmp_path / "b.zip"))[0] == 1, "these were signed"
     path = "logs/QH-2/disclosures/0.json"
     changed = with_manifest(files | {path: files[path].replace(b"log.begun", b"log.began")})
-    assert ("leaf", "other_leaf") in found(asked(zipped(changed, tmp_path / "b.zip"))[1])
+    assert ("leaf", "other_leaf") in finding_codes(run_verifier(zipped(changed, tmp_path / "b.zip"))[1])
 
 
-def test_no_bundle_is_made_before_the_log_that_names_a_redaction_is_signed(
+def test_bundle_is_refused_until_successor_log_covering_redaction_is_signed(
     works: Works, verify: Verify, inside
 ) -> None:
     settings = inside.extensions["settings"]
     assert verify(YEAR)["findings"] == []
     log_keys.destroy(settings.keys, "QH", 1)
-    withhold(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
+    redact_parts(works, log.entry_of(log.notice("FT-LH-2026-C1")), ["text"])
     succession.after_loss(settings.keys, settings.base_url)
     with pytest.raises(Refused, match="not_signed_yet"):
         bundle.make(YEAR)
     assert verify(YEAR)["findings"] == []
 
 
-def test_a_bundle_written_anew_keeps_no_cosignatures_of_the_one_before(
-    works: Works, inside, tmp_path: Path
-) -> None:
+def test_rewriting_bundle_deletes_old_cosignature_file(works: Works, inside, tmp_path: Path) -> None:
     sign_due(inside)
     beside = tmp_path / "b.zip.cosignatures"
     beside.write_text("of an earlier head")
@@ -270,7 +264,7 @@ def test_a_bundle_written_anew_keeps_no_cosignatures_of_the_one_before(
 
 
 @pytest.mark.each_database
-def test_a_size_or_a_year_that_no_column_holds_is_refused_like_any_that_is_not_there(
+def test_oversized_size_or_year_argument_is_refused_as_not_found(
     works: Works, inside, tmp_path: Path
 ) -> None:
     sign_due(inside)
@@ -281,7 +275,7 @@ def test_a_size_or_a_year_that_no_column_holds_is_refused_like_any_that_is_not_t
             assert error.refusal == why
 
 
-def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_earlier(
+def test_subsecond_timestamps_verify_in_current_and_older_format(
     works: Works, verify: Verify, tmp_path: Path
 ) -> None:
     works.born().registered()
@@ -294,12 +288,10 @@ def test_what_was_disclosed_between_two_seconds_verifies_also_as_it_was_dated_ea
         other = re.sub(dated, rb"\1" + seconds + b"+", files[name])
         assert other != files[name]
         changed = zipped(with_manifest(files | {name: other}, works.code), tmp_path / "b.zip")
-        assert found(asked(changed)[1]) == faults
+        assert finding_codes(run_verifier(changed)[1]) == faults
 
 
-def test_a_community_whose_code_reads_like_a_notices_has_bundles_that_verify(
-    works: Works, verify: Verify
-) -> None:
+def test_bundles_verify_for_community_code_resembling_notice_code(works: Works, verify: Verify) -> None:
     with begin_write() as now:
         admin = works.as_("admin")
         place = place_actions.add_place(admin, places.place("FT"), "community", "FT-C12", "景田社区", "", now)
@@ -307,8 +299,8 @@ def test_a_community_whose_code_reads_like_a_notices_has_bundles_that_verify(
             admin, place.id, works.as_("worker2").id, "moderator", works.today(), None, now
         )
     with begin_write() as now:
-        cycle = cycle_actions.plan(works.as_("worker2"), place, 2026, Pack(), dates(now), now)
-        cycle_actions.decided(cycle.id, True, works.as_("worker2"), now)
+        cycle = cycle_actions.plan(works.as_("worker2"), place, 2026, Ruleset(), dates(now), now)
+        cycle_actions.apply_council_decision(cycle.id, True, works.as_("worker2"), now)
         cycle_actions.open_cycle(works.as_("officer"), cycle, now)
         urgent_actions.order(works.as_("officer"), works.as_("worker1").id, cycle, TEXT, now, matter=None)
     works.pass_days(14)

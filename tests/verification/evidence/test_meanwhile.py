@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from disclosure.notices.test_redaction import Story as Withholding
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 
 from makers.proposals import Story
 from micro_projects.disclosure.signing.signer import sign_due
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.databa
 ADDRESS = "/evidence/FT-LH/2026.zip"
 
 
-def test_what_is_disclosed_meanwhile_is_not_in_it(inside, clock, founded, client) -> None:
+def test_entries_disclosed_during_download_are_not_in_bundle(inside, clock, founded, client) -> None:
     Story(inside, clock, founded).begin()
     sign_due(inside)
     before = client.get(ADDRESS).data
@@ -28,9 +28,7 @@ def test_what_is_disclosed_meanwhile_is_not_in_it(inside, clock, founded, client
     assert begun.data == before
 
 
-def test_what_is_withheld_meanwhile_leaves_no_bundle_with_faults(
-    inside, clock, founded, client, tmp_path: Path
-) -> None:
+def test_redaction_during_download_aborts_bundle(inside, clock, founded, client, tmp_path: Path) -> None:
     Story(inside, clock, founded).begin()
     named = Withholding(inside, founded, clock)
     code = named.ask()
@@ -44,4 +42,4 @@ def test_what_is_withheld_meanwhile_leaves_no_bundle_with_faults(
     assert not zipfile.is_zipfile(io.BytesIO(b"".join(sent)))
     sign_due(inside)
     (tmp_path / "b.zip").write_bytes(client.get(ADDRESS).data)
-    assert asked(tmp_path / "b.zip")[1]["findings"] == []
+    assert run_verifier(tmp_path / "b.zip")[1]["findings"] == []

@@ -8,7 +8,7 @@ from zipfile import ZipFile
 
 import pytest
 from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import asked, found
+from verification.verifying.conftest import finding_codes, run_verifier
 
 from makers.projects import Works
 from micro_projects.disclosure.signing.signer import sign_due
@@ -31,7 +31,7 @@ FORGERIES = {
 
 
 @pytest.mark.founded
-def test_every_edit_of_the_page_fails(inside, clock, founded, tmp_path):
+def test_any_edit_of_bundle_index_page_fails_verification(inside, clock, founded, tmp_path):
     Works(inside, clock, founded).begin().to_execution()
     sign_due(inside)
     with ZipFile(io.BytesIO(b"".join(bundle.make("FT-LH/2026")))) as archive:
@@ -39,18 +39,20 @@ def test_every_edit_of_the_page_fails(inside, clock, founded, tmp_path):
     page = files["index.html"].decode()
 
     def verify(text):
-        return asked(zipped(with_manifest(files | {"index.html": text.encode()}), tmp_path / "bundle.zip"))
+        return run_verifier(
+            zipped(with_manifest(files | {"index.html": text.encode()}), tmp_path / "bundle.zip")
+        )
 
     status, report = verify(page)
     assert status == 0, report["findings"]
-    assert ("readable", "page_words") not in found(report, "cannot")
+    assert ("readable", "page_words") not in finding_codes(report, "cannot")
     for what, (pattern, replacement) in FORGERIES.items():
         forged = re.sub(pattern, replacement, page, count=1)
         assert forged != page, what
         status, report = verify(forged)
-        assert (status, found(report)) == (1, {("readable", "page_differs")}), what
+        assert (status, finding_codes(report)) == (1, {("readable", "page_differs")}), what
     status, report = verify(re.sub(r'(page-revision" content=")\d+', r"\g<1>999", page))
-    assert (status, found(report)) == (1, {("readable", "page_newer")})
+    assert (status, finding_codes(report)) == (1, {("readable", "page_newer")})
 
 
 def test_no_label_is_missing_from_the_vocabulary(app):

@@ -9,7 +9,7 @@ from zipfile import ZipFile
 
 import pytest
 from verification.verifying.bench import with_manifest, zipped
-from verification.verifying.conftest import asked
+from verification.verifying.conftest import run_verifier
 from verification.witnessing.test_new_keys import rotate
 
 from makers.projects import Works
@@ -19,7 +19,7 @@ from micro_projects.verification.evidence import bundle
 pytestmark = pytest.mark.founded
 
 
-def test_every_kind_of_file_is_missed(inside, clock, founded, tmp_path: Path) -> None:
+def test_removing_any_kind_of_bundle_file_is_reported(inside, clock, founded, tmp_path: Path) -> None:
     Works(inside, clock, founded).begin()
     sign_due(inside)
     rotate(inside)
@@ -29,7 +29,7 @@ def test_every_kind_of_file_is_missed(inside, clock, founded, tmp_path: Path) ->
     def without(*gone: str) -> tuple[int, set[str]]:
         """The exit, and what is said to be left out."""
         rest = with_manifest({name: body for name, body in files.items() if not name.endswith(gone)})
-        status, report = asked(zipped(rest, tmp_path / "b.zip"))
+        status, report = run_verifier(zipped(rest, tmp_path / "b.zip"))
         return status, {line["where"] for line in report["cannot"] if line["code"] == "left_out"}
 
     assert without() == (0, set())

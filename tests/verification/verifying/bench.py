@@ -30,7 +30,7 @@ OTHER = note.Signer("example.org/log/QH", sha256(b"somebody else's key").digest(
 
 
 @dataclass
-class Bench:
+class LogBuilder:
     """A log that grows by `add` and becomes a bundle by `files`."""
 
     log: str = "QH"

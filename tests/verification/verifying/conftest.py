@@ -16,7 +16,7 @@ from micro_projects.verification.verifying.command import run
 Ask = Callable[..., tuple[int, Any]]
 
 
-def asked(what: str | Path, *options: str) -> tuple[int, Any]:
+def run_verifier(what: str | Path, *options: str) -> tuple[int, Any]:
     """Exit status and report."""
     out, err = io.StringIO(), io.StringIO()
     status = run([str(what), "--json", "--lang", "en", *options], out, err)
@@ -30,16 +30,16 @@ def ask(tmp_path: Path) -> Ask:
     def verify(what: Mapping[str, bytes] | str | Path, *options: str) -> tuple[int, Any]:
         if isinstance(what, Mapping):
             what = zipped(what, tmp_path / "bundle.zip")
-        return asked(what, *options)
+        return run_verifier(what, *options)
 
     return verify
 
 
-def found(report: Any, of: str = "findings") -> set[tuple[str, str]]:
+def finding_codes(report: Any, of: str = "findings") -> set[tuple[str, str]]:
     """Check and code of every line."""
     return {(line["check"], line["code"]) for line in report[of]}
 
 
-def named(report: Any) -> Sequence[str]:
+def finding_locations(report: Any) -> Sequence[str]:
     """Where every fault is."""
     return [line["where"] for line in report["findings"]]

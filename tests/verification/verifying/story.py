@@ -13,11 +13,11 @@ from datetime import datetime
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from verification.verifying.bench import Bench, Edit
+from verification.verifying.bench import Edit, LogBuilder
 
 from micro_projects.community.places.calendar_rules import Calendar, Period, notice_period
 from micro_projects.deliberation.forums import draw_rules
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
 from micro_projects.kernel import lot as lots
 from micro_projects.supervision.evaluations import rules
@@ -38,14 +38,14 @@ BALLOTS = 5 * ["FT-LH-2026-001"] + 2 * ["FT-LH-2026-002"] + 2 * ["FT-LH-2026-003
 HANDS = {"requested": "00aa00aa00aa00aa", "verified": "11bb11bb11bb11bb", "released": "22cc22cc22cc22cc"}
 
 
-def story(
+def build_sample_log(
     edits: Mapping[tuple[str, int], Edit] | None = None,
     entry_edits: Mapping[tuple[str, int], Edit] | None = None,
     without: frozenset[str] = frozenset(),
     **bench: Any,
-) -> Bench:
+) -> LogBuilder:
     """Tell it, with `edits` made before hashing; steps named in `without` are left out."""
-    log = Bench(edits=edits or {}, entry_edits=entry_edits or {}, **bench)
+    log = LogBuilder(edits=edits or {}, entry_edits=entry_edits or {}, **bench)
     log.add(
         "calendar.version",
         {"version": "3", "zone": "Asia/Shanghai", "years": [2026], "provisional": [], "days": DAYS},
@@ -92,7 +92,7 @@ def _post(number: int, act: str, gives: str, receives: str, fen: int) -> dict[st
     return {"act": act, "fen": fen, "from": gives, "number": number, "to": receives}
 
 
-def _open(log: Bench) -> None:
+def _open(log: LogBuilder) -> None:
     opened = [
         _post(1, "open", "grant", "pool", 20_000_000),
         _post(2, "open", "pool", "variation_reserve", 1_000_000),
@@ -110,13 +110,13 @@ def _open(log: Bench) -> None:
     )
 
 
-def _vote(log: Bench, without: frozenset[str]) -> None:
+def _vote(log: LogBuilder, without: frozenset[str]) -> None:
     digest = _freeze(log)
-    order = _lot(log, without)
+    order = _add_tie_draw(log, without)
     _count(log, digest, order)
 
 
-def _freeze(log: Bench) -> str:
+def _freeze(log: LogBuilder) -> str:
     frozen: dict[str, Any] = {
         "round": ROUND,
         "projects": [
@@ -141,7 +141,7 @@ def _freeze(log: Bench) -> str:
     return digest
 
 
-def _lot(log: Bench, without: frozenset[str]) -> list[str]:
+def _add_tie_draw(log: LogBuilder, without: frozenset[str]) -> list[str]:
     codes = {
         "0a0a0a0a0a0a0a0a": "FT-LH-2026-001",
         "1b1b1b1b1b1b1b1b": "FT-LH-2026-002",
@@ -187,7 +187,7 @@ def _lot(log: Bench, without: frozenset[str]) -> list[str]:
 FORUM = "FT-LH-2026-T01"
 
 
-def _forum(log: Bench) -> None:
+def _forum(log: LogBuilder) -> None:
     """Four of twelve drawn for a forum, balanced by sex; the first declines."""
     at, subject = "2026-06-0%d", f"forum:{FORUM}"
     cells: dict[str, draw_rules.Cell] = {f"{n:016x}": ("female" if n < 6 else "male",) for n in range(12)}
@@ -234,13 +234,13 @@ def _forum(log: Bench) -> None:
     )
 
 
-def _supervise(log: Bench) -> None:
+def _supervise(log: LogBuilder) -> None:
     """Two of six are seated, one of them for the grid; the first leaves, and one cannot take over."""
     subject, at = f"project:{PROJECT}", "2026-06-03T%02d:00:00+08:00"
     codes = [f"{n:016x}" for n in range(200, 206)]
     order = lots.order_of(bytes(32), codes)  # only to tell them apart
     people = {
-        code: seat_rules.Standing(code, "resident", code == order[3], f"{n // 2:016x}")
+        code: seat_rules.SeatCandidate(code, "resident", code == order[3], f"{n // 2:016x}")
         for n, code in enumerate(codes)
     }
     log.add(
@@ -277,7 +277,7 @@ def _supervise(log: Bench) -> None:
         )
 
 
-def _evaluation(log: Bench) -> None:
+def _evaluation(log: LogBuilder) -> None:
     """Twelve of fourteen asked whether a project solved it; the order's second had moved away; ten answer."""
     codes, subject = [f"{n:016x}" for n in range(100, 114)], f"project:{PROJECT}"
     order = _draw(log, lots.population_hash(codes), codes, subject, "ef56", "evaluation")
@@ -319,7 +319,7 @@ def _evaluation(log: Bench) -> None:
 
 
 def _draw(
-    log: Bench, population: bytes, cells: Collection[str], subject: str, code: str, purpose: str
+    log: LogBuilder, population: bytes, cells: Collection[str], subject: str, code: str, purpose: str
 ) -> tuple[str, ...]:
     at = "2026-06-0%d"
     draw_facts = {"lot": code, "population": population.hex(), "purpose": purpose}
@@ -347,7 +347,7 @@ def _draw(
     return drawn.order
 
 
-def _count(log: Bench, digest: str, order: list[str]) -> None:
+def _count(log: LogBuilder, digest: str, order: list[str]) -> None:
     second = next(code for code in order if code != PROJECT)
     last = next(code for code in order if code not in (PROJECT, second))
     winners = [PROJECT, second]
@@ -398,14 +398,14 @@ def records() -> bytes:
     return out.getvalue().encode()
 
 
-def counted(posted: str, days: int) -> Period:
+def compute_period(posted: str, days: int) -> Period:
     """A period by the story's calendar."""
     return notice_period(datetime.fromisoformat(posted), days, CALENDAR)
 
 
 def period(posted: str, days: int) -> dict[str, Any]:
     """A period's facts."""
-    found = counted(posted, days)
+    found = compute_period(posted, days)
     return {
         "calendar": "3",
         "days": days,
@@ -416,7 +416,7 @@ def period(posted: str, days: int) -> dict[str, Any]:
     }
 
 
-def _objection(log: Bench, step: str, state: str, at: str) -> None:
+def _objection(log: LogBuilder, step: str, state: str, at: str) -> None:
     log.add(
         f"objection.{step}",
         {
@@ -431,9 +431,9 @@ def _objection(log: Bench, step: str, state: str, at: str) -> None:
     )
 
 
-def _notices(log: Bench, without: frozenset[str]) -> None:
+def _notices(log: LogBuilder, without: frozenset[str]) -> None:
     _objection(log, "received", "received", "2026-05-06T10:00:00+08:00")
-    first = counted("2026-04-28T10:00:00+08:00", 5)
+    first = compute_period("2026-04-28T10:00:00+08:00", 5)
     more = notice_period(first.ends - datetime.resolution, 2, CALENDAR)  # two working days were lost
     log.add(
         "notice.extended",
@@ -472,7 +472,7 @@ def _notices(log: Bench, without: frozenset[str]) -> None:
     )
 
 
-def _build(log: Bench) -> None:
+def _build(log: LogBuilder) -> None:
     subject = f"project:{PROJECT}"
     cycle = f"cycle:{CYCLE}"
 
@@ -486,7 +486,7 @@ def _build(log: Bench) -> None:
     money(
         "commit", subject, "2026-06-10T09:00:00+08:00", _post(4, "commit", "reserved", "committed", 7_000_000)
     )
-    _quoted(log, subject)
+    _add_quotation_and_award(log, subject)
     contract = [
         _post(5, "contract", "committed", "contracted", 6_900_000),
         _post(6, "contract", "committed", "pool", 100_000),
@@ -528,11 +528,11 @@ def _build(log: Bench) -> None:
     )
 
 
-def _quoted(log: Bench, subject: str) -> None:
+def _add_quotation_and_award(log: LogBuilder, subject: str) -> None:
     """One firm quoted, and was awarded."""
     opens = "2026-06-15T10:00:00+08:00"
     text = "含安装和一年质保"
-    quotation = Quoted(PROJECT, 1, "91440300DEM0000014", 6_900_000, 30, text, "ab" * 16)
+    quotation = QuotationContent(PROJECT, 1, "91440300DEM0000014", 6_900_000, 30, text, "ab" * 16)
     invited = {"attempt": 1, "method": "single", "opens_at": opens, "text": "请报价"}
     log.add("project.invite", invited, subject, "2026-06-11T09:00:00+08:00")
     quoted = {
@@ -571,7 +571,7 @@ def _quoted(log: Bench, subject: str) -> None:
     )
 
 
-def _settle(log: Bench, before: list[dict[str, Any]]) -> None:
+def _settle(log: LogBuilder, before: list[dict[str, Any]]) -> None:
     subject = f"project:{PROJECT}"
     settled = _post(11, "settle", "contracted", "pool", 100_000)
     facts = {"cycle": CYCLE, "postings": [settled]}

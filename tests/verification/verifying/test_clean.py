@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 from verification.verifying.bench import SIGNER, unpacked, zipped
-from verification.verifying.conftest import Ask, asked, found
-from verification.verifying.story import story
+from verification.verifying.conftest import Ask, finding_codes, run_verifier
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying import progress, words
 from micro_projects.verification.verifying.command import run
@@ -19,12 +19,12 @@ from micro_projects.verification.verifying.examining import NAMES
 SOURCES = Path(words.__file__).parent
 
 
-def test_the_story_is_clean_and_every_check_looked_at_something(ask: Ask) -> None:
-    bench = story()
+def test_sample_bundle_passes_and_exercises_every_check(ask: Ask) -> None:
+    bench = build_sample_log()
     status, report = ask(bench.files(), "--at-least", f"5:{bench.tree.root(5).hex()}")
     assert (status, report["ok"], report["findings"]) == (0, True, [])
     assert [name for name in NAMES if not report["checked"][name]] == []
-    assert found(report, "cannot") == {
+    assert finding_codes(report, "cannot") == {
         ("content", "part_redacted"),
         ("consistency", "key_unproved"),
         ("readable", "page_words"),
@@ -39,14 +39,14 @@ def test_the_story_is_clean_and_every_check_looked_at_something(ask: Ask) -> Non
 
 
 @pytest.mark.parametrize("form", ["folder", "deflated"])
-def test_in_every_form(tmp_path: Path, form: str) -> None:
-    files = story().files()
+def test_bundle_verifies_as_folder_and_compressed_zip(tmp_path: Path, form: str) -> None:
+    files = build_sample_log().files()
     what = (
         unpacked(files, tmp_path / "made")
         if form == "folder"
         else zipped(files, tmp_path / "made.zip", zipfile.ZIP_DEFLATED)
     )
-    assert asked(what)[0] == 0
+    assert run_verifier(what)[0] == 0
 
 
 @pytest.mark.parametrize(
@@ -56,41 +56,41 @@ def test_in_every_form(tmp_path: Path, form: str) -> None:
         ("en", "No contradiction found, but the key was not compared"),
     ],
 )
-def test_it_speaks_both_languages_and_is_never_silently_green(
-    tmp_path: Path, language: str, last: str
-) -> None:
+def test_report_lists_unchecked_items_in_both_languages(tmp_path: Path, language: str, last: str) -> None:
     out = io.StringIO()
-    assert run([str(zipped(story().files(), tmp_path / "b.zip")), "--lang", language], out) == 0
+    assert run([str(zipped(build_sample_log().files(), tmp_path / "b.zip")), "--lang", language], out) == 0
     lines = out.getvalue().splitlines()
     assert lines[-1].startswith(last)
     assert sum(line.startswith("? ") for line in lines) == 4
 
 
-def test_the_language_is_the_environments(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_report_language_follows_environment_locale(monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("LC_ALL", "LC_MESSAGES"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setenv("LANG", "en_GB.UTF-8")
-    assert words.chosen(None) == "en"
+    assert words.choose_language(None) == "en"
     monkeypatch.setenv("LANG", "C.UTF-8")
-    assert words.chosen(None) == "zh"
+    assert words.choose_language(None) == "zh"
 
 
-def test_a_fault_is_one_line_check_where_what(tmp_path: Path) -> None:
-    files = story().files() | {"data/ledger.csv": b"code,cost\nFT-LH-2026-001,1\n"}
+def test_failure_line_shows_check_location_and_message(tmp_path: Path) -> None:
+    files = build_sample_log().files() | {"data/ledger.csv": b"code,cost\nFT-LH-2026-001,1\n"}
     out = io.StringIO()
     assert run([str(zipped(files, tmp_path / "b.zip")), "--lang", "en"], out) == 1
     first = out.getvalue().splitlines()[0]
     assert first == "files: data/ledger.csv: is not what manifest.json names"
 
 
-def test_nothing_said_reaches_the_terminal_as_a_command(tmp_path: Path) -> None:
-    files = story({("notice.released", 0): lambda f: f.update(notice="\x1b[2J\x1b]0;owned\x07")}).files()
+def test_report_contains_no_terminal_escape_sequences(tmp_path: Path) -> None:
+    files = build_sample_log(
+        {("notice.released", 0): lambda f: f.update(notice="\x1b[2J\x1b]0;owned\x07")}
+    ).files()
     out = io.StringIO()
     run([str(zipped(files, tmp_path / "b.zip"))], out)
     assert "\x1b" not in out.getvalue()
 
 
-def test_every_sentence_is_there_in_both_languages_and_used() -> None:
+def test_every_verifier_message_is_used_and_in_both_languages() -> None:
     used: set[str] = set()
     for path in SOURCES.rglob("*.py"):
         if path.name.endswith("words.py"):
@@ -117,7 +117,7 @@ def test_every_sentence_is_there_in_both_languages_and_used() -> None:
         }
 
 
-def test_a_bar_on_a_terminal_only(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_progress_bar_is_shown_only_on_a_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
     class Terminal(io.StringIO):
         def isatty(self) -> bool:
             return True

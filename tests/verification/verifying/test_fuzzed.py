@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from verification.verifying.bench import Edit, zipped
-from verification.verifying.story import story
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying.command import verify
 
@@ -28,17 +28,17 @@ KINDS = (
 SEEDS = 60
 
 
-def spots(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
+def value_paths(value: Any, path: tuple[Any, ...] = ()) -> Iterator[tuple[Any, ...]]:
     keys = value if isinstance(value, dict) else range(len(value)) if isinstance(value, list) else ()
     for key in keys:
         yield (*path, key)
-        yield from spots(value[key], (*path, key))
+        yield from value_paths(value[key], (*path, key))
 
 
-def wrong(draw: random.Random) -> Edit:
+def make_random_edit(draw: random.Random) -> Edit:
     def edit(facts: dict[str, Any]) -> None:
         for _ in range(draw.randint(1, 3)):
-            found = list(spots(facts))
+            found = list(value_paths(facts))
             if not found:
                 return
             *way, last = draw.choice(found)
@@ -53,11 +53,11 @@ def wrong(draw: random.Random) -> Edit:
     return edit
 
 
-def test_no_facts_stop_the_verifier(tmp_path: Path) -> None:
+def test_randomly_corrupted_facts_never_crash_verifier(tmp_path: Path) -> None:
     faults = 0
     for seed in range(SEEDS):
         draw = random.Random(seed)
-        edits = {(kind, draw.randint(0, 1)): wrong(draw) for kind in draw.sample(KINDS, 4)}
-        path = zipped(story(edits).files(), tmp_path / "b.zip")
+        edits = {(kind, draw.randint(0, 1)): make_random_edit(draw) for kind in draw.sample(KINDS, 4)}
+        path = zipped(build_sample_log(edits).files(), tmp_path / "b.zip")
         faults += not verify(str(path)).ok  # and it does not raise
     assert faults > SEEDS / 2

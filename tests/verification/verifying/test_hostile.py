@@ -16,13 +16,13 @@ from typing import Any
 
 import pytest
 from verification.verifying.bench import unpacked, with_manifest, zipped
-from verification.verifying.conftest import Ask, asked, found
-from verification.verifying.story import story
+from verification.verifying.conftest import Ask, finding_codes, run_verifier
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying import limits
 from micro_projects.verification.verifying.command import run
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
-from support.work import at_most
+from support.work import line_budget
 
 pytestmark = pytest.mark.integration
 
@@ -56,11 +56,11 @@ def raw_zip(
             CENTRAL, b"PK\1\2", 0x0314 if unix else 20, 20, flags, method, 0, 33, crc, len(packed), declared_size,
             len(name), 0, 0, 0, 0, unix << 16, offset,
         ) + name)  # fmt: skip
-    out.write(ending(listing.getvalue(), out.tell(), len(members) if count is None else count))
+    out.write(zip_trailer(listing.getvalue(), out.tell(), len(members) if count is None else count))
     return out.getvalue()
 
 
-def ending(listing: bytes, at: int, count: int) -> bytes:
+def zip_trailer(listing: bytes, at: int, count: int) -> bytes:
     """A ZIP's list of files and its end, in the long form (ZIP64) where the short one cannot say it."""
     if count < 0xFFFF:
         return listing + struct.pack(END, b"PK\5\6", 0, 0, count, count, len(listing), at, 0)
@@ -127,42 +127,42 @@ ZIPS: dict[str, tuple[Callable[[], bytes], str]] = {
 
 
 @pytest.mark.parametrize("what", ZIPS)
-def test_a_zip_made_to_do_harm(tmp_path: Path, what: str) -> None:
+def test_malicious_zip_is_refused_with_one_line_error(tmp_path: Path, what: str) -> None:
     make, code = ZIPS[what]
     path = tmp_path / "bundle.zip"
     path.write_bytes(make())
-    status, report = asked(path)
+    status, report = run_verifier(path)
     assert (status, report["unreadable"]["code"]) == (2, code)
     err = io.StringIO()
     assert run([str(path)], io.StringIO(), err) == 2
     assert len(err.getvalue().splitlines()) == 1
 
 
-def test_a_bomb_that_lies_about_its_size(tmp_path: Path) -> None:
+def test_zip_bomb_with_false_size_is_refused(tmp_path: Path) -> None:
     body = deflated(bytes(100_000_000))
     path = tmp_path / "bundle.zip"
     path.write_bytes(raw_zip([(b"manifest.json", body), (b"logs/QH/key", body)], method=8, size=len(body)))
-    assert asked(path)[1]["unreadable"]["code"] == "damaged"
+    assert run_verifier(path)[1]["unreadable"]["code"] == "damaged"
 
 
 def test_a_damaged_file_is_named_and_the_rest_still_checked(tmp_path: Path) -> None:
-    path = zipped(story().files(), tmp_path / "b.zip")
+    path = zipped(build_sample_log().files(), tmp_path / "b.zip")
     raw = bytearray(path.read_bytes())
     raw[raw.index(b"number,at")] ^= 1
     path.write_bytes(bytes(raw))
-    status, report = asked(path)
-    assert (status, found(report)) == (1, {("files", "damaged")})
+    status, report = run_verifier(path)
+    assert (status, finding_codes(report)) == (1, {("files", "damaged")})
     assert report["findings"][0]["where"] == "data/ledger.csv"
     assert report["checked"]["leaf"] == 45
 
 
-def test_a_million_files_are_refused_before_they_are_kept(tmp_path: Path) -> None:
+def test_zip_listing_a_million_files_is_refused_early(tmp_path: Path) -> None:
     header = struct.pack(CENTRAL, b"PK\1\2", 20, 20, 0, 0, 0, 33, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0) + b"a"
     for declared, code in ((10**6, "too_many_files"), (199_999, "path_twice"), (0, "not_a_zip")):
         path = tmp_path / f"{declared}.zip"
-        path.write_bytes(ending(header * 10**6, 0, declared))
-        with at_most(100_000):
-            status, report = asked(path)
+        path.write_bytes(zip_trailer(header * 10**6, 0, declared))
+        with line_budget(100_000):
+            status, report = run_verifier(path)
         assert (status, report["unreadable"]["code"]) == (2, code)
 
 
@@ -182,7 +182,7 @@ def _with(part: str, value: str) -> Callable[[dict[str, Any]], bytes]:
     return lambda disclosure: json.dumps({**disclosure, part: "@"}).replace('"@"', value).encode()
 
 
-TOLD: dict[str, tuple[Callable[[dict[str, Any]], bytes], tuple[str, str]]] = {
+MALFORMED_DISCLOSURES: dict[str, tuple[Callable[[dict[str, Any]], bytes], tuple[str, str]]] = {
     "not JSON": (lambda _told: b"<html>", ("leaf", "malformed")),
     "a list": (lambda _told: b"[]", ("leaf", "malformed")),
     "not UTF-8": (lambda _told: b'{"log":"\xff"}', ("leaf", "malformed")),
@@ -209,14 +209,14 @@ TOLD: dict[str, tuple[Callable[[dict[str, Any]], bytes], tuple[str, str]]] = {
 }
 
 
-@pytest.mark.parametrize("what", TOLD)
-def test_a_disclosure_made_to_do_harm(ask: Ask, what: str) -> None:
-    files = story().files()
+@pytest.mark.parametrize("what", MALFORMED_DISCLOSURES)
+def test_malformed_disclosure_fails_and_is_named(ask: Ask, what: str) -> None:
+    files = build_sample_log().files()
     path = "logs/QH/disclosures/1.json"
-    make, expected = TOLD[what]
+    make, expected = MALFORMED_DISCLOSURES[what]
     status, report = ask(with_manifest({**files, path: make(json.loads(files[path]))}))
     assert status == 1
-    assert expected in found(report)
+    assert expected in finding_codes(report)
     assert path in {line["where"] for line in report["findings"]}
 
 
@@ -225,8 +225,8 @@ def test_a_disclosure_made_to_do_harm(ask: Ask, what: str) -> None:
     [b"", b"[]", b'{"v":1}', b'{"v":1,"v":1,"of":"x","logs":{},"files":{}}', nested(10**6).encode(),
      b'{"files":{},"logs":{},"of":"x","v":2}', b'{"files":{},"logs":{},"of":"x","v":1e9}'],
 )  # fmt: skip
-def test_a_manifest_made_to_do_harm(ask: Ask, manifest: bytes) -> None:
-    status, report = ask({**story().files(), "manifest.json": manifest})
+def test_malformed_manifest_is_unreadable(ask: Ask, manifest: bytes) -> None:
+    status, report = ask({**build_sample_log().files(), "manifest.json": manifest})
     assert (status, report["unreadable"]["where"]) == (2, "manifest.json")
 
 
@@ -234,56 +234,56 @@ def test_a_manifest_made_to_do_harm(ask: Ask, manifest: bytes) -> None:
     "note",
     [b"", b"\n\n", b"o\n-1\nx\n\n", b"o\n99999999999999999999\nx\n\n", b"o\n1\n" + b"A" * 44 + b"\n\n"],
 )
-def test_a_checkpoint_made_to_do_harm(ask: Ask, note: bytes) -> None:
-    status, report = ask(with_manifest({**story().files(), "logs/QH/checkpoint": note}))
+def test_malformed_checkpoint_fails_and_is_named(ask: Ask, note: bytes) -> None:
+    status, report = ask(with_manifest({**build_sample_log().files(), "logs/QH/checkpoint": note}))
     assert status == 1
     assert any(line["where"] == "logs/QH/checkpoint" for line in report["findings"])
 
 
-def test_a_log_longer_than_is_read(ask: Ask) -> None:
-    files = story().files()
+def test_log_over_size_limit_is_refused(ask: Ask) -> None:
+    files = build_sample_log().files()
     note = files["logs/QH/checkpoint"].split(b"\n")
     note[1] = str(limits.MOST_LEAVES + 1).encode()
     status, report = ask(with_manifest({**files, "logs/QH/checkpoint": b"\n".join(note)}))
     assert (status, report["unreadable"]["code"]) == (2, "log_too_long")
 
 
-def test_a_part_said_to_be_elsewhere_is_not_followed(ask: Ask) -> None:
-    files = story().files()
+def test_part_path_outside_bundle_is_not_followed(ask: Ask) -> None:
+    files = build_sample_log().files()
     path = next(p for p in files if "/parts/" in p and p.endswith("photo-1"))
     index = path.split("/")[3]
     disclosure = json.loads(files[f"logs/QH/disclosures/{index}.json"])
     disclosure["parts"]["photo-1"]["file"] = "../../../../etc/passwd"
     raw = json.dumps(disclosure).encode()
     _, report = ask(with_manifest({**files, f"logs/QH/disclosures/{index}.json": raw}))
-    assert found(report) == {("content", "part_elsewhere")}
+    assert finding_codes(report) == {("content", "part_elsewhere")}
 
 
 @pytest.mark.parametrize("kind", ["link", "folder link", "pipe"])
-def test_a_folder_with_something_that_is_no_file(tmp_path: Path, kind: str) -> None:
-    folder = unpacked(story().files(), tmp_path / "b")
+def test_folder_with_symlink_or_pipe_is_refused(tmp_path: Path, kind: str) -> None:
+    folder = unpacked(build_sample_log().files(), tmp_path / "b")
     if kind == "pipe":
         os.mkfifo(folder / "data" / "pipe")
     else:
         (folder / "data" / "more").symlink_to("/etc/passwd" if kind == "link" else "/etc")
-    status, report = asked(folder)
+    status, report = run_verifier(folder)
     assert (status, report["unreadable"]["code"]) == (2, "link")
 
 
-def test_nothing_there(tmp_path: Path) -> None:
+def test_missing_or_invalid_path_is_unreadable(tmp_path: Path) -> None:
     for what in (tmp_path / "no.zip", "/dev/null", "", "\0"):
-        assert asked(what)[0] == 2
+        assert run_verifier(what)[0] == 2
 
 
-def test_no_more_lines_than_anybody_reads(ask: Ask) -> None:
-    files = story().files() | {f"more/{n}": b"" for n in range(5000)}
+def test_number_of_reported_findings_is_capped(ask: Ask) -> None:
+    files = build_sample_log().files() | {f"more/{n}": b"" for n in range(5000)}
     status, report = ask(files)
     assert status == 1
     assert len(report["findings"]) == limits.MOST_LINES + 1
     assert report["findings"][-1]["code"] == "more"
 
 
-def test_memory_stays_bounded(tmp_path: Path) -> None:
+def test_memory_stays_bounded_for_zip_bombs_and_deep_json(tmp_path: Path) -> None:
     """Bombs of every kind, in a process that may not have more than 400 MiB at all."""
     bombs = {
         "ratio": raw_zip([(b"manifest.json", deflated(bytes(120_000_000)))], method=8, size=120_000_000),
@@ -295,7 +295,7 @@ def test_memory_stays_bounded(tmp_path: Path) -> None:
     }
     for name, raw in bombs.items():
         (tmp_path / f"{name}.zip").write_bytes(raw)
-    files = story().files()
+    files = build_sample_log().files()
     deep = b'{"a":' * 3_000_000 + b"1" + b"}" * 3_000_000
     zipped(
         with_manifest({**files, "logs/QH/disclosures/1.json": deep[: limits.MOST_DISCLOSURE]}),

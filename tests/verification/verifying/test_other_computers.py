@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 from verification.verifying.bench import unpacked, zipped
-from verification.verifying.conftest import asked, found
-from verification.verifying.story import story
+from verification.verifying.conftest import finding_codes, run_verifier
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying.command import run
 
@@ -25,8 +25,8 @@ runpy.run_module("micro_projects.verification.verifying", run_name="__main__")
 """
 
 
-def test_a_python_without_time_zones_and_flags_of_unix_checks_a_folder(tmp_path: Path) -> None:
-    folder = unpacked(story().files(), tmp_path / "b")
+def test_verifier_runs_without_timezone_data_or_unix_file_flags(tmp_path: Path) -> None:
+    folder = unpacked(build_sample_log().files(), tmp_path / "b")
     command = [sys.executable, "-c", AS_ON_WINDOWS, str(folder), "--json"]
     ran = subprocess.run(command, capture_output=True, text=True, timeout=600, check=False)
     assert (ran.returncode, ran.stderr) == (0, ""), ran.stdout
@@ -35,8 +35,8 @@ def test_a_python_without_time_zones_and_flags_of_unix_checks_a_folder(tmp_path:
 
 
 @pytest.mark.parametrize("encoding", ["cp1252", "gbk"])
-def test_a_report_is_saved_whatever_signs_the_computer_knows(tmp_path: Path, encoding: str) -> None:
-    path = zipped(story().files() | {"¥🌳": b""}, tmp_path / "b.zip")
+def test_report_is_written_in_any_output_encoding(tmp_path: Path, encoding: str) -> None:
+    path = zipped(build_sample_log().files() | {"¥🌳": b""}, tmp_path / "b.zip")
 
     def saved(*options: str) -> bytes:
         file = io.BytesIO()
@@ -52,21 +52,21 @@ def test_a_report_is_saved_whatever_signs_the_computer_knows(tmp_path: Path, enc
     "added",
     [".DS_Store", "logs/.DS_Store", "logs/QH/disclosures/._1.json", "__MACOSX/._logs", "data/Thumbs.db"],
 )
-def test_what_a_file_manager_added_is_named_as_that(tmp_path: Path, added: str) -> None:
-    files = story().files() | {added: b"\0"}
+def test_file_manager_metadata_gets_specific_error(tmp_path: Path, added: str) -> None:
+    files = build_sample_log().files() | {added: b"\0"}
     for what in (unpacked(files, tmp_path / "b"), zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED)):
-        status, report = asked(what)
+        status, report = run_verifier(what)
         error = report["unreadable"]
         assert (status, error["where"], error["code"]) == (2, added, "file_added")
 
 
-def test_any_other_file_more_is_a_fault(tmp_path: Path) -> None:
-    status, report = asked(unpacked(story().files() | {"data/.more": b""}, tmp_path / "b"))
-    assert (status, found(report)) == (1, {("files", "file_more")})
+def test_other_extra_hidden_file_fails(tmp_path: Path) -> None:
+    status, report = run_verifier(unpacked(build_sample_log().files() | {"data/.more": b""}, tmp_path / "b"))
+    assert (status, finding_codes(report)) == (1, {("files", "file_more")})
 
 
 @pytest.mark.parametrize("between", ["/", "\\"])
-def test_who_packed_its_folder_again_is_told_what_to_give(tmp_path: Path, between: str) -> None:
-    files = {f"b/{path}".replace("/", between): body for path, body in story().files().items()}
-    status, report = asked(zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED))
+def test_rezipped_folder_error_asks_for_original_download(tmp_path: Path, between: str) -> None:
+    files = {f"b/{path}".replace("/", between): body for path, body in build_sample_log().files().items()}
+    status, report = run_verifier(zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED))
     assert (status, "as it was downloaded" in report["unreadable"]["what"]) == (2, True)

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 
 import pytest
 from verification.verifying.bench import with_manifest
-from verification.verifying.conftest import Ask, found
-from verification.verifying.story import story
+from verification.verifying.conftest import Ask, finding_codes
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying.case import Entry
 from micro_projects.verification.verifying.checks import tables
@@ -25,7 +25,7 @@ def changed(old: str, new: str) -> Forge:
     return forge
 
 
-def row(html: str) -> Forge:
+def append_row(html: str) -> Forge:
     return changed("</ol>", f"<li>{html}</li></ol>")
 
 
@@ -39,7 +39,7 @@ FORGED: dict[str, tuple[str, Forge, str]] = {
         lambda text: text[: text.index("<li>")] + text[text.index("</li>") + 5 :],
         "page_lacks",
     ),
-    "an amount nobody disclosed": (PAGE, row("¥96,031.00"), "page_figure"),
+    "an amount nobody disclosed": (PAGE, append_row("¥96,031.00"), "page_figure"),
     "an amount under a disclosure without it": (
         PAGE,
         changed("</a> money.pay", "</a> ¥96,031.00 money.pay"),
@@ -52,7 +52,7 @@ FORGED: dict[str, tuple[str, Forge, str]] = {
     ),
     "a disclosure that is not there": (
         PAGE,
-        row('<a href="logs/QH/disclosures/9999.json">9999</a>'),
+        append_row('<a href="logs/QH/disclosures/9999.json">9999</a>'),
         "page_absent",
     ),
     "an amount above the story": (PAGE, changed("<ol>", "<p>¥96,031.00</p><ol>"), "page_figure"),
@@ -61,16 +61,16 @@ FORGED: dict[str, tuple[str, Forge, str]] = {
 
 
 @pytest.mark.parametrize("what", FORGED)
-def test_a_forged_file_is_refused_by_its_name(ask: Ask, what: str) -> None:
+def test_forged_page_or_table_fails_and_is_named(ask: Ask, what: str) -> None:
     path, forge, code = FORGED[what]
-    files = story().files()
+    files = build_sample_log().files()
     status, report = ask(with_manifest(files | {path: forge(files[path].decode()).encode()}))
-    assert (status, found(report)) == (1, {("readable", code)})
+    assert (status, finding_codes(report)) == (1, {("readable", code)})
     assert {line["where"] for line in report["findings"]} == {path}
 
 
-def test_what_is_not_made_out_of_the_log_is_named_as_not_proven(ask: Ask) -> None:
-    files = story().files()
+def test_files_not_derived_from_log_are_reported_as_unproved(ask: Ask) -> None:
+    files = build_sample_log().files()
     more = {"data/summary.csv": b"a,b\r\n", "check.html": b"green", "about.txt": b"all is well"}
     _, report = ask(with_manifest(files | more))
     unproven = {(line["where"], line["code"]) for line in report["cannot"] if line["check"] == "readable"}
@@ -82,22 +82,22 @@ def test_what_is_not_made_out_of_the_log_is_named_as_not_proven(ask: Ask) -> Non
     }
 
 
-def test_another_versions_columns_are_no_fault_but_shared_ones_must_agree(ask: Ask) -> None:
-    files = story().files()
+def test_table_may_have_different_columns_but_shared_ones_must_match(ask: Ask) -> None:
+    files = build_sample_log().files()
     lines = files[TABLE].decode().splitlines()
     older = [line.rpartition(",")[0] for line in lines]
     for rows, code in ((older, None), ([*older[:-1], older[-1].replace("2026", "2027", 1)], "table_other")):
         _, report = ask(with_manifest(files | {TABLE: "\r\n".join(rows).encode()}))
-        assert found(report) == ({("readable", code)} if code else set())
-        assert code or ("readable", "table_shape") in found(report, "cannot")
+        assert finding_codes(report) == ({("readable", code)} if code else set())
+        assert code or ("readable", "table_shape") in finding_codes(report, "cannot")
 
 
-def test_a_disclosure_withheld_whole_without_a_redaction_is_refused(ask: Ask) -> None:
-    bench = story()
+def test_missing_content_without_redaction_entry_fails(ask: Ask) -> None:
+    bench = build_sample_log()
     for name in list(bench.told[3]["parts"]):
         bench.withhold(3, name)
     status, report = ask(bench.files())
-    assert (status, found(report)) == (1, {("content", "part_gone")})
+    assert (status, finding_codes(report)) == (1, {("content", "part_gone")})
 
 
 @pytest.mark.parametrize(
@@ -111,17 +111,19 @@ def test_a_disclosure_withheld_whole_without_a_redaction_is_refused(ask: Ask) ->
         ("ocds-releases.json", b'{"roles": ["supplier"]}', b'{"roles": ["tenderer", "supplier"]}'),
     ],
 )
-def test_what_an_older_version_wrote_otherwise_is_no_forgery(name: str, older: bytes, today: bytes) -> None:
-    assert tables._compared(name, older, today).code == "table_shape"
+def test_older_export_format_is_not_reported_as_forgery(name: str, older: bytes, today: bytes) -> None:
+    assert tables._compare_file(name, older, today).code == "table_shape"
     assert (
-        tables._compared(name, today.replace(b"supplier", b"payer").replace(b"789", b"780"), today).code
+        tables._compare_file(name, today.replace(b"supplier", b"payer").replace(b"789", b"780"), today).code
         == "table_other"
     )
 
 
 @pytest.mark.parametrize("community", ["FT-LH", "FT-C1", "FT-C12", "FT-E2"])
 @pytest.mark.parametrize("notice", ["", "-E2", "-E2.11"])
-def test_a_community_may_be_numbered_like_a_notice(community: str, notice: str) -> None:
+def test_project_code_is_parsed_when_community_code_resembles_notice_code(
+    community: str, notice: str
+) -> None:
     project, at = f"{community}-2026-001", datetime(2026, 3, 2, tzinfo=UTC)
     entry = Entry("QH", 1, "", "notice.E2", community, f"project:{project}{notice}", at, None)
-    assert tables._disclosure(entry, {}).about == project
+    assert tables._to_disclosure(entry, {}).about == project

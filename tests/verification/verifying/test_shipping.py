@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from verification.verifying.bench import unpacked, with_manifest
-from verification.verifying.story import story
+from verification.verifying.story import build_sample_log
 
 from micro_projects.verification.verifying.shipping import source_files
 
@@ -23,12 +23,12 @@ def folder(tmp_path: Path) -> Path:
     """An unpacked bundle with the verifier in it, marked so that no other copy can pass for it."""
     sources = source_files()
     sources["micro_projects/__init__.py"] += MARK
-    files = story().files() | {f"verifier/{path}": body for path, body in sources.items()}
+    files = build_sample_log().files() | {f"verifier/{path}": body for path, body in sources.items()}
     del files["index.html"]  # the story's page is of the older kind, which never came with this verifier
     return unpacked(with_manifest(files), tmp_path / "bundle")
 
 
-def started(folder: Path, *options: str, what: str = ".") -> subprocess.CompletedProcess[str]:
+def run_bundled_verifier(folder: Path, *options: str, what: str = ".") -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [sys.executable, "-I", *options, "verifier", what, "--lang", "en"],
         cwd=folder,
@@ -39,16 +39,16 @@ def started(folder: Path, *options: str, what: str = ".") -> subprocess.Complete
     )
 
 
-def test_it_runs_from_the_bundle_and_leaves_it_as_it_was(folder: Path) -> None:
+def test_bundled_verifier_runs_without_modifying_bundle(folder: Path) -> None:
     for _ in range(2):
-        ran = started(folder)
+        ran = run_bundled_verifier(folder)
         assert (ran.returncode, ran.stderr) == (0, "out of the bundle\n"), ran.stdout
     (folder / "data" / "ledger.csv").write_bytes(b"code,cost\n")
-    assert started(folder).returncode == 1
+    assert run_bundled_verifier(folder).returncode == 1
 
 
-def test_without_a_library_for_signatures_it_says_so_and_does_not_pass(folder: Path) -> None:
-    ran = started(folder, "-S")  # no site-packages: nothing but python itself
+def test_verifier_without_cryptography_library_reports_it_and_fails(folder: Path) -> None:
+    ran = run_bundled_verifier(folder, "-S")  # no site-packages: nothing but python itself
     assert ran.returncode == 1
     first, *others = ran.stdout.splitlines()
     assert first == (
@@ -59,12 +59,12 @@ def test_without_a_library_for_signatures_it_says_so_and_does_not_pass(folder: P
     assert f"leaf {entries}" in ran.stdout  # all else is checked
 
 
-def test_without_a_library_for_addresses_it_says_so(folder: Path) -> None:
-    ran = started(folder, "-S", what="http://127.0.0.1:9")
+def test_verifying_url_without_httpx_reports_missing_library(folder: Path) -> None:
+    ran = run_bundled_verifier(folder, "-S", what="http://127.0.0.1:9")
     assert (ran.returncode, "needs httpx" in ran.stderr) == (2, True)
 
 
-def test_who_reads_only_the_first_line_gets_no_page_of_code(folder: Path) -> None:
+def test_closed_output_pipe_prints_no_traceback(folder: Path) -> None:
     command = f"{sys.executable} -I verifier . --lang en | head -1 >/dev/null; exit ${{PIPESTATUS[0]}}"
     for path in range(300):  # more than a pipe holds
         (folder / "data" / f"{path}{'x' * 180}").write_bytes(b"")
@@ -72,7 +72,7 @@ def test_who_reads_only_the_first_line_gets_no_page_of_code(folder: Path) -> Non
     assert (ran.returncode, ran.stderr) == (1, "out of the bundle\n")
 
 
-def test_exactly_what_it_imports() -> None:
+def test_bundled_sources_cover_all_imports_except_three_libraries() -> None:
     sources = source_files()
     assert sources == source_files()
     assert list(sources) == sorted(sources)

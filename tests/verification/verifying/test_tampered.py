@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from verification.verifying.bench import Edit, with_manifest
-from verification.verifying.conftest import Ask, found
-from verification.verifying.story import HANDS, story
+from verification.verifying.conftest import Ask, finding_codes
+from verification.verifying.story import HANDS, build_sample_log
 
 from micro_projects.kernel import lot as lots
 
@@ -45,7 +45,7 @@ def both(*edits: Edit) -> Edit:
     return lambda facts: [edit(facts) for edit in edits] and None
 
 
-def among_others(facts: dict[str, Any]) -> None:
+def redraw_without_first_code(facts: dict[str, Any]) -> None:
     """A lot that is right in itself, with one code left out."""
     codes = facts["order"][1:]
     drawn = lots.draw(codes, bytes.fromhex(facts["log_root"]), facts["number"])
@@ -134,7 +134,7 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
     "another root": (("lot.drawn", 0), put("ab" * 32, "log_root"), {("lot", "redrawn"), ("lot", "lot_root")}),
     "drawn among others than were disclosed": (
         ("lot.drawn", 0),
-        among_others,
+        redraw_without_first_code,
         {("lot", "redrawn")},
     ),
     "others were asked": (
@@ -307,10 +307,10 @@ WRONG: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
 
 
 @pytest.mark.parametrize("wrong", WRONG)
-def test_a_wrong_fact_is_named_by_its_check(ask: Ask, wrong: str) -> None:
+def test_each_tampered_fact_fails_expected_checks(ask: Ask, wrong: str) -> None:
     key, edit, expected = WRONG[wrong]
-    status, report = ask(story({key: edit}).files())
-    assert found(report) == expected
+    status, report = ask(build_sample_log({key: edit}).files())
+    assert finding_codes(report) == expected
     assert status == 1
 
 
@@ -328,72 +328,81 @@ ENTRIES: dict[str, tuple[tuple[str, int], Edit, set[tuple[str, str]]]] = {
 
 
 @pytest.mark.parametrize("wrong", ENTRIES)
-def test_a_wrong_entry_is_named(ask: Ask, wrong: str) -> None:
+def test_each_tampered_entry_field_fails_expected_checks(ask: Ask, wrong: str) -> None:
     key, edit, expected = ENTRIES[wrong]
-    status, report = ask(story(entry_edits={key: edit}).files())
-    assert expected <= found(report)
+    status, report = ask(build_sample_log(entry_edits={key: edit}).files())
+    assert expected <= finding_codes(report)
     assert status == 1
 
 
 CANNOT: dict[str, tuple[Callable[[], dict[str, bytes]], tuple[str, str]]] = {
     "no calendar": (
-        lambda: story({("calendar.version", 0): put("2", "version")}).files(),
+        lambda: build_sample_log({("calendar.version", 0): put("2", "version")}).files(),
         ("period", "no_calendar"),
     ),
     "no such zone": (
-        lambda: story({("calendar.version", 0): put("Asia/Nowhere", "zone")}).files(),
+        lambda: build_sample_log({("calendar.version", 0): put("Asia/Nowhere", "zone")}).files(),
         ("period", "no_zone"),
     ),
     "gates not disclosed": (
-        lambda: story({("notice.D3", 1): drop("period", "gate_confirmed_at")}).files(),
+        lambda: build_sample_log({("notice.D3", 1): drop("period", "gate_confirmed_at")}).files(),
         ("period", "time_not_disclosed"),
     ),
-    "lot not drawn": (lambda: story(without=frozenset({"lot.drawn"})).files(), ("lot", "not_drawn")),
-    "tie not drawn": (lambda: story(without=frozenset({"lot.drawn"})).files(), ("tally", "tie_not_drawn")),
-    "hands not disclosed": (lambda: story({PAY: drop("hands")}).files(), ("payment", "hands_unknown")),
+    "lot not drawn": (
+        lambda: build_sample_log(without=frozenset({"lot.drawn"})).files(),
+        ("lot", "not_drawn"),
+    ),
+    "tie not drawn": (
+        lambda: build_sample_log(without=frozenset({"lot.drawn"})).files(),
+        ("tally", "tie_not_drawn"),
+    ),
+    "hands not disclosed": (
+        lambda: build_sample_log({PAY: drop("hands")}).files(),
+        ("payment", "hands_unknown"),
+    ),
     "resolved by the council": (
-        lambda: story({("round.frozen", 0): put("council", "resolve_by")}).files(),
+        lambda: build_sample_log({("round.frozen", 0): put("council", "resolve_by")}).files(),
         ("tally", "by_council"),
     ),
 }
 
 
 @pytest.mark.parametrize("what", CANNOT)
-def test_what_cannot_be_recomputed_is_said(ask: Ask, what: str) -> None:
+def test_results_that_cannot_be_recomputed_are_reported_unchecked(ask: Ask, what: str) -> None:
     make, expected = CANNOT[what]
     _, report = ask(make())
-    assert expected in found(report, "cannot")
+    assert expected in finding_codes(report, "cannot")
 
 
-def test_a_bundle_of_some_entries_says_how_many_and_adds_up_nothing(ask: Ask) -> None:
-    files = story().files()
+def test_partial_bundle_passes_with_ledger_totals_reported_unchecked(ask: Ask) -> None:
+    files = build_sample_log().files()
     gone = ("/1.json", "/2.json", "index.html", "ledger.csv")
     kept = {p: b for p, b in files.items() if not p.endswith(gone)}
     status, report = ask(with_manifest(kept))
     assert status == 0
-    assert {("leaf", "only_hashes"), ("ledger", "postings_missing")} <= found(report, "cannot")
+    assert {("leaf", "only_hashes"), ("ledger", "postings_missing")} <= finding_codes(report, "cannot")
 
 
-def test_a_withheld_part_without_a_redaction_is_a_fault(ask: Ask) -> None:
-    _, report = ask(story(without=frozenset({"redaction"})).files())
-    assert found(report) == {("content", "part_gone")}
+def test_missing_part_without_redaction_entry_fails(ask: Ask) -> None:
+    _, report = ask(build_sample_log(without=frozenset({"redaction"})).files())
+    assert finding_codes(report) == {("content", "part_gone")}
 
 
 def test_a_part_that_an_appeal_made_public_again_must_be_shown(ask: Ask) -> None:
-    bench = story()
+    bench = build_sample_log()
     facts = {"redaction": "QH-26-R1", "upheld": True}
     bench.add("redaction.appeal_decided", facts, "project:FT-LH-2026-001", "2026-12-02T09:00:00+08:00")
     _, report = ask(bench.files())
-    assert found(report) == {("content", "part_gone")}
+    assert finding_codes(report) == {("content", "part_gone")}
 
 
-def test_withheld_facts_stop_their_checks_aloud(ask: Ask) -> None:
-    bench = story()
+def test_checks_on_withheld_facts_are_reported_unchecked(ask: Ask) -> None:
+    bench = build_sample_log()
     bench.withhold(1, "facts")
     _, report = ask(bench.files())
-    assert ("ledger", "no_facts") in found(report, "cannot")
+    assert ("ledger", "no_facts") in finding_codes(report, "cannot")
 
 
-def test_a_posting_of_the_month_never_disclosed_with_its_act(ask: Ask) -> None:
-    _, report = ask(story({OPEN: lambda f: f["postings"].pop()}).files())
-    assert ("ledger", "posting_unsaid") in found(report)
+def test_monthly_ledger_entry_without_own_disclosure_fails(ask: Ask) -> None:
+    _, report = ask(build_sample_log({OPEN: lambda f: f["postings"].pop()}).files())
+    assert ("ledger", "posting_unsaid") in finding_codes(report)

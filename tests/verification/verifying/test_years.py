@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from verification.verifying.bench import Bench, Edit
-from verification.verifying.conftest import Ask, found
+from verification.verifying.bench import Edit, LogBuilder
+from verification.verifying.conftest import Ask, finding_codes
 
-from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
 
 pytestmark = pytest.mark.integration
 
@@ -19,9 +19,11 @@ def post(number: int, act: str, gives: str, receives: str, fen: int) -> dict[str
     return {"act": act, "fen": fen, "from": gives, "number": number, "to": receives}
 
 
-def years(edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = False) -> Bench:
+def build_two_year_log(
+    edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = False
+) -> LogBuilder:
     """¥1,000 came in, ¥200 were carried over and brought in by the next year."""
-    log = Bench(edits=edits or {})
+    log = LogBuilder(edits=edits or {})
     ended = [
         post(1, "open", "grant", "pool", 100_000),
         post(2, "carry", "pool", "carried", 20_000),
@@ -30,7 +32,7 @@ def years(edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = Fal
     for n, line in enumerate(ended):
         facts = {"cycle": BEFORE, "postings": [line]}
         log.add(f"money.{line['act']}", facts, f"cycle:{BEFORE}", f"2026-12-0{n + 1}T09:00:00+08:00")
-    sums = add_up(Moved(f"cycle:{BEFORE}", p["act"], p["from"], p["to"], p["fen"]) for p in ended).told()
+    sums = add_up(FlowTotal(f"cycle:{BEFORE}", p["act"], p["from"], p["to"], p["fen"]) for p in ended).told()
     log.add("money.year", {"cycle": BEFORE, **sums}, f"cycle:{BEFORE}", "2026-12-04T09:00:00+08:00")
     for n in range(1 + twice):
         facts = {
@@ -44,11 +46,11 @@ def years(edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = Fal
 
 def ledger(report: Any, of: str = "findings") -> set[str]:
     """What the check of the ledger says."""
-    return {code for check, code in found(report, of) if check == "ledger"}
+    return {code for check, code in finding_codes(report, of) if check == "ledger"}
 
 
-def test_both_ends_of_a_carry_over_agree(ask: Ask) -> None:
-    _, report = ask(years().files())
+def test_matching_carry_over_passes_ledger_check(ask: Ask) -> None:
+    _, report = ask(build_two_year_log().files())
     assert ledger(report) == set()
     assert ledger(report, "cannot") == set()
 
@@ -74,18 +76,20 @@ def put(value: Any, *path: Any) -> Edit:
         ("money.bring", put(7, "carried_from"), {"malformed"}),
     ],
 )
-def test_what_does_not_agree_is_named(ask: Ask, kind: str, edit: Edit, expected: set[str]) -> None:
-    _, report = ask(years({(kind, 0): edit}).files())
+def test_mismatched_annual_statement_or_carry_over_fails(
+    ask: Ask, kind: str, edit: Edit, expected: set[str]
+) -> None:
+    _, report = ask(build_two_year_log({(kind, 0): edit}).files())
     assert ledger(report) <= expected
     assert ledger(report) & expected
 
 
-def test_brought_in_twice_is_named(ask: Ask) -> None:
-    _, report = ask(years(twice=True).files())
+def test_carry_over_brought_forward_twice_fails(ask: Ask) -> None:
+    _, report = ask(build_two_year_log(twice=True).files())
     assert ledger(report) == {"carried_twice"}
 
 
-def test_without_the_year_before_nothing_is_claimed(ask: Ask) -> None:
-    _, report = ask(years({("money.bring", 0): put("FT-LH-2025", "carried_from")}).files())
+def test_carry_over_from_absent_year_is_reported_unchecked(ask: Ask) -> None:
+    _, report = ask(build_two_year_log({("money.bring", 0): put("FT-LH-2025", "carried_from")}).files())
     assert ledger(report) == set()
     assert "carried_unknown" in ledger(report, "cannot")

@@ -9,19 +9,19 @@ import pytest
 
 from micro_projects.kernel.tlog import merkle, note
 from micro_projects.kernel.tlog.checkpoint import Checkpoint
-from micro_projects.verification.witnessing.memory import Memory
+from micro_projects.verification.witnessing.memory import WitnessState
 
 ORIGIN = "projects.example/log/QH"
 
 
 @dataclass
-class Book:
+class FakeLog:
     """Entries and the keys that sign them."""
 
     signers: list[note.Signer] = field(default_factory=lambda: [note.Signer(ORIGIN, bytes(range(32)))])
     entries: list[bytes] = field(default_factory=list)
 
-    def add(self, count: int, what: str = "entry") -> Book:
+    def add(self, count: int, what: str = "entry") -> FakeLog:
         first = len(self.entries)
         self.entries += [f"{what} {n}".encode() for n in range(first, first + count)]
         return self
@@ -51,10 +51,10 @@ class Book:
 
 
 @pytest.fixture
-def book() -> Book:
-    return Book().add(5)
+def book() -> FakeLog:
+    return FakeLog().add(5)
 
 
 @pytest.fixture
-def memory(tmp_path: Path) -> Memory:
-    return Memory(tmp_path / "witness", "witness.example")
+def memory(tmp_path: Path) -> WitnessState:
+    return WitnessState(tmp_path / "witness", "witness.example")

@@ -10,8 +10,8 @@ import httpx
 import pytest
 
 from micro_projects.kernel.tlog import cosignature, note
-from micro_projects.verification.witnessing.answering import answer, server
-from micro_projects.verification.witnessing.memory import Memory
+from micro_projects.verification.witnessing.answering import handle_add_checkpoint, server
+from micro_projects.verification.witnessing.memory import WitnessState
 
 ORIGIN = "projects.example/log/QH"
 AT = 1_790_000_000
@@ -22,19 +22,19 @@ def body(old: int, proof: list[bytes], raw: str) -> bytes:
     return ("\n".join(lines) + "\n\n" + raw).encode()
 
 
-def status(memory: Memory, sent: bytes) -> int:
-    return answer(memory, sent, lambda: AT).status
+def status(memory: WitnessState, sent: bytes) -> int:
+    return handle_add_checkpoint(memory, sent, lambda: AT).status
 
 
-def test_the_statuses_of_the_specification(memory: Memory, book) -> None:
+def test_witness_status_codes_follow_specification(memory: WitnessState, book) -> None:
     first = book.head()
     assert status(memory, body(0, [], first)) == 404  # a log nobody told it of
     memory.begin(book.keys, ORIGIN)
-    accepted = answer(memory, body(0, [], first), lambda: AT)
+    accepted = handle_add_checkpoint(memory, body(0, [], first), lambda: AT)
     assert accepted.status == 200
     cosignature.verify(accepted.body, note.split(first)[0], [cosignature.parse_key(memory.line)])
     book.add(6)
-    conflict = answer(memory, body(3, book.proof(3), book.head()), lambda: AT)
+    conflict = handle_add_checkpoint(memory, body(3, book.proof(3), book.head()), lambda: AT)
     assert (conflict.status, conflict.media, conflict.body) == (409, "text/x.tlog.size", "5\n")
     assert status(memory, body(99, [], book.head())) == 400
     assert status(memory, body(5, book.proof(5)[:-1], book.head())) == 422
@@ -58,11 +58,11 @@ def test_the_statuses_of_the_specification(memory: Memory, book) -> None:
         b"new 0\n\nnote",
     ],
 )
-def test_what_is_not_of_the_form_is_400(memory: Memory, sent: bytes) -> None:
+def test_malformed_witness_request_gets_400(memory: WitnessState, sent: bytes) -> None:
     assert status(memory, sent) == 400
 
 
-def test_over_a_socket(memory: Memory, book) -> None:
+def test_witness_server_cosigns_over_http_and_rejects_bad_requests(memory: WitnessState, book) -> None:
     memory.begin(book.keys, ORIGIN)
     waiting = server(memory, 0, lambda: AT)
     Thread(target=waiting.serve_forever, daemon=True).start()

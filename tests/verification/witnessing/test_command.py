@@ -10,18 +10,18 @@ from click.testing import CliRunner
 from micro_projects.verification.witnessing.command import witness
 
 
-def test_a_name_that_no_key_can_have_is_wrong_usage(tmp_path: Path) -> None:
+def test_invalid_witness_name_is_usage_error(tmp_path: Path) -> None:
     result = CliRunner().invoke(witness, ["--serve", "0", "--state", str(tmp_path), "--name", "a b"])
     assert (result.exit_code, "neither spaces nor a plus" in result.output) == (2, True)
     assert not list(tmp_path.iterdir())
 
 
-def test_a_pause_that_no_machine_can_wait_is_wrong_usage(tmp_path: Path) -> None:
+def test_oversized_polling_interval_is_usage_error(tmp_path: Path) -> None:
     result = CliRunner().invoke(witness, ["no-address", "--state", str(tmp_path), "--every", "9" * 23])
     assert (result.exit_code, "--every" in result.output) == (2, True)
 
 
-def test_a_port_that_is_taken_is_wrong_usage(tmp_path: Path) -> None:
+def test_port_in_use_is_usage_error(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         result = CliRunner().invoke(
             witness, ["--serve", str(taken.getsockname()[1]), "--state", str(tmp_path)]

@@ -18,9 +18,9 @@ from micro_projects.kernel.refusal import Refused
 from micro_projects.kernel.tlog import note
 from micro_projects.verification.witnessing import watching
 from micro_projects.verification.witnessing.accepting import NotSigned
-from micro_projects.verification.witnessing.answering import answer
-from micro_projects.verification.witnessing.memory import Memory
-from micro_projects.verification.witnessing.watching import Seen, leave, look
+from micro_projects.verification.witnessing.answering import handle_add_checkpoint
+from micro_projects.verification.witnessing.memory import WitnessState
+from micro_projects.verification.witnessing.watching import WitnessResult, submit_cosignature, witness_log
 from micro_projects.web.i18n.messages import build_message
 from micro_projects.web.transactions import begin_write
 
@@ -38,7 +38,7 @@ def disclose(app: Flask) -> None:
     sign_due(app)
 
 
-class Line(httpx.BaseTransport):
+class TamperingTransport(httpx.BaseTransport):
     """What lies between witness and application: passes everything on, or what `change` makes of it."""
 
     def __init__(self, app: Flask, changes: dict[str, bytes] | None = None) -> None:
@@ -51,56 +51,65 @@ class Line(httpx.BaseTransport):
         return self.app._transport.handle_request(request)
 
 
-def looked(app: Flask, memory: Memory, address: str = BASE, changes: dict[str, bytes] | None = None) -> Seen:
+def poll_log(
+    app: Flask, memory: WitnessState, address: str = BASE, changes: dict[str, bytes] | None = None
+) -> WitnessResult:
     with begin_write() as now:
         at = int(now.timestamp())
-    with httpx.Client(transport=Line(app, changes)) as client:
-        return look(memory, address, lambda: at, client=client)
+    with httpx.Client(transport=TamperingTransport(app, changes)) as client:
+        return witness_log(memory, address, lambda: at, client=client)
 
 
-def alarm(app: Flask, memory: Memory, changes: dict[str, bytes]) -> str:
+def alarm(app: Flask, memory: WitnessState, changes: dict[str, bytes]) -> str:
     with pytest.raises(NotSigned) as why:
-        looked(app, memory, changes=changes)
+        poll_log(app, memory, changes=changes)
     return why.value.code
 
 
-def test_a_log_that_drips_is_given_up(inside: Flask, memory: Memory, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_too_slow_log_server_is_reported_unreachable(
+    inside: Flask, memory: WitnessState, monkeypatch: pytest.MonkeyPatch
+) -> None:
     disclose(inside)
     monkeypatch.setattr(watching, "LONGEST", -1.0)
     assert alarm(inside, memory, {}) == "unreachable"
 
 
-def named(memory: Memory) -> None:
+def register_witness(memory: WitnessState) -> None:
     with begin_write() as now:
         log_actions.name_witness(CLOCK_ACTOR, memory.line, "南山区档案馆", now)
 
 
-def test_what_a_witness_saw_stands_on_the_logs_page(inside: Flask, memory: Memory, client) -> None:
+def test_registered_witness_cosignature_appears_on_log_page(
+    inside: Flask, memory: WitnessState, client
+) -> None:
     disclose(inside)
-    first = looked(inside, memory)
+    first = poll_log(inside, memory)
     assert first.trusted
-    with pytest.raises(NotSigned, match="not_taken"), httpx.Client(transport=Line(inside)) as http:
-        leave(first, BASE, http)  # nobody named this witness yet
-    named(memory)
+    with (
+        pytest.raises(NotSigned, match="not_taken"),
+        httpx.Client(transport=TamperingTransport(inside)) as http,
+    ):
+        submit_cosignature(first, BASE, http)  # nobody named this witness yet
+    register_witness(memory)
     disclose(inside)
-    second = looked(inside, memory, f"{BASE}/log/{first.log}")
+    second = poll_log(inside, memory, f"{BASE}/log/{first.log}")
     assert second.size > first.size
     assert not second.trusted
-    with httpx.Client(transport=Line(inside)) as http:
-        leave(second, BASE, http)
+    with httpx.Client(transport=TamperingTransport(inside)) as http:
+        submit_cosignature(second, BASE, http)
     page = client.get(f"/log/{first.log}").get_data(as_text=True)
     assert "南山区档案馆" in page
     assert second.line in client.get(f"/log/{first.log}/checkpoint").get_data(as_text=True)
 
 
-def test_a_house_that_shows_something_else_is_found_out(inside: Flask, memory: Memory) -> None:
+def test_witness_detects_tampered_server_responses(inside: Flask, memory: WitnessState) -> None:
     disclose(inside)
-    seen = looked(inside, memory)
+    seen = poll_log(inside, memory)
     where = f"/log/{seen.log}"
-    with httpx.Client(transport=Line(inside)) as http:
+    with httpx.Client(transport=TamperingTransport(inside)) as http:
         old = http.get(f"{BASE}{where}/checkpoint").content
     disclose(inside)
-    looked(inside, memory)
+    poll_log(inside, memory)
     assert alarm(inside, memory, {f"{where}/checkpoint": old}) == "shrunk"
     disclose(inside)
     forged = b'{"proof":["' + b"00" * 32 + b'"]}'
@@ -109,39 +118,41 @@ def test_a_house_that_shows_something_else_is_found_out(inside: Flask, memory: M
         assert alarm(inside, memory, {f"{where}/proof/consistency": nonsense}) == "unreadable"
     assert alarm(inside, memory, {"/log": b"[]", where: b""}) == "no_log"
     assert alarm(inside, memory, {f"{where}/checkpoint": old.replace(b"\n", b"\n\n", 1)}) == "unsigned"
-    assert looked(inside, memory).size > seen.size  # and nothing was forgotten
+    assert poll_log(inside, memory).size > seen.size  # and nothing was forgotten
 
 
-def test_the_log_asks_a_witness_that_waits(inside: Flask, memory: Memory) -> None:
+def test_log_requests_cosignature_from_serving_witness(inside: Flask, memory: WitnessState) -> None:
     disclose(inside)
-    code = looked(inside, memory).log  # it knows the log, at an earlier size than the log thinks
-    named(memory)
+    code = poll_log(inside, memory).log  # it knows the log, at an earlier size than the log thinks
+    register_witness(memory)
     disclose(inside)
     with begin_write() as now:
         at = int(now.timestamp())
 
     def witness(request: httpx.Request) -> httpx.Response:
-        response = answer(memory, request.read(), lambda: at)
+        response = handle_add_checkpoint(memory, request.read(), lambda: at)
         return httpx.Response(response.status, content=response.body.encode())
 
     assert (
-        log_asking.ask(code, "http://witness.example", httpx.Client(transport=httpx.MockTransport(witness)))
+        log_asking.request_cosignature(
+            code, "http://witness.example", httpx.Client(transport=httpx.MockTransport(witness))
+        )
         == 1
     )
     (seen,) = log_queries.witnesses(log_queries.signed(code).log.id)
     assert seen.cosignature is not None
     silent = httpx.MockTransport(lambda _request: httpx.Response(503))
     with pytest.raises(Refused, match="no_answer"):
-        log_asking.ask(code, "http://witness.example", httpx.Client(transport=silent))
+        log_asking.request_cosignature(code, "http://witness.example", httpx.Client(transport=silent))
 
 
-def test_a_list_of_logs_that_is_none_does_not_end_the_witness(memory: Memory) -> None:
+def test_malformed_log_list_does_not_crash_witness(memory: WitnessState) -> None:
     nothing = httpx.MockTransport(lambda _request: httpx.Response(200, text="null"))
     with pytest.raises(NotSigned, match="no_log"), httpx.Client(transport=nothing) as http:
-        look(memory, BASE, lambda: 1, client=http)
+        witness_log(memory, BASE, lambda: 1, client=http)
 
 
-def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Memory, book) -> None:
+def test_witness_with_pinned_key_rejects_other_listed_key(memory: WitnessState, book) -> None:
     def log(request: httpx.Request) -> httpx.Response:
         keys = f"{old.line}\n{other.line}\n"
         return httpx.Response(200, text=keys if request.url.path.endswith("/key") else book.head())
@@ -151,15 +162,15 @@ def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Mem
         for _ in range(2):
             book.signers = [other]
             with pytest.raises(NotSigned, match="unsigned"):
-                look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http)
+                witness_log(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http)
             book.signers = [old]
-            assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http).size == 5
+            assert witness_log(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http).size == 5
 
 
-def test_a_key_listed_beside_the_one_that_signed_is_not_trusted(inside: Flask, memory: Memory) -> None:
+def test_a_key_listed_beside_the_one_that_signed_is_not_trusted(inside: Flask, memory: WitnessState) -> None:
     disclose(inside)
     line = inside.test_client().get("/log/QH/key").get_data(as_text=True)
     signing = note.parse_key(line.strip())
     listed = note.Signer(signing.name, bytes(32)).line
-    seen = looked(inside, memory, changes={"/log/QH/key": f"{listed}\n{line}".encode()})
+    seen = poll_log(inside, memory, changes={"/log/QH/key": f"{listed}\n{line}".encode()})
     assert seen.trusted == [note.fingerprint(signing.public)]

@@ -29,7 +29,7 @@ EMPTY_OK = {"category", "beneficiaries", "latitude", "longitude", "age", "sex"}
 
 def faults(text: str) -> list[str]:
     """Every rule the file breaks; empty when it would pass."""
-    if found := layout(text):
+    if found := check_layout(text):
         return found
     rows = list(csv.reader(text.splitlines(), delimiter=";"))
     starts = [rows.index([name]) for name in ("META", "PROJECTS", "VOTES")]
@@ -41,12 +41,17 @@ def faults(text: str) -> list[str]:
         row.get(c, "") for row in projects + votes for c in ("vote", "points", "category", "beneficiaries")
     ]
     found += [f"comma: {cell}" for cell in lists if re.search(r"\s,|,\s|,,", cell)]
-    found += head(meta, len(projects), len(votes))
-    found += columns(rows[starts[1] + 1], PROJECTS) + columns(rows[starts[2] + 1], VOTES)
+    found += check_meta(meta, len(projects), len(votes))
+    found += check_columns(rows[starts[1] + 1], PROJECTS) + check_columns(rows[starts[2] + 1], VOTES)
     found += [
         f"empty {c}" for row in projects + votes for c, cell in row.items() if not cell and c not in EMPTY_OK
     ]
-    return found + money(meta, projects) + figures(meta, projects, votes) + ballots(meta, projects, votes)
+    return (
+        found
+        + check_amounts(meta, projects)
+        + check_tally(meta, projects, votes)
+        + check_ballots(meta, projects, votes)
+    )
 
 
 def table(rows: list[list[str]]) -> list[dict[str, str]]:
@@ -55,19 +60,19 @@ def table(rows: list[list[str]]) -> list[dict[str, str]]:
     return [dict(zip(rows[0], row, strict=True)) for row in rows[1:]]
 
 
-def layout(text: str) -> list[str]:
+def check_layout(text: str) -> list[str]:
     """Rule 1 and 2: no BOM, one newline at the end, no blank line."""
     bad = text.startswith("\ufeff") or not text.endswith("\n") or "\n\n" in text or "\r" in text
     return ["layout"] if bad or not text.startswith("META\nkey;value\n") else []
 
 
-def columns(header: list[str], known: list[str]) -> list[str]:
+def check_columns(header: list[str], known: list[str]) -> list[str]:
     """Rules 6 and 8: known columns in their order, those required first."""
     wanted = [c for c in known if c in header]
     return [] if wanted == header and header[:2] == known[:2] else [f"columns {header}"]
 
 
-def head(meta: dict[str, str], projects: int, votes: int) -> list[str]:
+def check_meta(meta: dict[str, str], projects: int, votes: int) -> list[str]:
     """Rules 3 to 5."""
     found = [] if [k for k in META if k in meta] == list(meta) else [f"keys {list(meta)}"]
     found += [f"no {key}" for key in REQUIRED if not meta.get(key)]
@@ -95,7 +100,7 @@ def head(meta: dict[str, str], projects: int, votes: int) -> list[str]:
     return found
 
 
-def money(meta: dict[str, str], projects: list[dict[str, str]]) -> list[str]:
+def check_amounts(meta: dict[str, str], projects: list[dict[str, str]]) -> list[str]:
     """Rules 6 and 7 about amounts."""
     budget = math.floor(float(meta["budget"]))
     costs = {row["project_id"]: math.floor(float(row["cost"])) for row in projects}
@@ -113,7 +118,9 @@ def money(meta: dict[str, str], projects: list[dict[str, str]]) -> list[str]:
     return found + [f"still fits {r['project_id']}" for r in out if costs[r["project_id"]] <= left]
 
 
-def figures(meta: dict[str, str], projects: list[dict[str, str]], votes: list[dict[str, str]]) -> list[str]:
+def check_tally(
+    meta: dict[str, str], projects: list[dict[str, str]], votes: list[dict[str, str]]
+) -> list[str]:
     """Rule 7: recount votes and scores, and run the rule again, ties by the order of the file."""
     named: Counter[str] = Counter()
     scored: Counter[str] = Counter()
@@ -144,7 +151,9 @@ def figures(meta: dict[str, str], projects: list[dict[str, str]], votes: list[di
     return found
 
 
-def ballots(meta: dict[str, str], projects: list[dict[str, str]], votes: list[dict[str, str]]) -> list[str]:
+def check_ballots(
+    meta: dict[str, str], projects: list[dict[str, str]], votes: list[dict[str, str]]
+) -> list[str]:
     """Rule 8."""
     ids = {row["project_id"] for row in projects}
     found = [] if len({row["voter_id"] for row in votes}) == len(votes) else ["voter ids"]

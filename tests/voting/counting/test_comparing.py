@@ -10,25 +10,32 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from micro_projects.voting.counting import RULES, Ballot, Project, RoundData, Rule, Ties, count, distinct
-from micro_projects.voting.counting.comparing import Outcome, always, compare, difference, sometimes, variants
+from micro_projects.voting.counting.comparing import (
+    Outcome,
+    compare,
+    difference,
+    find_always_funded,
+    list_sometimes_funded,
+    variants,
+)
 from micro_projects.voting.counting.comparing_command import simulate_command
 from micro_projects.voting.counting.round_data import Form
-from micro_projects.voting.counting.words.comparing import beside, headline
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.words.comparing import describe_difference, headline
+from micro_projects.voting.counting.words.voice import Formatter
 
 PROJECTS = (Project("a", 60), Project("b", 50), Project("c", 50), Project("d", 900, withdrawn=True))
 CHOSEN = ("a", "a", "a", "bc", "bc", "c", "ab", "", "d")
 DATA = RoundData(PROJECTS, distinct(Ballot(tuple(choices)) for choices in CHOSEN), 100)
 
 
-def by(name: str, **more: object) -> Outcome:
+def outcome_by_rule(name: str, **more: object) -> Outcome:
     """DATA by one rule."""
     (found,) = compare(DATA, [Rule(name, **more)], Ties("cost"), {"a": "east", "b": "west", "c": ""})  # type: ignore[arg-type]
     return found
 
 
-def test_figures_of_one_outcome() -> None:
-    outcome = by("greedy")
+def test_outcome_reports_spending_voters_served_and_spread() -> None:
+    outcome = outcome_by_rule("greedy")
     assert outcome.counted.winners == ("a",)
     assert (outcome.spent, outcome.left, outcome.served) == (60, 40, 4)
     # 7 ballots ask for money: three get all of it, one 60 of 110, three nothing
@@ -42,7 +49,7 @@ def test_figures_of_one_outcome() -> None:
     assert compare(nobody, [Rule("greedy")], Ties("cost"))[0].realised is None
 
 
-def test_points_of_nothing_are_no_wish() -> None:
+def test_zero_points_do_not_count_as_support() -> None:
     data = RoundData(PROJECTS, ((Ballot(("a", "b"), (3, 0)), 1), (Ballot(("b",), (0,)), 1)), 60, "points")
     outcome = compare(data, [Rule("greedy")], Ties("cost"))[0]
     assert (outcome.served, outcome.realised) == (1, 10_000)
@@ -50,7 +57,7 @@ def test_points_of_nothing_are_no_wish() -> None:
 
 @settings(max_examples=60, deadline=None)
 @given(st.data())
-def test_measures_equal_plain_loops(draws: st.DataObject) -> None:
+def test_comparison_measures_match_naive_calculation(draws: st.DataObject) -> None:
     form: Form = draws.draw(st.sampled_from(["approval", "points"]))
     ids = "abcde"
     projects = tuple(
@@ -82,13 +89,13 @@ def test_measures_equal_plain_loops(draws: st.DataObject) -> None:
         assert outcome.like == next(n for n, other in enumerate(outcomes) if other.winners == outcome.winners)
         for project in set(difference(outcomes[0], outcome).more):
             assert project in outcome.winners - outcomes[0].winners
-        assert at == 0 or beside(outcomes, at, Voice())
-    assert always(outcomes) | set(sometimes(outcomes)) == frozenset.union(
+        assert at == 0 or describe_difference(outcomes, at, Formatter())
+    assert find_always_funded(outcomes) | set(list_sometimes_funded(outcomes)) == frozenset.union(
         *(outcome.winners for outcome in outcomes)
     )
 
 
-def test_every_rule_once_its_own_first() -> None:
+def test_variants_cover_every_rule_with_actual_rule_first() -> None:
     found = variants(Rule("greedy_threshold", 5, step=100), [5, 9])
     assert [(rule.name, rule.min_score) for rule in found[:4]] == [
         ("greedy_threshold", 5),
@@ -109,22 +116,22 @@ def test_every_rule_once_its_own_first() -> None:
         (Rule("greedy", exclusive={"g": frozenset("bc")}), "“b”和已经入选的“c”同属一组"),
     ],
 )
-def test_why_in_one_sentence(rule: Rule, said: str) -> None:
+def test_difference_between_rules_is_explained_in_one_sentence(rule: Rule, said: str) -> None:
     ballots = distinct(Ballot(tuple(choices)) for choices in ("c", "c", "c", "ca", "a", "a", "b", "b"))
     data = RoundData((Project("a", 60), Project("b", 50), Project("c", 50)), ballots, 100)
     outcomes = compare(data, [Rule("greedy"), rule], Ties("cost"))
     assert set(outcomes[0].counted.winners) == {"b", "c"}
-    assert said in beside(outcomes, 1, Voice())
-    assert headline(outcomes, Voice()).startswith("同一批选票，2 种规则有 2 种结果：")
+    assert said in describe_difference(outcomes, 1, Formatter())
+    assert headline(outcomes, Formatter()).startswith("同一批选票，2 种规则有 2 种结果：")
 
 
-def test_the_same_everywhere_is_said_first() -> None:
+def test_headline_says_when_all_rules_agree() -> None:
     data = RoundData((Project("a", 60),), ((Ballot(("a",)), 3),), 100)
     outcomes = compare(data, variants(Rule("greedy"), [1]), Ties("cost"))
-    assert headline(outcomes, Voice()) == "同一批选票，7 种规则选出的项目完全一样。"
+    assert headline(outcomes, Formatter()) == "同一批选票，7 种规则选出的项目完全一样。"
 
 
-def test_the_command(tmp_path) -> None:  # type: ignore[no-untyped-def]
+def test_simulate_command_prints_comparison_and_rejects_bad_files(tmp_path) -> None:  # type: ignore[no-untyped-def]
     path = tmp_path / "r.pb"
     path.write_text(
         "META\nkey;value\nbudget;100\nvote_type;approval\nrule;greedy\nPROJECTS\nproject_id;cost\na;60\nb;50\n"
@@ -140,8 +147,8 @@ def test_the_command(tmp_path) -> None:  # type: ignore[no-untyped-def]
     assert CliRunner().invoke(simulate_command, [str(path)]).exit_code == 2
 
 
-def test_who_gave_it_no_points_has_no_share_behind_it() -> None:
+def test_zero_point_voters_add_no_share_in_explanation() -> None:
     ballots = ((Ballot(("a",), (9,)), 1), (Ballot(("a", "b"), (0, 1)), 3))
     data = RoundData((Project("a", 60), Project("b", 50)), ballots, 100, "points")
     outcomes = compare(data, [Rule("greedy"), Rule("mes")], Ties("cost"))
-    assert "份额合起来只有 25，不够它的 60" in beside(outcomes, 1, Voice())
+    assert "份额合起来只有 25，不够它的 60" in describe_difference(outcomes, 1, Formatter())

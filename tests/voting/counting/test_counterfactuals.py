@@ -22,7 +22,7 @@ from micro_projects.voting.counting import (
     explain,
 )
 from micro_projects.voting.counting.standing import ScoredRound
-from support.counted_again import Case, at_cost, one_by_one, plain, rounds
+from support.counted_again import Case, expand_ballots, int_if_whole, rounds, wins_at_cost
 
 pytestmark = pytest.mark.integration
 
@@ -30,15 +30,15 @@ GREEDY = ("greedy", "greedy_no_skip", "greedy_threshold")
 MANY = settings(max_examples=150, deadline=None)
 
 
-def choosing_too(case: Case, project: str, voters: tuple[int, ...]) -> bool:
+def wins_with_voters(case: Case, project: str, voters: tuple[int, ...]) -> bool:
     """Count everything again after these voters (places among all ballots) chose `project` as well."""
-    ballots = one_by_one(case[0])
+    ballots = expand_ballots(case[0])
     for at in voters:
         ballots[at] = ballots[at]._replace(projects=(*ballots[at].projects, project))
     return project in count(replace(case[0], ballots=distinct(ballots)), *case[1:]).winners
 
 
-def with_points(counted: Count, project: str, more: int) -> bool:
+def wins_with_points(counted: Count, project: str, more: int) -> bool:
     """Count everything again with more points for one project, its ballots as they are."""
     old = counted.standing
     scores = {**old.scores, project: old.scores[project] + more}
@@ -48,7 +48,7 @@ def with_points(counted: Count, project: str, more: int) -> bool:
 
 @MANY
 @given(rounds(GREEDY))
-def test_the_highest_cost_is_true_and_tight(case: Case) -> None:
+def test_highest_winning_cost_matches_recount(case: Case) -> None:
     counted = count(*case)
     step = counted.data.step
     limit = int(counted.data.budget * 2 / step) + 2
@@ -58,7 +58,9 @@ def test_the_highest_cost_is_true_and_tight(case: Case) -> None:
             continue
         if case[2].rule == "lot" and project not in case[2].lot:
             continue
-        by_hand = [n for n in range(1, limit + 1) if at_cost(case, project, plain(Fraction(n * step)))]
+        by_hand = [
+            n for n in range(1, limit + 1) if wins_at_cost(case, project, int_if_whole(Fraction(n * step)))
+        ]
         assert by_hand == list(range(1, len(by_hand) + 1))
         assert why.highest_cost == (len(by_hand) * step if by_hand else None)
         assert not why.funded or (why.highest_cost is not None and why.highest_cost >= why.cost)
@@ -66,29 +68,29 @@ def test_the_highest_cost_is_true_and_tight(case: Case) -> None:
 
 @MANY
 @given(rounds(GREEDY))
-def test_additional_votes_are_those_of_people_who_voted(case: Case) -> None:
+def test_additional_votes_needed_match_recount_with_existing_voters(case: Case) -> None:
     """Whoever they are; the number of ballots stays, and with it a threshold figured from it."""
     case = (replace(case[0], form="approval", borda_top=None), *case[1:])
     counted = count(*case)
-    ballots = one_by_one(case[0])
+    ballots = expand_ballots(case[0])
     for project, why in explain(counted).items():
         assert why.more_of == "voters"
         if why.funded or why.outcome == "withdrawn":
             assert why.more_votes is None
             continue
         free = [at for at, ballot in enumerate(ballots) if project not in ballot.projects]
-        enough = [n for n in range(len(free) + 1) if choosing_too(case, project, tuple(free[:n]))]
+        enough = [n for n in range(len(free) + 1) if wins_with_voters(case, project, tuple(free[:n]))]
         assert why.more_votes == (enough[0] if enough else None)
         assert why.more_votes != 0
         assert enough == list(range(enough[0], len(free) + 1)) if enough else True
         if why.more_votes:
             for others in islice(combinations(free, why.more_votes), 5):
-                assert choosing_too(case, project, others)
+                assert wins_with_voters(case, project, others)
 
 
 @MANY
 @given(rounds(GREEDY))
-def test_additional_points_are_true_and_tight(case: Case) -> None:
+def test_additional_points_needed_match_recount(case: Case) -> None:
     counted = count(*case)
     if counted.data.form == "approval":
         return
@@ -97,7 +99,7 @@ def test_additional_points_are_true_and_tight(case: Case) -> None:
         if why.funded or why.outcome == "withdrawn":
             assert why.more_votes is None
             continue
-        enough = [n for n in range(40) if with_points(counted, project, n)]
+        enough = [n for n in range(40) if wins_with_points(counted, project, n)]
         assert why.more_votes == (enough[0] if enough else None)
         assert bool(enough) != why.beyond
         assert why.more_votes != 0
@@ -105,7 +107,7 @@ def test_additional_points_are_true_and_tight(case: Case) -> None:
 
 @MANY
 @given(rounds(GREEDY))
-def test_a_claim_holds_for_every_lot_nobody_drew(case: Case) -> None:
+def test_counterfactuals_hold_for_worst_tie_draw(case: Case) -> None:
     data, rule, _ = case
     counted = count(data, rule, Ties("lot"))
     if counted.needs_lot:
@@ -115,13 +117,13 @@ def test_a_claim_holds_for_every_lot_nobody_drew(case: Case) -> None:
         last = [name for name in sorted(names) if name != project] + [project]
         drawn = (data, rule, Ties("lot", {name: rank for rank, name in enumerate(last)}))
         if why.more_votes is not None and why.more_of == "points":
-            assert with_points(count(*drawn), project, why.more_votes)
+            assert wins_with_points(count(*drawn), project, why.more_votes)
         if why.highest_cost is not None:
-            assert at_cost(drawn, project, why.highest_cost)
-            assert not at_cost(drawn, project, plain(Fraction(why.highest_cost + data.step)))
+            assert wins_at_cost(drawn, project, why.highest_cost)
+            assert not wins_at_cost(drawn, project, int_if_whole(Fraction(why.highest_cost + data.step)))
 
 
-def test_not_even_everybody_would_do() -> None:
+def test_no_vote_figure_is_given_when_all_voters_would_not_suffice() -> None:
     """Ten voted; a least score of twelve, or a rival whom all ten chose and who wins ties, stays out of reach."""
     ballots = (Ballot(("a",)),) * 8 + (Ballot(("a", "b")),) * 2
     data = RoundData((Project("a", 5), Project("b", 5)), distinct(ballots), 5)

@@ -15,7 +15,7 @@ ROUNDS = json.loads((Path(__file__).parent / "pabumeasures.json").read_text())["
 
 
 @pytest.mark.parametrize("rule", ["greedy", "mes"])
-def test_both_figures_are_those_of_pabumeasures(rule: str) -> None:
+def test_highest_cost_and_votes_needed_match_pabumeasures(rule: str) -> None:
     asked = 0
     for known in ROUNDS:
         projects = tuple(Project(name, cost) for name, cost in known["costs"].items())

@@ -11,7 +11,7 @@ from hypothesis import example, given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.scores import points_given
-from support.counted_again import TIED_TWICE, Case, at_cost, plain, rounds
+from support.counted_again import TIED_TWICE, Case, int_if_whole, rounds, wins_at_cost
 
 pytestmark = pytest.mark.integration
 
@@ -28,7 +28,7 @@ def in_points(data: RoundData) -> RoundData:
     return RoundData(data.projects, tuple(ballots), data.budget, "points")
 
 
-def with_voters(case: Case, project: str, voters: tuple[int, ...]) -> bool:
+def wins_with_voters(case: Case, project: str, voters: tuple[int, ...]) -> bool:
     """Count everything again after these voters (places among all ballots) also chose `project`, with a point."""
     data = in_points(case[0])
     ballots = [ballot for ballot, times in data.ballots for _ in range(times)]
@@ -38,7 +38,7 @@ def with_voters(case: Case, project: str, voters: tuple[int, ...]) -> bool:
     return project in count(replace(data, ballots=distinct(ballots)), *case[1:]).winners
 
 
-def free(case: Case, project: str) -> list[int]:
+def non_supporters(case: Case, project: str) -> list[int]:
     """The voters who did not name it."""
     ballots = [ballot for ballot, times in in_points(case[0]).ballots for _ in range(times)]
     return [at for at, ballot in enumerate(ballots) if project not in ballot.projects]
@@ -46,7 +46,7 @@ def free(case: Case, project: str) -> list[int]:
 
 @FEW
 @given(rounds(EXACT))
-def test_the_highest_cost_is_true_and_tight(case: Case) -> None:
+def test_equal_shares_highest_winning_cost_matches_recount(case: Case) -> None:
     counted = count(*case)
     if counted.needs_lot:
         return
@@ -56,14 +56,16 @@ def test_the_highest_cost_is_true_and_tight(case: Case) -> None:
         if why.outcome == "withdrawn":
             assert why.highest_cost is None
             continue
-        by_hand = [n for n in range(1, limit + 1) if at_cost(case, project, plain(Fraction(n * step)))]
+        by_hand = [
+            n for n in range(1, limit + 1) if wins_at_cost(case, project, int_if_whole(Fraction(n * step)))
+        ]
         assert by_hand == list(range(1, len(by_hand) + 1))
         assert why.highest_cost == (len(by_hand) * step if by_hand else None)
 
 
 @FEW
 @given(rounds(EXACT))
-def test_additional_supporters_are_the_least_whoever_they_are(case: Case) -> None:
+def test_additional_supporters_needed_is_minimum_over_all_voter_sets(case: Case) -> None:
     counted = count(*case)
     if counted.needs_lot:
         return
@@ -71,13 +73,13 @@ def test_additional_supporters_are_the_least_whoever_they_are(case: Case) -> Non
         if why.funded or why.outcome == "withdrawn":
             assert why.more_votes is None
             continue
-        voters = free(case, project)
+        voters = non_supporters(case, project)
         assert why.more_of == "best"
         more = len(voters) + 1 if why.more_votes is None else why.more_votes
         assert more > 0
-        assert not any(with_voters(case, project, some) for some in combinations(voters, more - 1))
+        assert not any(wins_with_voters(case, project, some) for some in combinations(voters, more - 1))
         if why.more_votes is not None:
-            assert any(with_voters(case, project, some) for some in combinations(voters, more))
+            assert any(wins_with_voters(case, project, some) for some in combinations(voters, more))
 
 
 ALL_THEY_HAVE = RoundData(
@@ -103,7 +105,7 @@ ONE_IN_QUARTERS = RoundData(
 @given(rounds(RAISED))
 @example((ONE_IN_QUARTERS, Rule("mes_add1"), Ties("file")))
 @example((ALL_THEY_HAVE, Rule("mes_add1"), Ties("file")))
-def test_raised_starts_are_true_at_the_value_and_false_one_step_short(case: Case) -> None:
+def test_add1_counterfactuals_win_at_value_and_lose_one_step_short(case: Case) -> None:
     counted = count(*case)
     if counted.needs_lot:
         return
@@ -114,23 +116,23 @@ def test_raised_starts_are_true_at_the_value_and_false_one_step_short(case: Case
         assert why.searched
         highest = why.highest_cost or 0
         if highest:
-            assert at_cost(case, project, highest)
-        assert not at_cost(case, project, plain(Fraction(highest + step)))
+            assert wins_at_cost(case, project, highest)
+        assert not wins_at_cost(case, project, int_if_whole(Fraction(highest + step)))
         if why.more_votes is not None:
-            voters = free(case, project)
+            voters = non_supporters(case, project)
             tries = islice(combinations(voters, why.more_votes), 500)
-            assert any(with_voters(case, project, some) for some in tries)
+            assert any(wins_with_voters(case, project, some) for some in tries)
             tries = islice(combinations(voters, why.more_votes - 1), 500)
-            assert not all(with_voters(case, project, some) for some in tries)
+            assert not all(wins_with_voters(case, project, some) for some in tries)
 
 
 @pytest.mark.parametrize("reported", [True, False])
-def test_what_is_funded_until_the_lot_is_drawn_is_sure_one_step_cheaper(reported: bool) -> None:
+def test_winner_pending_tie_draw_has_highest_cost_one_step_lower(reported: bool) -> None:
     why = explain(count(TIED_TWICE, Rule("mes+greedy"), Ties("lot", reported=reported)))["a"]
     assert (why.funded, why.cost, why.highest_cost) == (True, 2, 1)
 
 
-def test_whoever_waits_has_a_turn_within_each_project_too() -> None:
+def test_explain_calls_pause_callback_within_each_project() -> None:
     projects = (Project("a", 600), Project("b", 500), Project("c", 300))
     ballots = distinct(Ballot(tuple(chosen)) for chosen in ("a", "a", "ab", "b", "bc", "c"))
     counted, turns = count(RoundData(projects, ballots, 1000), Rule("mes_add1"), Ties("cost")), []

@@ -14,7 +14,7 @@ import pytest
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.pabulib.reading import read
 from support.code import ROOT
-from support.plain_shares import RULES, chance_round, plainly
+from support.plain_shares import RULES, chance_round, reference_winners
 
 FOLDER = ROOT.parent / "shared" / "data" / "pabulib"
 PUBLISHED = sorted(FOLDER.glob("*.pb"))
@@ -33,11 +33,11 @@ def approval(budget: int, costs: dict[str, int], *ballots: str) -> RoundData:
 
 @pytest.mark.integration
 @pytest.mark.parametrize("many_ties", [False, True])
-def test_every_rule_funds_what_plain_fractions_fund_in_the_same_order(many_ties: bool) -> None:
+def test_equal_shares_variants_match_reference_implementation(many_ties: bool) -> None:
     for seed in range(400):
         data, rule, ties = chance_round(seed, many_ties=many_ties, forms=("approval", "ranked", "points"))
         rule = replace(rule, name=RULES[seed % len(RULES)])
-        assert list(count(data, rule, ties).winners) == plainly(data, rule, ties), (seed, rule)
+        assert list(count(data, rule, ties).winners) == reference_winners(data, rule, ties), (seed, rule)
 
 
 def by_pabutools(data: RoundData) -> list[str]:
@@ -57,7 +57,7 @@ def by_pabutools(data: RoundData) -> list[str]:
 
 
 @pytest.mark.parametrize("many_ties", [False, True])
-def test_the_winners_and_their_order_are_those_of_another_program(many_ties: bool) -> None:
+def test_winners_and_order_match_pabutools(many_ties: bool) -> None:
     for seed in range(1000, 1300):
         data, _, _ = chance_round(seed, many_ties=many_ties)
         assert list(count(data, Rule("mes"), Ties("id")).winners) == by_pabutools(data), seed
@@ -65,7 +65,7 @@ def test_the_winners_and_their_order_are_those_of_another_program(many_ties: boo
 
 @pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
-def test_published_rounds_are_those_of_another_program_too(path: Path) -> None:
+def test_winners_of_published_rounds_match_pabutools(path: Path) -> None:
     data = read(path.read_bytes()).data()
     if data.form == "points":  # a supporter gave more than 0 points
         pairs = [
@@ -76,7 +76,7 @@ def test_published_rounds_are_those_of_another_program_too(path: Path) -> None:
     assert list(count(data, Rule("mes"), Ties("id")).winners) == by_pabutools(data)
 
 
-def test_by_hand_the_poor_pay_all_they_have() -> None:
+def test_voters_who_cannot_afford_equal_price_pay_all_they_have() -> None:
     data = approval(12, {"a": 6, "b": 4, "c": 3}, "ab", "ab", "a", "bc")
     counted = count(data, Rule("mes"), Ties("cost"))
     trace = counted.allocation.trace
@@ -90,7 +90,7 @@ def test_by_hand_the_poor_pay_all_they_have() -> None:
     assert outcomes(data, Rule("mes+greedy")) == {"b": "bought", "a": "bought", "c": "too_dear"}
 
 
-def test_add1_goes_on_after_nothing_more_would_fit_and_counts_the_last_within() -> None:
+def test_add1_raises_shares_until_overspend_and_keeps_last_affordable_result() -> None:
     # At 3 each, a is bought and nothing else fits in what is left. At 4, b is bought instead: that counts.
     data = approval(8, {"a": 6, "b": 8}, "ab", "b")
     counted = count(data, Rule("mes_add1"), Ties("cost"))
@@ -100,7 +100,7 @@ def test_add1_goes_on_after_nothing_more_would_fit_and_counts_the_last_within() 
     assert (trace.start, trace.raises, trace.dearer) == (9, 5, 14)
 
 
-def test_add1_ends_when_nothing_is_left_that_more_money_could_buy() -> None:
+def test_add1_stops_when_all_supported_projects_are_funded() -> None:
     data = approval(100, {"a": 6, "b": 8, "c": 5}, "a", "b", "", "")
     counted = count(data, Rule("mes_add1"), Ties("cost"))
     trace = counted.allocation.trace
@@ -111,14 +111,14 @@ def test_add1_ends_when_nothing_is_left_that_more_money_could_buy() -> None:
 
 
 @pytest.mark.integration
-def test_steps_are_passed_over_only_where_nothing_changes() -> None:
+def test_add1_skips_only_steps_that_change_nothing() -> None:
     """Ten thousand small steps end where looking at each would end."""
     data = approval(1000, {"a": 700, "b": 550, "c": 290, "d": 130}, "abc", "ab", "bd", "c", "cd", "a", "d")
     small = count(data, Rule("mes_add1", step=Fraction(1, 100)), Ties("cost")).allocation.trace
     assert small is not None
     assert small.raises > 1000
     rule = Rule("mes_add1", step=1)
-    assert list(count(data, rule, Ties("cost")).winners) == plainly(data, rule, Ties("cost"))
+    assert list(count(data, rule, Ties("cost")).winners) == reference_winners(data, rule, Ties("cost"))
     at = [
         count(replace(data, budget=7 * (small.start + Fraction(n, 100))), Rule("mes"), Ties("cost"))
         for n in (0, 1)
@@ -126,7 +126,7 @@ def test_steps_are_passed_over_only_where_nothing_changes() -> None:
     assert at[0].spent <= 1000 < at[1].spent == small.dearer
 
 
-def test_the_start_of_add1_is_whole_of_what_the_rule_says() -> None:
+def test_add1_starting_share_is_rounded_down_to_rule_unit() -> None:
     data = approval(1050, {"a": 500, "b": 600}, "a", "ab")
     starts = []
     for unit in (1, 100):
@@ -136,7 +136,7 @@ def test_the_start_of_add1_is_whole_of_what_the_rule_says() -> None:
     assert starts == [525, 500]
 
 
-def test_groups_and_allowance() -> None:
+def test_equal_shares_respects_exclusive_groups_and_overshoot() -> None:
     data = approval(12, {"a": 6, "b": 6, "c": 5}, "ab", "ab", "abc", "c")
     rule = Rule("mes", exclusive={"g": frozenset("ab")})
     counted = count(data, rule, Ties("cost"))
@@ -165,7 +165,7 @@ def test_free_projects_come_first_and_only_with_a_supporter() -> None:
     assert outcomes(data, Rule("mes")) == {"b": "bought", "a": "bought", "c": "unaffordable"}
 
 
-def test_no_points_are_no_support_and_naming_twice_is_once() -> None:
+def test_zero_points_give_no_support_and_duplicate_choices_count_once() -> None:
     ballots = distinct([Ballot(("a", "b"), (0, 2)), Ballot(("a", "b"), (1, 1))])
     data = RoundData((Project("a", 1), Project("b", 2)), ballots, 4, "points")
     trace = count(data, Rule("mes"), Ties("cost")).allocation.trace
@@ -175,7 +175,7 @@ def test_no_points_are_no_support_and_naming_twice_is_once() -> None:
     assert count(twice, Rule("mes"), Ties("cost")).winners == ("a",)
 
 
-def test_the_same_without_numpy() -> None:
+def test_results_are_identical_without_numpy() -> None:
     """A stranger's Python counts in plain fractions, and gets the same to the last digit."""
     script = (
         "import json, sys\n"

@@ -12,9 +12,9 @@ from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, Count, Project, RoundData, Rule, Ties, count, distinct
 from micro_projects.voting.counting.equal_shares import numpy as floats
-from micro_projects.voting.counting.equal_shares.flows import flows, stands
-from support.counted_again import TIED_TWICE, Case, one_by_one, rounds
-from support.plain_shares import RULES, close_round, plainly, supported
+from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
+from support.counted_again import TIED_TWICE, Case, expand_ballots, rounds
+from support.plain_shares import RULES, near_tie_round, reference_winners, supported
 
 pytestmark = pytest.mark.integration
 
@@ -23,27 +23,29 @@ CLOSE = range(520)
 BY_ID = Ties("id")
 
 
-def test_what_floats_cannot_tell_is_told_exactly() -> None:
+def test_near_ties_match_exact_arithmetic() -> None:
     for seed in CLOSE:
-        data = close_round(seed)
-        assert list(count(data, Rule("mes"), BY_ID).winners) == plainly(data, Rule("mes"), BY_ID), seed
+        data = near_tie_round(seed)
+        assert list(count(data, Rule("mes"), BY_ID).winners) == reference_winners(data, Rule("mes"), BY_ID), (
+            seed
+        )
 
 
-def test_without_a_margin_floats_would_decide_and_be_wrong(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_near_tie_cases_go_wrong_without_float_error_margin(monkeypatch: pytest.MonkeyPatch) -> None:
     """The rounds above are hard enough: with no room for error some of them come out otherwise."""
     monkeypatch.setattr(floats, "ULP", 0.0)
     monkeypatch.setattr(floats, "NEAR", 1.0)
-    winners = [list(count(close_round(seed), Rule("mes"), BY_ID).winners) for seed in CLOSE]
-    assert winners != [plainly(close_round(seed), Rule("mes"), BY_ID) for seed in CLOSE]
+    winners = [list(count(near_tie_round(seed), Rule("mes"), BY_ID).winners) for seed in CLOSE]
+    assert winners != [reference_winners(near_tie_round(seed), Rule("mes"), BY_ID) for seed in CLOSE]
 
 
-def test_a_margin_that_always_asks_integers_gives_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
-    counted = [count(close_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
+def test_forcing_exact_arithmetic_gives_same_allocation(monkeypatch: pytest.MonkeyPatch) -> None:
+    counted = [count(near_tie_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
     monkeypatch.setattr(floats, "ULP", 1e-3)
-    assert counted == [count(close_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
+    assert counted == [count(near_tie_round(seed), Rule("mes"), BY_ID).allocation for seed in range(60)]
 
 
-def test_one_fen_too_little_is_too_little() -> None:
+def test_project_one_fen_above_supporters_money_is_not_funded() -> None:
     """10⁹ voters have 10¹² together: the project is bought at that and not at one more, whatever they paid before."""
     ballots = ((Ballot(("a", "b")), 10**9 - 7), (Ballot(("a", "b", "c")), 7))
     for more in (0, 1):
@@ -52,7 +54,7 @@ def test_one_fen_too_little_is_too_little() -> None:
         assert count(data, Rule("mes"), Ties("file")).winners == (("a",) if more else ("a", "b"))
 
 
-def test_more_voters_than_a_float_can_count() -> None:
+def test_voter_counts_beyond_float_precision_are_compared_exactly() -> None:
     ballots = ((Ballot(("a",)), 2**53), (Ballot(("b",)), 2**53 + 1))
     data = RoundData((Project("a", 5), Project("b", 5)), ballots, 100)
     assert count(data, Rule("mes"), BY_ID).winners == ("b", "a")
@@ -65,7 +67,7 @@ def test_more_voters_than_a_float_can_count() -> None:
 @given(rounds(RULES), st.randoms())
 def test_the_order_of_ballots_does_not_matter(case: Case, chance: object) -> None:
     data, rule, ties = case
-    ballots = one_by_one(data)
+    ballots = expand_ballots(data)
     chance.shuffle(ballots)  # type: ignore[attr-defined]
     apart = replace(data, ballots=tuple((ballot, 1) for ballot in ballots))
     assert count(apart, rule, ties).allocation == count(data, rule, ties).allocation
@@ -85,7 +87,7 @@ def test_the_order_of_projects_matters_only_where_the_tie_rule_says_so(case: Cas
 
 @MANY
 @given(rounds(("mes", "mes+greedy", "greedy", "greedy_no_skip")))
-def test_twice_the_voters_same_winners(case: Case) -> None:
+def test_doubling_all_ballots_keeps_winners(case: Case) -> None:
     data, rule, ties = case
     rule = replace(rule, min_score=0)
     twice = replace(data, ballots=tuple((ballot, 2 * times) for ballot, times in data.ballots))
@@ -94,9 +96,9 @@ def test_twice_the_voters_same_winners(case: Case) -> None:
 
 @MANY
 @given(rounds((*RULES, "greedy")), st.integers(0, 8))
-def test_a_file_split_in_two_and_joined_counts_the_same(case: Case, at: int) -> None:
+def test_splitting_and_rejoining_ballots_keeps_allocation(case: Case, at: int) -> None:
     data, rule, ties = case
-    ballots = one_by_one(data)
+    ballots = expand_ballots(data)
     parts = [distinct(ballots[at:]), distinct(ballots[:at])]
     joined = replace(
         data, ballots=distinct(ballot for part in parts for ballot, times in part for _ in range(times))
@@ -106,13 +108,11 @@ def test_a_file_split_in_two_and_joined_counts_the_same(case: Case, at: int) -> 
 
 @MANY
 @given(rounds(("greedy", "greedy_no_skip", "greedy_threshold")), st.data())
-def test_greedy_a_funded_project_stays_funded_when_a_ballot_names_it_too(
-    case: Case, chosen: st.DataObject
-) -> None:
+def test_greedy_winner_stays_funded_with_an_extra_vote(case: Case, chosen: st.DataObject) -> None:
     data, rule, ties = case
     data = replace(data, form="approval", borda_top=None)
     for winner in count(data, rule, ties).winners:
-        ballots = one_by_one(data)
+        ballots = expand_ballots(data)
         without = [n for n, ballot in enumerate(ballots) if winner not in ballot.projects]
         if without:
             at = chosen.draw(st.sampled_from(without))
@@ -122,7 +122,7 @@ def test_greedy_a_funded_project_stays_funded_when_a_ballot_names_it_too(
 
 @MANY
 @given(rounds(RULES))
-def test_money_groups_and_outcomes_are_kept(case: Case) -> None:
+def test_count_respects_budget_exclusive_groups_and_withdrawals(case: Case) -> None:
     data, rule, ties = case
     counted = count(data, rule, ties)
     over = [t for t in counted.allocation.turns if t.outcome.endswith("_over")]
@@ -139,14 +139,14 @@ def test_money_groups_and_outcomes_are_kept(case: Case) -> None:
 
 @MANY
 @given(rounds(RULES))
-def test_what_supporters_had_is_what_they_paid_and_have(case: Case) -> None:
+def test_supporters_starting_money_equals_paid_plus_remaining(case: Case) -> None:
     """Against every voter's purse, emptied by hand along the trace."""
     data, rule, ties = case
     counted = count(data, rule, ties)
     trace = counted.allocation.trace
     assert trace is not None
     project_flows = flows(counted)
-    voters = [set(supported(data, ballot)) for ballot in one_by_one(data)]
+    voters = [set(supported(data, ballot)) for ballot in expand_ballots(data)]
     left = [trace.start] * len(voters)
     payments = []
     for purchase in trace.purchases:
@@ -168,15 +168,17 @@ def test_what_supporters_had_is_what_they_paid_and_have(case: Case) -> None:
         assert flow.paid == tuple(sum((paid[n] for n in mine), Fraction(0)) for paid in payments)
         assert flow.left == sum((left[n] for n in mine), Fraction(0))
         assert flow.start == flow.left + sum(flow.paid) == len(mine) * trace.start
-        check_stands(counted, project, flow.start, flow.paid)
+        check_balances_per_round(counted, project, flow.start, flow.paid)
 
 
-def check_stands(counted: Count, project: Project, start: Fraction, paid: tuple[Fraction, ...]) -> None:
+def check_balances_per_round(
+    counted: Count, project: Project, start: Fraction, paid: tuple[Fraction, ...]
+) -> None:
     """Its money before each purchase, and ρ as long as it could be bought."""
     trace = counted.allocation.trace
     assert trace is not None
     bought = {p.project: p for p in trace.purchases}
-    balances = stands(counted, project.id)
+    balances = trace_project_positions(counted, project.id)
     assert [stand.round for stand in balances] == list(range(len(balances)))
     for stand in balances:
         assert stand.money == start - sum(paid[: stand.round])
@@ -192,7 +194,7 @@ def check_stands(counted: Count, project: Project, start: Fraction, paid: tuple[
 @given(rounds(RULES))
 @example((TIED_TWICE, Rule("mes+greedy"), Ties()))
 @example((TIED_TWICE, Rule("mes_add1+greedy", step=2), Ties()))
-def test_a_lot_is_asked_for_when_and_only_when_some_draw_would_fund_others(case: Case) -> None:
+def test_draw_is_required_exactly_when_tie_order_changes_winners(case: Case) -> None:
     """Against every draw of the lot."""
     data, rule, _ = case
     assume(len(data.projects) <= 4)
@@ -218,7 +220,7 @@ PASSED = RoundData(
 @given(rounds(RULES))
 @example((TIED_TWICE, Rule("mes+greedy"), Ties()))
 @example((PASSED, Rule("mes_add1"), Ties()))
-def test_a_report_tells_the_truth_about_both_orders(case: Case) -> None:
+def test_tie_report_matches_recount_in_both_orders(case: Case) -> None:
     """Counted with the other order, the funded are those told."""
     data, rule, _ = case
     names = [project.id for project in sorted(data.projects, key=lambda p: (p.cost, p.id))]

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given, settings
 
 from micro_projects.voting.counting import Ballot, Project, RoundData, Rule, Ties, count, distinct, explain
-from micro_projects.voting.counting.equal_shares.flows import flows, stands
+from micro_projects.voting.counting.equal_shares.flows import flows, trace_project_positions
 from micro_projects.voting.opening import explaining
 from support.counted_again import Case, rounds
 
@@ -22,7 +22,7 @@ FEW = settings(max_examples=80, deadline=None)
 
 @FEW
 @given(rounds(SHARES))
-def test_figures_are_those_of_the_run(case: Case) -> None:
+def test_explanation_figures_match_count_trace(case: Case) -> None:
     counted = count(*case)
     trace = counted.allocation.trace
     assert trace is not None
@@ -33,7 +33,7 @@ def test_figures_are_those_of_the_run(case: Case) -> None:
         assert (shares.money, shares.supporters) == (flow[project].start, flow[project].votes)
         if why.outcome == "withdrawn":
             continue
-        stood = [s for s in stands(counted, project) if s.round < len(trace.purchases)]
+        stood = [s for s in trace_project_positions(counted, project) if s.round < len(trace.purchases)]
         enough = [s for s in stood if s.rho is not None]
         votes = [Fraction(floor(100 / s.rho), 100) if s.rho else 0 for s in enough]
         assert list(shares.own) == votes
@@ -61,14 +61,14 @@ def test_figures_are_those_of_the_run(case: Case) -> None:
             assert shares.money < why.cost
             assert shares.needed is None or shares.needed > shares.supporters
             assert shares.needed is None or (shares.needed - 1) * shares.start.share < why.cost
-        assert explaining.read(explaining.kept(why)) == why
+        assert explaining.read(explaining.serialize(why)) == why
 
 
 @FEW
 @given(rounds(("greedy", "greedy_no_skip", "greedy_threshold")))
-def test_what_is_kept_of_the_greedy_kinds_is_read_back(case: Case) -> None:
+def test_greedy_explanations_survive_serialisation(case: Case) -> None:
     for why in explain(count(*case)).values():
-        assert explaining.read(explaining.kept(why)) == why
+        assert explaining.read(explaining.serialize(why)) == why
 
 
 def a_round(rule: str, budget: int = 12, **more: object) -> RoundData:
@@ -78,7 +78,7 @@ def a_round(rule: str, budget: int = 12, **more: object) -> RoundData:
     return RoundData(tuple(Project(name, cost) for name, cost in costs.items()), distinct(ballots), budget)
 
 
-def test_by_hand() -> None:
+def test_explanation_matches_hand_calculated_example() -> None:
     """Each has 1.2. The bridge costs six voters 1 each; of the well's five each then has 0.2 left; the lamp's
     four never had 5."""
     why = explain(count(a_round("mes"), Rule("mes"), Ties("cost")))
@@ -102,7 +102,7 @@ def test_by_hand() -> None:
 
 
 @pytest.mark.parametrize("rule", SHARES)
-def test_a_sum_that_does_not_add_up_is_not_published(rule: str) -> None:
+def test_explain_raises_when_trace_does_not_add_up(rule: str) -> None:
     """The count's trace says that each purchase cost its supporters half of what it did."""
     counted = count(a_round(rule), Rule(rule), Ties("cost"))
     if explain(counted)["well"].shares.course != "spent":  # type: ignore[union-attr]
@@ -115,7 +115,7 @@ def test_a_sum_that_does_not_add_up_is_not_published(rule: str) -> None:
         explain(replace(counted, allocation=wrong))
 
 
-def test_it_tells_how_many_are_explained() -> None:
+def test_explain_reports_progress_per_project() -> None:
     heard: list[tuple[int, int]] = []
     data = RoundData((Project("a", 2), Project("b", 3)), ((Ballot(("a",)), 2), (Ballot(("b",)), 1)), 4)
     explain(count(data, Rule("mes_add1"), Ties("cost")), lambda done, of: heard.append((done, of)))

@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 
 from micro_projects.kernel.refusal import Refused
-from micro_projects.voting.counting.pabulib.ballots import VOTE_TYPES, _ballots, _Oddities
+from micro_projects.voting.counting.pabulib.ballots import VOTE_TYPES, _IrregularityCounter, _iter_ballots
 from micro_projects.voting.counting.pabulib.distinct import distinct_ballots
 from micro_projects.voting.counting.pabulib.reading import read
 from micro_projects.voting.counting.pabulib.table import PlainRows, tables
@@ -49,7 +49,7 @@ def refusal(text: str) -> tuple[object, ...]:
 
 
 @pytest.mark.parametrize("kind", VOTE_TYPES)
-def test_at_once_is_row_by_row(kind: str) -> None:
+def test_fast_parser_matches_row_by_row_parser(kind: str) -> None:
     refused = 0
     for seed in range(150):
         text = HEAD.format(kind=kind) + rows(seed, kind)
@@ -70,9 +70,11 @@ def test_at_once_is_row_by_row(kind: str) -> None:
         )
         form = VOTE_TYPES[kind]
         quick = distinct_ballots(plain_table, kind, form, frozenset(["a", "ab", "b", "c"]))
-        odd = _Oddities()
+        odd = _IrregularityCounter()
         try:
-            slow = in_order(Counter(_ballots(plain_table, kind, form, frozenset(["a", "ab", "b", "c"]), odd)))
+            slow = in_order(
+                Counter(_iter_ballots(plain_table, kind, form, frozenset(["a", "ab", "b", "c"]), odd))
+            )
         except Refused:
             refused += 1
             assert quick is None
@@ -84,7 +86,7 @@ def test_at_once_is_row_by_row(kind: str) -> None:
 
 @pytest.mark.skipif(not PUBLISHED, reason="the published rounds are not beside the project")
 @pytest.mark.parametrize("path", PUBLISHED, ids=lambda p: p.stem)
-def test_published_rounds_are_read_at_once(path: object) -> None:
+def test_published_rounds_use_fast_parser_with_same_ballots(path: object) -> None:
     source = path.read_bytes()  # type: ignore[attr-defined]
     text = source.decode()
     assert isinstance(tables(text)["VOTES"].rows, PlainRows)

@@ -39,7 +39,7 @@ def with_ballots(kind: str, *rows: str, header: str = "voter_id;vote") -> bytes:
     return "\n".join([head + "VOTES", header, *rows, ""]).encode()
 
 
-def test_reads_what_is_written() -> None:
+def test_projects_ballots_and_budget_are_read() -> None:
     file = read(PLAIN.encode())
     assert [p.project.id for p in file.published] == ["a", "b"]
     assert file.published[1].project.name == 'Bench; with "back"'
@@ -62,7 +62,7 @@ def test_reads_what_is_written() -> None:
         PLAIN.replace("project_id;cost;", "Project_ID;COST;"),
     ],
 )
-def test_forgives_what_published_files_do(text: str) -> None:
+def test_formatting_quirks_of_published_files_are_accepted(text: str) -> None:
     file = read(text.encode())
     assert file.data() == read(PLAIN.encode()).data()
     assert file.notes == ()
@@ -81,7 +81,7 @@ def test_forgives_what_published_files_do(text: str) -> None:
         (PLAIN.replace("approval", "choose-1"), "not_choose_1"),
     ],
 )
-def test_notes_what_is_odd_and_counts_it(text: str, code: str) -> None:
+def test_irregular_file_is_counted_with_a_note(text: str, code: str) -> None:
     file = read(text.encode())
     assert [note.code for note in file.notes] == [code]
     assert file.notes[0].say()
@@ -89,26 +89,26 @@ def test_notes_what_is_odd_and_counts_it(text: str, code: str) -> None:
 
 
 @pytest.mark.parametrize(("encoding", "named"), [("gb18030", "GB18030"), ("utf-16", "UTF-16")])
-def test_another_encoding_is_read_and_named(encoding: str, named: str) -> None:
+def test_non_utf8_file_is_read_with_encoding_note(encoding: str, named: str) -> None:
     file = read(PLAIN.replace("Well", "水井").encode(encoding))
     assert file.published[0].project.name == "水井"
     assert [note.facts for note in file.notes] == [{"encoding": named}]
 
 
-def test_a_file_that_a_spreadsheet_cut_at_commas_is_named() -> None:
+def test_comma_separated_file_gets_specific_error() -> None:
     with pytest.raises(Refused) as refused:
         read(PLAIN.replace(";", ",").encode())
     assert refused.value.refusal.code == "pb_commas"
 
 
-def test_a_project_named_twice_counts_twice_and_the_line_is_told() -> None:
+def test_duplicate_choice_counts_twice_with_note_of_line() -> None:
     found = count_file(PLAIN.replace("3;b", "3;b,b").replace('""";2', '""";3').encode())
     assert found.count.votes == {"a": 2, "b": 3}
     (note,) = found.notes
     assert (note.facts["ballots"], note.facts["line"]) == ("1", "16")
 
 
-def test_withdrawn_by_its_cost_is_passed_over_in_no_skip() -> None:
+def test_no_skip_rule_passes_over_project_with_withdrawn_cost_marker() -> None:
     text = PLAIN.replace("a;60;", "a;999999999;").replace("rule;greedy", "rule;greedy-no-skip")
     found = count_file(text.encode(), budget="2000000000")
     assert found.count.winners == ("b",)
@@ -125,11 +125,13 @@ def test_withdrawn_by_its_cost_is_passed_over_in_no_skip() -> None:
         ("scoring", "voter_id;vote;points", ["1;a,b;-1,3", "2;a;2"], {"a": 1, "b": 3}),
     ],
 )
-def test_every_vote_type(kind: str, header: str, rows: list[str], scores: dict[str, int]) -> None:
+def test_each_vote_type_gives_expected_scores(
+    kind: str, header: str, rows: list[str], scores: dict[str, int]
+) -> None:
     assert count_file(with_ballots(kind, *rows, header=header)).count.scores == scores
 
 
-def test_equal_ballots_are_put_together() -> None:
+def test_identical_ballots_are_grouped() -> None:
     file = read(with_ballots("cumulative", "1;a,b;1,2", "2;b,a;2,1", header="voter_id;vote;points"))
     assert file.ballots == ((Ballot(("a", "b"), (1, 2)), 2),)
     assert read(with_ballots("approval", "1;a,b", "2;b,a")).ballots == ((Ballot(("a", "b")), 2),)
@@ -176,7 +178,7 @@ def test_equal_ballots_are_put_together() -> None:
         (POINTS.replace("3,1", "3,one").encode(), "not_a_number", 15),
     ],
 )
-def test_refuses_with_the_line(source: bytes, code: str, line: int) -> None:
+def test_malformed_file_is_refused_with_line_number(source: bytes, code: str, line: int) -> None:
     with pytest.raises(Refused) as no:
         read(source)
     refusal, facts = no.value.refusal, no.value.facts
@@ -185,7 +187,7 @@ def test_refuses_with_the_line(source: bytes, code: str, line: int) -> None:
     assert refusal.status == 422
 
 
-def test_a_recount_that_differs_from_the_published_figures_is_said() -> None:
+def test_recount_differing_from_published_votes_adds_note() -> None:
     (note,) = count_file(PLAIN.replace("Well;2", "Well;3").encode()).notes
     assert note.code == "published_differs"
     assert note.facts == {"project": "a", "column": "votes", "value": "3", "found": "2"}

@@ -30,7 +30,7 @@ from micro_projects.voting.counting import (
 )
 from micro_projects.voting.counting.file_count import FileCount, count_file
 from micro_projects.voting.counting.pabulib.reading import WITHDRAWN_COST
-from micro_projects.voting.counting.pabulib.writer import Cast, write
+from micro_projects.voting.counting.pabulib.writer import BallotRecord, write
 from micro_projects.voting.counting.round_data import Form, Number
 from micro_projects.voting.counting.round_json import Record, write_json
 
@@ -49,7 +49,7 @@ ABOUT = {
 }
 
 
-def _beside(name: str) -> ModuleType:
+def _import_sibling(name: str) -> ModuleType:
     """A module in this folder, which is no package."""
     spec = importlib.util.spec_from_file_location(name, Path(__file__).with_name(f"{name}.py"))
     assert spec is not None
@@ -60,7 +60,7 @@ def _beside(name: str) -> ModuleType:
 
 
 FORMS: tuple[Form, ...] = ("approval", "ranked", "points")
-faults = _beside("pb_format_check").faults
+faults = _import_sibling("pb_format_check").faults
 
 
 def errors(text: str) -> dict[str, Any]:
@@ -115,17 +115,20 @@ def _by_project(ballot: Ballot) -> Ballot:
 def in_yuan(data: RoundData) -> RoundData:
     """The same round with its amounts in yuan, as a file has them."""
     projects = tuple(
-        replace(p, cost=WITHDRAWN_COST if p.withdrawn else _less(p.cost), name="") for p in data.projects
+        replace(p, cost=WITHDRAWN_COST if p.withdrawn else _fen_to_yuan(p.cost), name="")
+        for p in data.projects
     )
-    return replace(data, projects=tuple(sorted(projects, key=lambda p: p.id)), budget=_less(data.budget))
+    return replace(
+        data, projects=tuple(sorted(projects, key=lambda p: p.id)), budget=_fen_to_yuan(data.budget)
+    )
 
 
-def _less(fen: Number) -> Number:
+def _fen_to_yuan(fen: Number) -> Number:
     yuan = Fraction(fen, 100)
     return yuan.numerator if yuan.denominator == 1 else yuan
 
 
-def same(counted: Count, back: FileCount) -> None:
+def assert_same_count(counted: Count, back: FileCount) -> None:
     """The round, and its count."""
     data = back.count.data
     named = replace(data, projects=tuple(replace(p, name="") for p in data.projects))
@@ -139,70 +142,68 @@ def same(counted: Count, back: FileCount) -> None:
 
 @settings(max_examples=300, deadline=None)
 @given(counts(), st.sampled_from(["", "3", "9"]), st.sampled_from(["", "9"]))
-def test_every_form_by_every_rule_is_written_as_the_checker_wants_and_comes_back(
-    counted: Count, longest: str, most: str
-) -> None:
+def test_pb_export_passes_official_checker_and_round_trips(counted: Count, longest: str, most: str) -> None:
     about = ABOUT | {"max_length": longest, "max_sum_points": most if counted.data.form == "points" else ""}
     text = write(counted, about, unit=100)
     assert errors(text) == {}
     back = count_file(text.encode())
     assert not back.notes
-    same(counted, back)
+    assert_same_count(counted, back)
     over = {t.project for t in counted.allocation.turns if t.outcome.endswith("_over")}
     assert back.file.official_winners() == set(counted.winners) - over
 
 
 @settings(max_examples=150, deadline=None)
 @given(counts())
-def test_the_same_in_json(counted: Count) -> None:
+def test_json_export_round_trips(counted: Count) -> None:
     ballots = [ballot for ballot, times in counted.data.ballots for _ in range(times)]
     records = [Record(f"r{n}", ballot, "ab" * 32) for n, ballot in enumerate(ballots)]
     text = write_json(counted, ABOUT, records, unit=100, more={"frozen": {"b": [1]}})
     back = count_file(text.encode())
     assert not back.notes
     if not any(p.withdrawn for p in counted.data.projects):
-        same(counted, back)
+        assert_same_count(counted, back)
     assert back.count.winners == counted.winners
     assert back.count.order == counted.order
     assert back.file.official_winners() == set(counted.winners)
 
 
-def small(form: str = "approval", **more: object) -> Count:
+def small_count(form: str = "approval", **more: object) -> Count:
     """Two projects, two ballots."""
     ballots = [Ballot(("a",), (2,) if form == "points" else ()), Ballot(())]
     data = RoundData((Project("a", 500), Project("b", 900)), distinct(ballots), 1000, form)  # type: ignore[arg-type]
     return count(data, Rule("greedy", **more), Ties("lot"))  # type: ignore[arg-type]
 
 
-def test_what_the_keys_cannot_say_is_a_comment() -> None:
-    text = write(small(exclusive={"g": frozenset("ab")}), ABOUT, comments=["Held twice."])
+def test_terms_without_meta_key_are_written_as_comments() -> None:
+    text = write(small_count(exclusive={"g": frozenset("ab")}), ABOUT, comments=["Held twice."])
     comment = next(line for line in text.splitlines() if "#1" in line)
     assert "#1: Held twice. #2: Ballots without any project" in comment
     assert "#3: At most one of these is funded (g): a, b." in comment
     assert "rule;greedy-exclusive" in text
-    over = write(small(overshoot=Fraction(1, 2)), ABOUT)
+    over = write(small_count(overshoot=Fraction(1, 2)), ABOUT)
     assert "rule;greedy-custom" in over
     assert "a;500;1;a;1" in over
     assert "b;900;0;b;2" in over
 
 
 def test_records_keep_their_random_ids_and_methods() -> None:
-    records = [Cast("zz", Ballot(("a",)), "paper"), Cast("k1", Ballot(()), "internet")]
-    text = write(small(), ABOUT, records, columns={"category": {"a": "道路 , 绿化", "b": ""}})
+    records = [BallotRecord("zz", Ballot(("a",)), "paper"), BallotRecord("k1", Ballot(()), "internet")]
+    text = write(small_count(), ABOUT, records, columns={"category": {"a": "道路 , 绿化", "b": ""}})
     assert text.endswith("VOTES\nvoter_id;vote;voting_method\nzz;a;paper\n")
     assert "a;500;1;a;道路,绿化;1" in text
     assert faults(text) == []
-    assert "voting_method" not in write(small(), ABOUT, [Cast("k", Ballot(("a",)))])
+    assert "voting_method" not in write(small_count(), ABOUT, [BallotRecord("k", Ballot(("a",)))])
 
 
-def test_one_choice_is_choose_1() -> None:
-    text = write(small(), ABOUT | {"max_length": "1"})
+def test_single_choice_round_is_written_as_choose_1() -> None:
+    text = write(small_count(), ABOUT | {"max_length": "1"})
     assert "vote_type;choose-1\n" in text
     assert faults(text) == []
 
 
-def test_the_check_itself_finds_faults() -> None:
-    text = write(small(), ABOUT)
+def test_format_checker_detects_corrupted_files() -> None:
+    text = write(small_count(), ABOUT)
     assert faults(text) == []
     for wrong in (
         text.replace("greedy\n", "greedy\nmin_project_score_threshold;1\n"),
@@ -233,15 +234,15 @@ DATA = RoundData((Project("a", 500), Project("b", 900)), ((Ballot(("a", "b")), 1
         (DATA, {}, {"columns": {"colour": {}}}, "colour"),
         (DATA, {}, {"columns": {"votes": {}}}, "votes"),
         (DATA, {}, {"columns": {"proposer": {"a": "x"}}}, "proposer"),
-        (DATA, {}, {"cast": [Cast("k", Ballot(("a",)), "pigeon")]}, "pigeon"),
-        (DATA, {}, {"cast": [Cast("k", Ballot(("a",))), Cast("k", Ballot(("a",)))]}, "k"),
+        (DATA, {}, {"cast": [BallotRecord("k", Ballot(("a",)), "pigeon")]}, "pigeon"),
+        (DATA, {}, {"cast": [BallotRecord("k", Ballot(("a",))), BallotRecord("k", Ballot(("a",)))]}, "k"),
         (DATA, {}, {"unit": 100_000}, "a"),
         (RoundData((Project("a,b", 500),), (), 1000), {}, {}, "a,b"),
         (RoundData((Project("a", Fraction(1, 2)),), (), 9), {}, {}, "a"),
         (RoundData((Project("a", 5), Project("b", 5)), (), 9), {}, {}, "a, b"),
     ],
 )
-def test_what_the_format_cannot_say_is_refused(
+def test_round_not_expressible_in_pb_format_is_refused(
     data: RoundData, about: dict[str, str], options: dict[str, object], where: str
 ) -> None:
     counted = count(data, Rule("greedy"), Ties("lot"))

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from micro_projects.voting.counting import Ballot, RoundData, Rule, Ties, count, distinct, explain
 from micro_projects.voting.counting.purse import BudgetState, Terms, spend
-from support.counted_again import one_by_one, rounds
+from support.counted_again import expand_ballots, rounds
 
 pytestmark = pytest.mark.integration
 
@@ -23,7 +23,7 @@ MANY = settings(max_examples=100, deadline=None)
 @given(rounds(GREEDY), st.randoms())
 def test_the_order_of_ballots_does_not_matter(case: tuple[RoundData, Rule, Ties], chance: object) -> None:
     data, rule, ties = case
-    ballots = one_by_one(data)
+    ballots = expand_ballots(data)
     chance.shuffle(ballots)  # type: ignore[attr-defined]
     apart = replace(data, ballots=tuple((ballot, 1) for ballot in ballots))
     original, other = count(data, rule, ties), count(apart, rule, ties)
@@ -32,7 +32,7 @@ def test_the_order_of_ballots_does_not_matter(case: tuple[RoundData, Rule, Ties]
 
 @MANY
 @given(rounds(GREEDY))
-def test_twice_the_voters_twice_the_scores_same_winners(case: tuple[RoundData, Rule, Ties]) -> None:
+def test_doubling_ballots_doubles_scores_and_keeps_winners(case: tuple[RoundData, Rule, Ties]) -> None:
     data, rule, ties = case
     rule = replace(rule, min_score=0)
     double = replace(data, ballots=tuple((ballot, 2 * times) for ballot, times in data.ballots))
@@ -43,17 +43,17 @@ def test_twice_the_voters_twice_the_scores_same_winners(case: tuple[RoundData, R
 
 @MANY
 @given(rounds(GREEDY))
-def test_one_more_approval_never_hurts_who_gets_it(case: tuple[RoundData, Rule, Ties]) -> None:
+def test_extra_approval_never_unfunds_a_winner(case: tuple[RoundData, Rule, Ties]) -> None:
     data, rule, ties = case
     data = replace(data, form="approval", borda_top=None)
     for winner in count(data, rule, ties).winners:
-        more = replace(data, ballots=distinct([*one_by_one(data), Ballot((winner,))]))
+        more = replace(data, ballots=distinct([*expand_ballots(data), Ballot((winner,))]))
         assert winner in count(more, rule, ties).winners
 
 
 @MANY
 @given(rounds(GREEDY))
-def test_money_and_groups_are_kept(case: tuple[RoundData, Rule, Ties]) -> None:
+def test_count_respects_budget_exclusive_groups_and_withdrawals(case: tuple[RoundData, Rule, Ties]) -> None:
     data, rule, ties = case
     counted = count(data, rule, ties)
     over = [t for t in counted.allocation.turns if t.outcome == "funded_over"]
@@ -67,7 +67,7 @@ def test_money_and_groups_are_kept(case: tuple[RoundData, Rule, Ties]) -> None:
 
 @MANY
 @given(rounds(GREEDY))
-def test_every_tie_that_mattered_is_reported_and_no_other(case: tuple[RoundData, Rule, Ties]) -> None:
+def test_tie_is_reported_exactly_when_order_changes_winners(case: tuple[RoundData, Rule, Ties]) -> None:
     """Against all orders of all equal projects."""
     counted = count(*case)
     contest, terms = counted.allocation.contest, counted.allocation.terms
@@ -92,7 +92,7 @@ def test_every_tie_that_mattered_is_reported_and_no_other(case: tuple[RoundData,
 
 @MANY
 @given(rounds(GREEDY))
-def test_a_report_tells_the_truth_about_both_orders(case: tuple[RoundData, Rule, Ties]) -> None:
+def test_tie_report_matches_recount_in_both_orders(case: tuple[RoundData, Rule, Ties]) -> None:
     counted = count(*case)
     by_id = {p.id: p for p in counted.data.projects}
     terms = counted.allocation.terms
@@ -107,7 +107,7 @@ def test_a_report_tells_the_truth_about_both_orders(case: tuple[RoundData, Rule,
 
 @MANY
 @given(rounds(GREEDY))
-def test_a_full_lot_leaves_nothing_open_and_no_lot_is_asked_for_in_vain(
+def test_full_draw_resolves_all_ties_and_unneeded_draw_changes_nothing(
     case: tuple[RoundData, Rule, Ties],
 ) -> None:
     data, rule, _ = case

@@ -42,7 +42,7 @@ def test_votes_scores_and_winners_are_the_official_ones(name: str) -> None:
         assert len(count.winners) == winners
 
 
-def test_saratoga_is_borda_by_the_ballots_length_and_its_rule_is_said_to_be_unknown() -> None:
+def test_saratoga_uses_ballot_length_borda_and_notes_unknown_rule() -> None:
     found = counted("US_Stanford_Dataset_Saratoga_NY_2022_vote_rankings")
     assert found.count.data.form == "ranked"
     assert found.count.scores["3108"] == 1499
@@ -58,5 +58,5 @@ def test_the_tie_in_czestochowa_is_reported_with_both_orders() -> None:
     assert counted(name, ties="cost").count.winners == counted(name).count.winners
 
 
-def test_the_threshold_of_gdynia_applies_to_no_skip() -> None:
+def test_gdynia_score_threshold_applies_under_no_skip_rule() -> None:
     assert counted("Poland_Gdynia_2021_Wielki_Kack__small").count.allocation.threshold == 50

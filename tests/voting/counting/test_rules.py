@@ -53,7 +53,7 @@ ROUND = approval(10, a=(9, 6), b=(8, 5), c=(7, 4), d=(3, 1), e=(1, 0))
         (Rule("greedy", overshoot=Fraction(1, 10)), ("a", "b", "e")),
     ],
 )
-def test_winners_by_hand(rule: Rule, winners: tuple[str, ...]) -> None:
+def test_greedy_winners_match_hand_calculation(rule: Rule, winners: tuple[str, ...]) -> None:
     counted = count(ROUND, rule, Ties())
     assert counted.winners == winners
     assert counted.spent == sum(p.cost for p in ROUND.projects if p.id in winners)
@@ -78,7 +78,7 @@ def test_no_skip_stops_with_a_reason_and_passes_over_withdrawn_and_excluded() ->
     assert excluded.winners == ("a", "b")
 
 
-def test_overshoot_is_used_once_and_by_the_last() -> None:
+def test_overshoot_allowance_is_used_only_by_last_funded_project() -> None:
     data = approval(100, a=(9, 60), b=(8, 49), c=(7, 45), d=(6, 5))
     counted = count(data, Rule("greedy", overshoot=Fraction(5, 100)), Ties())
     assert outcomes(counted) == {"a": "funded", "b": "too_dear", "c": "funded_over", "d": "too_dear"}
@@ -86,7 +86,7 @@ def test_overshoot_is_used_once_and_by_the_last() -> None:
     assert (why["c"].over_by, why["d"].remaining, why["d"].shortfall) == (5, 0, 5)
 
 
-def test_scores_of_each_form() -> None:
+def test_ranked_and_points_ballots_give_expected_scores() -> None:
     projects = (Project("a", 1), Project("b", 1), Project("c", 1))
     ranked = distinct([Ballot(("a", "b")), Ballot(("b",)), Ballot(("a", "b"))])
     assert scores(RoundData(projects, ranked, 1, "ranked")) == {"a": 4, "b": 3, "c": 0}
@@ -105,7 +105,7 @@ def test_scores_of_each_form() -> None:
         (Rule("greedy", exclusive={"g": frozenset("az")}), "unknown_in_group"),
     ],
 )
-def test_refusals(rule: Rule, code: str) -> None:
+def test_invalid_counting_rule_is_refused(rule: Rule, code: str) -> None:
     with pytest.raises(Refused) as no:
         count(ROUND, rule, Ties())
     assert no.value.refusal.code == code
@@ -125,7 +125,7 @@ def test_refusals(rule: Rule, code: str) -> None:
         lambda: Rule("greedy", overshoot=Fraction(-1, 2)),
     ],
 )
-def test_contradictions_are_mistakes(wrong: object) -> None:
+def test_contradictory_count_inputs_raise_value_error(wrong: object) -> None:
     assert callable(wrong)
     with pytest.raises(ValueError):
         wrong()
@@ -148,7 +148,7 @@ TIED = approval(5, b=(4, 3), a=(4, 3), c=(4, 2))
         (Ties("lot", {"a": 1, "b": 2, "c": 3}), ("c", "a")),
     ],
 )
-def test_tie_rules(ties: Ties, winners: tuple[str, ...]) -> None:
+def test_each_tie_rule_picks_expected_winners(ties: Ties, winners: tuple[str, ...]) -> None:
     counted = count(TIED, Rule("greedy"), ties)
     assert counted.winners == winners
     (tie,) = counted.ties
@@ -158,13 +158,13 @@ def test_tie_rules(ties: Ties, winners: tuple[str, ...]) -> None:
     assert explain(counted)["a"].tied_with == tuple(p for p in counted.order if p != "a")
 
 
-def test_more_votes_before_id_in_the_cost_rule() -> None:
+def test_cost_tie_rule_prefers_more_votes_before_id() -> None:
     points = distinct([Ballot(("a",), (2,)), Ballot(("b",), (1,)), Ballot(("b",), (1,))])
     data = RoundData((Project("a", 3), Project("b", 3)), points, 3, "points")
     assert count(data, Rule("greedy"), Ties("cost")).winners == ("b",)
 
 
-def test_a_lot_is_asked_for_only_when_it_decides() -> None:
+def test_draw_is_required_only_when_tie_affects_winners() -> None:
     open_tie = count(TIED, Rule("greedy"), Ties("lot"))
     (tie,) = open_tie.needs_lot
     assert (tie.decided_by, set(tie.order)) == ("lot", {"a", "b"})
@@ -177,14 +177,14 @@ def test_a_lot_is_asked_for_only_when_it_decides() -> None:
     assert count(approval(2, a=(1, 3), b=(1, 3)), Rule("greedy"), Ties("lot")).ties == ()
 
 
-def test_cost_decides_before_the_lot() -> None:
+def test_lower_cost_breaks_tie_before_draw() -> None:
     counted = count(approval(5, a=(4, 4), b=(4, 3)), Rule("greedy"), Ties("lot"))
     (tie,) = counted.ties
     assert (tie.decided_by, tie.order, tie.other_funded) == ("cost", ("b", "a"), ("a",))
     assert not counted.needs_lot
 
 
-def test_a_dear_project_among_cheap_equals_is_a_tie_that_matters() -> None:
+def test_tie_is_reported_when_costly_project_would_fit_only_in_first_place() -> None:
     """Only coming first would have funded it; behind any one of the others it does not fit."""
     (tie,) = count(approval(10, a=(4, 4), b=(4, 4), c=(4, 9)), Rule("greedy"), Ties()).ties
     assert (tie.funded, tie.other_order, tie.other_funded) == (("a", "b"), ("c", "a", "b"), ("c",))

@@ -54,7 +54,7 @@ def run(*arguments: object) -> Result:
 
 
 @pytest.mark.parametrize("rule", ["greedy", "mes+greedy"])
-def test_a_count_whose_lot_nobody_drew_is_explained_for_every_draw(tmp_path: Path, rule: str) -> None:
+def test_tally_with_undrawn_tie_gives_explanation_valid_for_any_draw(tmp_path: Path, rule: str) -> None:
     """A round that needed no lot by its own rule and budget may need one by others."""
     terms = 'comment;Counting terms as JSON: {"rule":"greedy","ties":"lot"}'
     file = write(tmp_path, terms, budget="200")
@@ -63,7 +63,7 @@ def test_a_count_whose_lot_nobody_drew_is_explained_for_every_draw(tmp_path: Pat
     assert (why["funded"], why["tie_open"], why["highest_cost"]) == (True, True, 60)
 
 
-def test_the_result_has_exactly_the_promised_form(file: Path) -> None:
+def test_tally_result_has_documented_structure(file: Path) -> None:
     result = tally(file)
     explanations = result.pop("explanations")
     assert result == {
@@ -106,7 +106,7 @@ def test_the_result_has_exactly_the_promised_form(file: Path) -> None:
         ({"rule": "greedy-no-skip"}, ["c", "b"]),
     ],
 )
-def test_options(file: Path, options: dict[str, str], winners: list[str]) -> None:
+def test_tally_options_change_winners(file: Path, options: dict[str, str], winners: list[str]) -> None:
     assert tally(file, **options)["winners"] == winners
 
 
@@ -123,7 +123,7 @@ def test_options(file: Path, options: dict[str, str], winners: list[str]) -> Non
         ("rule;dice", "greedy", "greedy", ["c", "b"], []),
     ],
 )
-def test_the_rule_of_the_file_or_greedy_and_says_so(
+def test_tally_uses_file_rule_or_falls_back_to_greedy_with_note(
     tmp_path: Path, written: str, asked: str | None, rule: str, winners: list[str], notes: list[str]
 ) -> None:
     result = tally(write(tmp_path, written), rule=asked)
@@ -132,7 +132,7 @@ def test_the_rule_of_the_file_or_greedy_and_says_so(
     assert all(note["text"] for note in result["notes"])
 
 
-def test_json_and_table(file: Path) -> None:
+def test_tally_command_prints_json_or_table(file: Path) -> None:
     asked = run(file, "--json", "--ties", "id")
     assert asked.exit_code == 0
     assert json.loads(asked.output) == tally(file, ties="id")
@@ -143,11 +143,11 @@ def test_json_and_table(file: Path) -> None:
     assert "入选 2 个，共 90.5，剩余 9.5。" in shown.output
 
 
-def test_what_is_odd_is_shown_to_people_too(tmp_path: Path) -> None:
+def test_table_output_includes_note_about_unknown_rule(tmp_path: Path) -> None:
     assert "“dice”" in run(write(tmp_path, "rule;dice")).output
 
 
-def test_it_speaks_the_language_of_the_command_line(file: Path) -> None:
+def test_tally_output_uses_command_line_language(file: Path) -> None:
     @click.group()
     @click.pass_context
     def line(ctx: click.Context) -> None:
@@ -167,14 +167,14 @@ def test_it_speaks_the_language_of_the_command_line(file: Path) -> None:
         (["--nonsense"], "nonsense"),
     ],
 )
-def test_wrong_usage_is_2_with_one_line(file: Path, arguments: list[str], said: str) -> None:
+def test_invalid_arguments_exit_2_with_error_on_stderr(file: Path, arguments: list[str], said: str) -> None:
     result = run(file, *arguments)
     assert result.exit_code == 2
     assert said in result.stderr
     assert not result.stdout
 
 
-def test_unreadable_input_is_2_and_names_the_line(tmp_path: Path) -> None:
+def test_unreadable_file_exits_2_with_line_number(tmp_path: Path) -> None:
     assert run(tmp_path / "none.pb").exit_code == 2
     path = write(tmp_path, "rule;greedy", budget="much")
     result = run(path)

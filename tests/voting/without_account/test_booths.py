@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import func, select, text
 from sqlalchemy.exc import DatabaseError
 
-from micro_projects.community.journal.models import JournalEntry
-from micro_projects.community.letters.models import Letter
+from micro_projects.community.journal.models import AuditEntry
+from micro_projects.community.letters.models import Notification
 from micro_projects.community.people.models import RollEntry
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.extensions import db
@@ -28,26 +28,26 @@ from micro_projects.voting.codes import notifications as code_letters
 from micro_projects.voting.codes import queries as code_queries
 from micro_projects.voting.codes import rules as code_rules
 from micro_projects.voting.codes.models import BoothCheckin, BoothShift
-from micro_projects.voting.codes.rules import CodeAccount, Proof
+from micro_projects.voting.codes.rules import CodeAccount, VerifiedCode
 from micro_projects.voting.counting import Ballot
 from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 SignIn = Callable[[str], None]
 HOURS = timedelta(hours=6)
 
 
-def entry_of(story: Story, login: str) -> int:
+def entry_of(story: VotingScenario, login: str) -> int:
     entry = story.actor(login).roll_entry(story.founded.community)
     assert entry is not None
     return entry
 
 
-def open_booth(story: Story, venue: str = "南门岗亭旁") -> BoothShift:
+def open_booth(story: VotingScenario, venue: str = "南门岗亭旁") -> BoothShift:
     now = story.clock.now()
     with begin_write() as at:
         return booth_actions.open_shift(
@@ -55,18 +55,18 @@ def open_booth(story: Story, venue: str = "南门岗亭旁") -> BoothShift:
         )
 
 
-def check_in(story: Story, shift: BoothShift, login: str = "resident01") -> CheckedIn:
+def check_in(story: VotingScenario, shift: BoothShift, login: str = "resident01") -> CheckedIn:
     with begin_write() as now:
         return booth_actions.check_in(story.actor("worker1"), story.round, shift, entry_of(story, login), now)
 
 
 @pytest.fixture
-def shift(voting: Story) -> BoothShift:
+def shift(voting: VotingScenario) -> BoothShift:
     """A booth that is open now."""
     return open_booth(voting)
 
 
-def typed(client: Client, shift: BoothShift, code: str) -> tuple[int, str]:
+def enter_code(client: Client, shift: BoothShift, code: str) -> tuple[int, str]:
     answer = client.post(f"/booth/{shift.token}", data={"code": code})
     assert answer.headers["Cache-Control"] == "no-store"
     return answer.status_code, answer.headers.get("Location", "") or answer.get_data(as_text=True)
@@ -85,7 +85,7 @@ def cast(client: Client, shift: BoothShift, *codes: str) -> tuple[int, str]:
 
 
 def test_a_worker_announces_a_booth_and_everybody_sees_it(
-    client: Client, voting: Story, sign_in: SignIn
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     code, now = voting.round.code, voting.clock.now().astimezone(ZONE)
     sign_in("worker1")
@@ -119,8 +119,8 @@ def _disclosed(_what: str, secret: str) -> bool:
     return any(secret.encode() in bytes(body) for body in bodies)
 
 
-def test_a_worker_checks_in_and_the_code_is_shown_once(
-    client: Client, voting: Story, shift: BoothShift, sign_in: SignIn
+def test_check_in_code_is_shown_only_on_workers_check_in_page(
+    client: Client, voting: VotingScenario, shift: BoothShift, sign_in: SignIn
 ) -> None:
     here = f"/rounds/{voting.round.code}/booths/{shift.number}"
     sign_in("resident02")
@@ -144,10 +144,10 @@ def test_a_worker_checks_in_and_the_code_is_shown_once(
     assert again[1] == code[1]  # loading the page again ends no code that is on its way to the tablet
     assert code[1] not in client.get(here).get_data(as_text=True)
     client.post("/sign-out")
-    assert typed(client, shift, code[1])[0] == 303
-    (line,) = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "booth.check_in"))
+    assert enter_code(client, shift, code[1])[0] == 303
+    (line,) = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "booth.check_in"))
     assert code[1].replace("-", "") not in line.facts
-    sent = db.session.scalars(select(Letter.msgid).where(Letter.person_id == row.person_id)).all()
+    sent = db.session.scalars(select(Notification.msgid).where(Notification.person_id == row.person_id)).all()
     assert code_letters.CHECKED_IN in sent
     with begin_write() as now:
         casting.hand_in(voting.round, row.id, now)
@@ -156,8 +156,8 @@ def test_a_worker_checks_in_and_the_code_is_shown_once(
     assert caught.value.refusal is code_rules.HAS_PAPER
 
 
-def test_who_voted_on_the_web_is_told_and_may_replace_it(
-    client: Client, voting: Story, shift: BoothShift, sign_in: SignIn
+def test_web_voter_is_flagged_at_check_in_and_can_replace_ballot(
+    client: Client, voting: VotingScenario, shift: BoothShift, sign_in: SignIn
 ) -> None:
     a, b, _ = voting.codes
     voting.cast("resident01", a)
@@ -169,7 +169,7 @@ def test_who_voted_on_the_web_is_told_and_may_replace_it(
     assert "投过（网上），再投就替换" in found
     assert a not in found
     client.post("/sign-out")
-    typed(client, shift, check_in(voting, shift).code)
+    enter_code(client, shift, check_in(voting, shift).code)
     assert cast(client, shift, b)[0] == 200
     assert queries.turnout(voting.round.id) == {"booth": 1}
 
@@ -177,15 +177,15 @@ def test_who_voted_on_the_web_is_told_and_may_replace_it(
 # -- the tablet ----------------------------------------------------------------------------------------------
 
 
-def test_a_voter_on_the_tablet_and_nothing_left_for_the_next(
-    client: Client, voting: Story, shift: BoothShift
+def test_tablet_keeps_no_voter_state_after_casting(
+    client: Client, voting: VotingScenario, shift: BoothShift
 ) -> None:
     a = voting.codes[0]
     start = f"/booth/{shift.token}"
     first = client.get(start)
     assert first.headers["Cache-Control"] == "no-store"
     code = check_in(voting, shift).code
-    assert typed(client, shift, code.lower()) == (303, f"{start}/ballot")
+    assert enter_code(client, shift, code.lower()) == (303, f"{start}/ballot")
     ballot = client.get(f"{start}/ballot").get_data(as_text=True)
     review = client.post(f"{start}/ballot", data={"choices": [a]})
     assert "请核对" in review.get_data(as_text=True)
@@ -204,50 +204,58 @@ def test_a_voter_on_the_tablet_and_nothing_left_for_the_next(
     ):
         assert (answer.status_code, answer.headers["Location"]) == (303, f"{start}?over=1")
     assert "什么也没有留下" in client.get(f"{start}?over=1").get_data(as_text=True)
-    status, page = typed(client, shift, code)
+    status, page = enter_code(client, shift, code)
     assert (status, "已经投过一次票" in page) == (409, True)
     assert code not in page
     assert queries.turnout(voting.round.id) == {"booth": 1}
-    assert booth_queries.busy(shift.id, voting.clock.now()) == (1, 1, 0, 0)
+    assert booth_queries.count_checkins(shift.id, voting.clock.now()) == (1, 1, 0, 0)
 
 
-def test_the_start_takes_the_last_ones_ticket_back(client: Client, voting: Story, shift: BoothShift) -> None:
-    typed(client, shift, check_in(voting, shift).code)
+def test_opening_booth_start_page_ends_previous_voters_session(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
+    enter_code(client, shift, check_in(voting, shift).code)
     assert client.get(f"/booth/{shift.token}/ballot").status_code == 200
     client.get(f"/booth/{shift.token}")
     assert client.get(f"/booth/{shift.token}/ballot").status_code == 303
 
 
-def test_a_code_holds_a_quarter_of_an_hour(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_booth_code_expires_after_fifteen_minutes(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
     given = check_in(voting, shift)
     assert given.expires_at == voting.clock.now() + timedelta(minutes=15)
     voting.clock.move_to(given.expires_at)
-    status, page = typed(client, shift, given.code)
+    status, page = enter_code(client, shift, given.code)
     assert (status, "已经过了时间" in page) == (409, True)
     late = check_in(voting, shift)
     voting.clock.forward(timedelta(minutes=14, seconds=59))
-    assert typed(client, shift, late.code)[0] == 303
+    assert enter_code(client, shift, late.code)[0] == 303
     voting.clock.forward(timedelta(minutes=14))
     assert cast(client, shift, voting.codes[0])[0] == 200
-    assert code_queries.account(voting.round.id) == CodeAccount(0, 0, 0, 2, 1, 1)
+    assert code_queries.count_codes(voting.round.id) == CodeAccount(0, 0, 0, 2, 1, 1)
 
 
-def test_another_check_in_ends_the_code_before(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_new_check_in_cancels_previous_code(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
     first = check_in(voting, shift)
-    typed(client, shift, first.code)
+    enter_code(client, shift, first.code)
     second = check_in(voting, shift)
     assert "已经换成新的" in cast(client, shift, voting.codes[0])[1]
-    assert typed(client, shift, first.code)[0] == 409
-    assert typed(client, shift, second.code)[0] == 303
-    assert code_queries.account(voting.round.id, voting.clock.now()).checkins_live == 1
+    assert enter_code(client, shift, first.code)[0] == 409
+    assert enter_code(client, shift, second.code)[0] == 303
+    assert code_queries.count_codes(voting.round.id, voting.clock.now()).checkins_live == 1
 
 
-def test_a_code_is_of_one_booth(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_booth_code_works_only_at_its_own_booth(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
     other = open_booth(voting, "北门")
     code = check_in(voting, shift).code
-    status, page = typed(client, other, code)
+    status, page = enter_code(client, other, code)
     assert (status, "没有这个码" in page) == (422, True)
-    assert typed(client, shift, code)[0] == 303
+    assert enter_code(client, shift, code)[0] == 303
     cookie = client.get_cookie("ballot-ticket", domain="127.0.0.1", path=f"/booth/{shift.token}")
     assert cookie is not None
     client.set_cookie("ballot-ticket", cookie.value, domain="127.0.0.1", path=f"/booth/{other.token}")
@@ -257,19 +265,19 @@ def test_a_code_is_of_one_booth(client: Client, voting: Story, shift: BoothShift
     assert client.get("/booth/nothing").status_code == 404
 
 
-def test_wrong_codes_at_a_tablet_are_limited_and_a_right_one_goes_through(
-    client: Client, voting: Story, shift: BoothShift, monkeypatch: pytest.MonkeyPatch
+def test_wrong_booth_codes_are_rate_limited_but_valid_code_works(
+    client: Client, voting: VotingScenario, shift: BoothShift, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(code_rules, "BOOTH_TRIES", 3)
-    guesses = [typed(client, shift, base32.generate_code(code_rules.BOOTH_LENGTH))[0] for _ in range(5)]
+    guesses = [enter_code(client, shift, base32.generate_code(code_rules.BOOTH_LENGTH))[0] for _ in range(5)]
     assert guesses == [422, 422, 422, 429, 429]
-    assert typed(client, shift, "ABCD")[0] == 422
-    assert typed(client, shift, check_in(voting, shift).code)[0] == 303
+    assert enter_code(client, shift, "ABCD")[0] == 422
+    assert enter_code(client, shift, check_in(voting, shift).code)[0] == 303
 
 
-def test_no_form_of_another_site_casts(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_booth_cast_requires_csrf_token(client: Client, voting: VotingScenario, shift: BoothShift) -> None:
     code = check_in(voting, shift).code
-    typed(client, shift, code)
+    enter_code(client, shift, code)
     client.form_token = False
     answer = client.post(f"/booth/{shift.token}/cast", data={"choices": voting.codes[:1]})
     assert answer.status_code == 400
@@ -279,7 +287,9 @@ def test_no_form_of_another_site_casts(client: Client, voting: Story, shift: Boo
 # -- hours, accounting, the database ---------------------------------------------------------------------------
 
 
-def test_outside_its_hours_nobody_is_checked_in(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_check_in_is_refused_outside_booth_hours(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
     tomorrow = voting.clock.now() + timedelta(days=1)
     with begin_write() as at:
         later = booth_actions.open_shift(
@@ -297,8 +307,8 @@ def test_outside_its_hours_nobody_is_checked_in(client: Client, voting: Story, s
     assert "现在没有开放" in client.get(f"/booth/{shift.token}").get_data(as_text=True)
 
 
-def test_closing_early_is_public_and_ends_what_was_not_used(
-    client: Client, voting: Story, shift: BoothShift, sign_in: SignIn
+def test_closing_booth_early_is_disclosed_and_cancels_unused_codes(
+    client: Client, voting: VotingScenario, shift: BoothShift, sign_in: SignIn
 ) -> None:
     code = check_in(voting, shift).code
     here = f"/rounds/{voting.round.code}/booths/{shift.number}"
@@ -306,32 +316,34 @@ def test_closing_early_is_public_and_ends_what_was_not_used(
     assert client.post(f"{here}/close").status_code == 303
     assert client.post(f"{here}/close").status_code == 409
     client.post("/sign-out")
-    assert typed(client, shift, code)[0] == 409
+    assert enter_code(client, shift, code)[0] == 409
     assert "已关闭" in client.get(f"/rounds/{voting.round.code}").get_data(as_text=True)
     kind = db.session.execute(text('SELECT kind FROM log_entry ORDER BY "index" DESC LIMIT 1')).scalar()
     assert kind == "round.booth_closed"
 
 
-def test_a_voided_round_takes_no_code(client: Client, voting: Story, shift: BoothShift) -> None:
+def test_void_round_refuses_booth_codes_and_check_ins(
+    client: Client, voting: VotingScenario, shift: BoothShift
+) -> None:
     moderator, code = voting.actor("moderator"), check_in(voting, shift).code
-    typed(client, shift, code)
+    enter_code(client, shift, code)
     with begin_write() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
         hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert cast(client, shift, voting.codes[0])[0] == 409
-    assert typed(client, shift, code)[0] == 409
+    assert enter_code(client, shift, code)[0] == 409
     with pytest.raises(Refused) as caught:
         check_in(voting, shift, "resident02")
     assert caught.value.refusal.code == "round_void"
     assert not queries.sealed(voting.round.id)
 
 
-def test_reconciling_discloses_what_became_of_every_code(
-    client: Client, voting: Story, shift: BoothShift
+def test_reconciliation_discloses_used_and_lapsed_code_counts(
+    client: Client, voting: VotingScenario, shift: BoothShift
 ) -> None:
     """Who came to the booth twice used two codes and is marked once."""
     for login in ("resident01", "resident01", "resident02"):
-        typed(client, shift, check_in(voting, shift, login).code)
+        enter_code(client, shift, check_in(voting, shift, login).code)
         assert cast(client, shift, voting.codes[0])[0] == 200
     check_in(voting, shift, "resident03")
     voting.cast_many([voting.codes[:1]] * 20, first=4)
@@ -353,15 +365,15 @@ def test_reconciling_discloses_what_became_of_every_code(
     assert f"/rounds/{voting.round.code}/reconciliation" in shown
 
 
-def test_check_ins_are_used_or_lapsed_and_marks_are_theirs(
-    client: Client, voting: Story, shift: BoothShift
+def test_check_in_totals_match_booth_turnout(
+    client: Client, voting: VotingScenario, shift: BoothShift
 ) -> None:
     for login in ("resident01", "resident02", "resident03"):
-        typed(client, shift, check_in(voting, shift, login).code)
+        enter_code(client, shift, check_in(voting, shift, login).code)
         if login != "resident02":
             assert cast(client, shift, voting.codes[0])[0] == 200
-    assert code_queries.account(voting.round.id, voting.clock.now()).checkins_live == 1
-    after = code_queries.account(voting.round.id)
+    assert code_queries.count_codes(voting.round.id, voting.clock.now()).checkins_live == 1
+    after = code_queries.count_codes(voting.round.id)
     assert after == CodeAccount(0, 0, 0, 3, 2, 1)
     assert after.checkins == after.checkins_used + after.checkins_lapsed
     assert queries.turnout(voting.round.id)["booth"] == after.checkins_used
@@ -370,13 +382,15 @@ def test_check_ins_are_used_or_lapsed_and_marks_are_theirs(
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
+def test_database_rejects_tampering_with_check_ins_and_shifts(
+    voting: VotingScenario, shift: BoothShift
+) -> None:
     check_in(voting, shift)
     checkin = db.session.scalars(select(BoothCheckin)).one()
     with begin_write(shared=True) as now:
         code_actions.cast_by_code(
             code_actions.VISITOR,
-            Proof("booth", checkin.id),
+            VerifiedCode("booth", checkin.id),
             voting.round,
             Ballot(tuple(voting.codes[:1])),
             "",
@@ -402,19 +416,19 @@ def test_the_database_itself_refuses(voting: Story, shift: BoothShift) -> None:
     with pytest.raises(Refused) as caught, begin_write(shared=True) as now:
         code_actions.cast_by_code(
             code_actions.VISITOR,
-            Proof("booth", checkin.id),
+            VerifiedCode("booth", checkin.id),
             voting.round,
             Ballot(tuple(voting.codes[:1])),
             "",
             now,
         )
     assert caught.value.refusal is code_rules.USED
-    count = db.session.scalar(select(func.count()).where(JournalEntry.act == "ballot.cast_by_code"))
+    count = db.session.scalar(select(func.count()).where(AuditEntry.act == "ballot.cast_by_code"))
     assert count == 1
 
 
-def test_a_program_is_answered_with_the_code_and_the_receipt(
-    client: Client, voting: Story, shift: BoothShift, sign_in: Callable[[str], None]
+def test_non_browser_client_gets_booth_code_and_receipt_without_redirect(
+    client: Client, voting: VotingScenario, shift: BoothShift, sign_in: Callable[[str], None]
 ) -> None:
     sign_in("worker1")
     client.browser = False
@@ -423,6 +437,6 @@ def test_a_program_is_answered_with_the_code_and_the_receipt(
     assert (given.status_code, given.headers["Cache-Control"]) == (200, "no-store")
     (code,) = re.findall(r"big-code[^>]*>([0-9A-Z-]+)<", given.text)
     client.post("/sign-out")
-    typed(client, shift, code)
+    enter_code(client, shift, code)
     answer = client.post(f"/booth/{shift.token}/cast", data={"choices": voting.codes[0]})
     assert (answer.status_code, "您的回执码" in answer.text) == (200, True)

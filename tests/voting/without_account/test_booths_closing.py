@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from datetime import timedelta
 
-from voting.without_account.test_booths import HOURS, cast, check_in, open_booth, typed
+from voting.without_account.test_booths import HOURS, cast, check_in, enter_code, open_booth
 
 from micro_projects.disclosure.log import queries as log
 from micro_projects.voting import week
@@ -16,38 +16,40 @@ from micro_projects.web.formatting import last_minute
 from micro_projects.web.transactions import begin_write
 from support.client import Client
 from support.papers import entry_of
-from support.voting import Story
+from support.voting import VotingScenario
 
 
-def close(story: Story, shift: BoothShift) -> None:
+def close(story: VotingScenario, shift: BoothShift) -> None:
     with begin_write() as now:
         booth_actions.close_shift(story.actor("worker1"), story.round, shift, now)
 
 
-def test_whoever_is_at_the_tablet_finishes_and_nobody_else_begins(client: Client, voting: Story) -> None:
+def test_closing_booth_lets_current_voter_finish_and_refuses_next(
+    client: Client, voting: VotingScenario
+) -> None:
     shift = open_booth(voting)
     waiting = check_in(voting, shift, "resident02").code
-    typed(client, shift, check_in(voting, shift).code)
+    enter_code(client, shift, check_in(voting, shift).code)
     close(voting, shift)
     assert cast(client, shift, voting.codes[0])[0] == 200
-    assert typed(client, shift, waiting)[0] == 409
+    assert enter_code(client, shift, waiting)[0] == 409
     assert queries.turnout(voting.round.id) == {"booth": 1}
 
 
-def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
-    client: Client, voting: Story
+def test_cancelled_booth_is_disclosed_and_announce_task_returns(
+    client: Client, voting: VotingScenario
 ) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
     with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
-    assert week.ANNOUNCE not in [item.what for item in week.desk(worker, now)]
+    assert week.ANNOUNCE not in [item.what for item in week.list_tasks(worker, now)]
     close(voting, shift)
     page = client.get("/log/QH/entries").text
     assert ("取消，不再开放" in page, "提前关闭，开到" in page) == (True, False)
-    assert week.ANNOUNCE in [item.what for item in week.desk(worker, now)]
+    assert week.ANNOUNCE in [item.what for item in week.list_tasks(worker, now)]
 
 
-def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting: Story) -> None:
+def test_cancelled_booth_is_logged_with_zero_duration(voting: VotingScenario) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
     with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
@@ -59,7 +61,9 @@ def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting:
     assert facts["starts"] == facts["ends"] == shift.starts_at.isoformat()
 
 
-def test_a_booth_taken_back_does_not_close_before_it_opens(client: Client, voting: Story, sees) -> None:
+def test_cancelled_booth_pages_show_cancellation_not_closing_time(
+    client: Client, voting: VotingScenario, sees
+) -> None:
     worker, starts = voting.actor("worker1"), voting.clock.now() + timedelta(days=2)
     with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)

@@ -16,7 +16,7 @@ from flask import Flask
 from sqlalchemy import func, inspect, select, text
 from sqlalchemy.exc import DatabaseError
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries as people
 from micro_projects.extensions import db
 from micro_projects.kernel import base32
@@ -33,7 +33,7 @@ from micro_projects.voting.results import actions as result_actions
 from micro_projects.voting.rounds import casting, queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.voting import Story
+from support.voting import VotingScenario
 
 pytestmark = pytest.mark.integration
 
@@ -53,18 +53,18 @@ def code_on(page: str) -> str:
     return base32.grouped(found[0].replace("-", ""), code_rules.LETTER_GROUP)
 
 
-def entry_of(story: Story, login: str) -> int:
+def entry_of(story: VotingScenario, login: str) -> int:
     entry = story.actor(login).roll_entry(story.founded.community)
     assert entry is not None
     return entry
 
 
-def public_code(story: Story, login: str) -> str:
+def public_code(story: VotingScenario, login: str) -> str:
     entry = entry_of(story, login)
     return str(db.session.execute(text("SELECT code FROM roll_entry WHERE id = :id"), {"id": entry}).scalar())
 
 
-def print_one(client: Client, story: Story, login: str = "resident01") -> str:
+def print_one(client: Client, story: VotingScenario, login: str = "resident01") -> str:
     """The code of a letter printed for a resident; the client must be a worker."""
     answer = client.post(f"/rounds/{story.round.code}/letters/one", data={"entry": public_code(story, login)})
     assert answer.status_code == 200, answer.get_data(as_text=True)[:2000]
@@ -73,7 +73,7 @@ def print_one(client: Client, story: Story, login: str = "resident01") -> str:
 
 
 @pytest.fixture
-def letter(client: Client, voting: Story, sign_in: SignIn) -> str:
+def letter(client: Client, voting: VotingScenario, sign_in: SignIn) -> str:
     """resident01's code; nobody is signed in."""
     sign_in("worker1")
     code = print_one(client, voting)
@@ -81,7 +81,7 @@ def letter(client: Client, voting: Story, sign_in: SignIn) -> str:
     return code
 
 
-def typed(client: Client, code: str, address: str = "127.0.0.1") -> tuple[int, str]:
+def enter_code(client: Client, code: str, address: str = "127.0.0.1") -> tuple[int, str]:
     """The status, and the page or where it leads."""
     answer = client.post("/vote", data={"code": code}, environ_base={"REMOTE_ADDR": address})
     return answer.status_code, answer.headers.get("Location", "") or answer.get_data(as_text=True)
@@ -95,7 +95,7 @@ def cast(client: Client, *codes: str) -> tuple[int, str]:
     return answer.status_code, answer.get_data(as_text=True)
 
 
-def everything() -> Iterator[str]:
+def dump_tables() -> Iterator[str]:
     for name in inspect(db.engine).get_table_names():
         yield repr(db.session.execute(text(f'SELECT * FROM "{name}"')).all())
 
@@ -103,7 +103,7 @@ def everything() -> Iterator[str]:
 # -- printing --------------------------------------------------------------------------------------------
 
 
-def test_a_code_of_wide_letters_stays_on_one_line(inside: Flask, voting: Story) -> None:
+def test_widest_voting_code_prints_on_one_line(inside: Flask, voting: VotingScenario) -> None:
     to = code_queries.to_print(voting.round.id, code_queries.areas(voting.round.id)[0].grid_id, 1)
     codes = {to[0].entry_id: "W" * 18}
     with begin_write() as now, inside.test_request_context():
@@ -112,7 +112,7 @@ def test_a_code_of_wide_letters_stays_on_one_line(inside: Flask, voting: Story) 
 
 
 @pytest.mark.parametrize("grid", ["第一网格", "莲花北村网格居民" * 5], ids=["usual", "longest"])
-def test_a_letter_to_the_longest_door_is_one_page(inside: Flask, voting: Story, grid: str) -> None:
+def test_letter_with_longest_address_fits_one_page(inside: Flask, voting: VotingScenario, grid: str) -> None:
     """A second page would bear a square code and no name."""
     to = code_queries.to_print(voting.round.id, code_queries.areas(voting.round.id)[0].grid_id, 2)
     to[1] = to[1]._replace(grid=grid, household="莲花北村二期三栋二单" * 3)
@@ -124,8 +124,8 @@ def test_a_letter_to_the_longest_door_is_one_page(inside: Flask, voting: Story, 
         assert zxingcpp.read_barcodes(page.render(scale=1.5).to_pil())[0].text.endswith("WWW-WWW")
 
 
-def test_a_grids_letters_one_page_each_and_kept_nowhere(
-    client: Client, voting: Story, sign_in: SignIn, caplog: pytest.LogCaptureFixture
+def test_grid_letters_print_one_page_each_and_codes_are_not_stored(
+    client: Client, voting: VotingScenario, sign_in: SignIn, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
     sign_in("worker1")
@@ -149,7 +149,7 @@ def test_a_grids_letters_one_page_each_and_kept_nowhere(
     assert square.text == f"http://127.0.0.1/vote#{codes[3]}"
     # neither the codes nor the file are anywhere: not in the database, the folders or the logs
     plain = [c.replace("-", "") for c in codes]
-    kept = "".join(everything()) + caplog.text
+    kept = "".join(dump_tables()) + caplog.text
     settings = voting.app.extensions["settings"]
     files = b"".join(p.read_bytes() for p in settings.home.rglob("*") if p.is_file())
     assert not any(c in kept for c in (*codes, *plain))
@@ -162,11 +162,11 @@ def test_a_grids_letters_one_page_each_and_kept_nowhere(
     assert "名单刚才变了" in twice.get_data(as_text=True)
     none = client.post(f"/rounds/{code}/letters", data={"grid": str(area.grid_id), "seen": "1"})
     assert "没有要印的投票信" in none.get_data(as_text=True)
-    assert code_queries.account(voting.round.id).letters_issued == area.waiting
+    assert code_queries.count_codes(voting.round.id).letters_issued == area.waiting
 
 
-def test_what_was_not_received_is_printed_again_and_its_codes_end(
-    client: Client, voting: Story, sign_in: SignIn
+def test_reprinting_letter_run_cancels_its_old_codes(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     sign_in("worker1")
     code, area = voting.round.code, code_queries.areas(voting.round.id)[1]
@@ -177,10 +177,10 @@ def test_what_was_not_received_is_printed_again_and_its_codes_end(
     assert len(new) == len(old) == area.waiting
     assert not set(new) & set(old)
     client.post("/sign-out")
-    status, page = typed(client, old[0])
+    status, page = enter_code(client, old[0])
     assert (status, "这封投票信已经作废" in page) == (409, True)
-    assert typed(client, new[0]) == (303, "/vote/ballot")
-    figures = code_queries.account(voting.round.id)
+    assert enter_code(client, new[0]) == (303, "/vote/ballot")
+    figures = code_queries.count_codes(voting.round.id)
     assert figures == CodeAccount(2 * len(old), len(old), 0, 0, 0, 0)
     body = (
         'SELECT p.body FROM content_part p JOIN log_entry e ON e.log_id = p.log_id AND e."index" = p."index" '
@@ -200,17 +200,19 @@ def test_what_was_not_received_is_printed_again_and_its_codes_end(
     assert f"投票信印出 {2 * len(old)} 封，其中作废 {len(old)} 封" in public
 
 
-def test_only_a_worker_of_the_place_prints(client: Client, voting: Story, sign_in: SignIn) -> None:
+def test_only_local_worker_can_print_voting_letters(
+    client: Client, voting: VotingScenario, sign_in: SignIn
+) -> None:
     code, wanted = voting.round.code, {"entry": public_code(voting, "resident01")}
     for login in ("resident01", "moderator", "officer", "worker9"):
         sign_in(login)
         assert client.get(f"/rounds/{code}/letters").status_code == 403
         assert client.post(f"/rounds/{code}/letters/one", data=wanted).status_code == 403
-    assert not code_queries.account(voting.round.id).letters_issued
+    assert not code_queries.count_codes(voting.round.id).letters_issued
 
 
-def test_somebody_at_the_counter_is_found_by_document_or_household(
-    client: Client, voting: Story, sign_in: SignIn
+def test_voter_search_finds_household_and_reports_no_match(
+    client: Client, voting: VotingScenario, sign_in: SignIn
 ) -> None:
     sign_in("worker1")
     find = f"/rounds/{voting.round.code}/letters/find"
@@ -225,21 +227,23 @@ def test_somebody_at_the_counter_is_found_by_document_or_household(
 # -- voting ----------------------------------------------------------------------------------------------
 
 
-def test_a_program_is_answered_with_the_receipt(client: Client, voting: Story, letter: str) -> None:
+def test_non_browser_client_gets_receipt_without_redirect(
+    client: Client, voting: VotingScenario, letter: str
+) -> None:
     client.browser = False
-    typed(client, letter)
+    enter_code(client, letter)
     answer = client.post("/vote/cast", data={"choices": voting.codes[0]})
     assert (answer.status_code, "您的回执码" in answer.text) == (200, True)
     assert (answer.headers["Cache-Control"], answer.headers["Referrer-Policy"]) == ("no-store", "no-referrer")
     assert client.get("/vote/ballot").status_code == 303  # the code is typed again
 
 
-def test_a_voter_casts_without_an_account_and_again_until_closing(
-    client: Client, voting: Story, letter: str
+def test_letter_code_casts_and_replaces_ballot_without_account(
+    client: Client, voting: VotingScenario, letter: str
 ) -> None:
     a, b, c = voting.codes
     assert client.get("/vote").status_code == 200
-    assert typed(client, letter.lower().replace("-", " ")) == (303, "/vote/ballot")
+    assert enter_code(client, letter.lower().replace("-", " ")) == (303, "/vote/ballot")
     ballot = client.get("/vote/ballot")
     assert "投票人" in ballot.get_data(as_text=True)
     assert ballot.headers["Referrer-Policy"] == "no-referrer"
@@ -251,43 +255,45 @@ def test_a_voter_casts_without_an_account_and_again_until_closing(
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
     assert client.get("/vote/ballot").status_code == 303  # to cast again the code is typed again
     first = queries.sealed(voting.round.id)
-    typed(client, letter)
+    enter_code(client, letter)
     assert cast(client, c)[0] == 200
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
     assert len(queries.sealed(voting.round.id)) == 1
     assert queries.sealed(voting.round.id) != first
-    assert code_queries.account(voting.round.id).letters_used == 1
+    assert code_queries.count_codes(voting.round.id).letters_used == 1
 
 
-def test_what_is_wrong_keeps_what_was_chosen(client: Client, voting: Story, letter: str) -> None:
-    typed(client, letter)
+def test_invalid_ballot_by_code_keeps_choices_and_leaves_code_unused(
+    client: Client, voting: VotingScenario, letter: str
+) -> None:
+    enter_code(client, letter)
     assert cast(client)[0] == 422
     status, page = cast(client, voting.codes[0], "nonsense")
     assert status == 422
     assert re.search(rf'value="{voting.codes[0]}" checked', page)
     assert not queries.turnout(voting.round.id)
-    assert not code_queries.account(voting.round.id).letters_used  # rolled back with the rest
+    assert not code_queries.count_codes(voting.round.id).letters_used  # rolled back with the rest
     back = client.post("/vote/cast", data={"choices": [voting.codes[0]], "change": "1"})
     assert "checked" in back.get_data(as_text=True)
 
 
-def test_account_and_letter_replace_each_other_and_paper_ends_both(
-    client: Client, voting: Story, letter: str, sign_in: SignIn
+def test_web_and_letter_ballots_replace_each_other_until_paper_is_handed_in(
+    client: Client, voting: VotingScenario, letter: str, sign_in: SignIn
 ) -> None:
     a, b, _ = voting.codes
-    typed(client, letter)
+    enter_code(client, letter)
     cast(client, a)
     voting.cast("resident01", b)
     assert queries.turnout(voting.round.id) == {"web": 1}
-    typed(client, letter)
+    enter_code(client, letter)
     cast(client, a)
     assert queries.turnout(voting.round.id) == {"letter_code": 1}
-    typed(client, letter)
+    enter_code(client, letter)
     with begin_write() as now:
         casting.hand_in(voting.round, entry_of(voting, "resident01"), now)
     status, page = cast(client, a)
     assert (status, "纸质选票已经交来" in page) == (403, True)
-    assert typed(client, letter)[0] == 403
+    assert enter_code(client, letter)[0] == 403
     assert queries.turnout(voting.round.id) == {"paper": 1}
     sign_in("worker1")
     refused = client.post(
@@ -296,76 +302,83 @@ def test_account_and_letter_replace_each_other_and_paper_ends_both(
     assert "已经交了纸质选票" in refused.get_data(as_text=True)
 
 
-def test_somebody_signed_in_is_told_whose_ballot_it_is(
-    client: Client, voting: Story, letter: str, sign_in: SignIn
+def test_signed_in_user_with_anothers_code_is_warned_and_casts_for_its_owner(
+    client: Client, voting: VotingScenario, letter: str, sign_in: SignIn
 ) -> None:
     sign_in("resident02")
     assert "您现在登录着自己的账号" in client.get("/vote").get_data(as_text=True)
-    typed(client, letter)
+    enter_code(client, letter)
     assert "请只投自己的信" in client.get("/vote/ballot").get_data(as_text=True)
     cast(client, voting.codes[0])
-    assert queries.mine(voting.round.id, entry_of(voting, "resident01")).channel == "letter_code"
-    assert queries.mine(voting.round.id, entry_of(voting, "resident02")).channel is None
-    (row,) = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "ballot.cast_by_code"))
+    assert queries.get_entry_status(voting.round.id, entry_of(voting, "resident01")).channel == "letter_code"
+    assert queries.get_entry_status(voting.round.id, entry_of(voting, "resident02")).channel is None
+    (row,) = db.session.scalars(select(AuditEntry).where(AuditEntry.act == "ballot.cast_by_code"))
     assert (row.person_id, row.on_behalf_of, row.facts) == (None, None, "{}")
 
 
 # -- attackers ---------------------------------------------------------------------------------------------
 
 
-def test_mistyped_is_told_apart_from_unknown_and_not_counted(
-    client: Client, voting: Story, letter: str
+def test_mistyped_code_gets_own_error_and_is_not_counted_as_attempt(
+    client: Client, voting: VotingScenario, letter: str
 ) -> None:
     for wrong in (letter[:-1], letter + "2", "投票码", letter[:-1] + ("2" if letter[-1] != "2" else "3")):
-        status, page = typed(client, wrong)
+        status, page = enter_code(client, wrong)
         assert (status, "这个码有一个字符不对" in page) == (422, True)
     assert not db.session.execute(text("SELECT count(*) FROM sign_in_attempt")).scalar()
-    status, page = typed(client, base32.generate_code(code_rules.LETTER_LENGTH))
+    status, page = enter_code(client, base32.generate_code(code_rules.LETTER_LENGTH))
     assert (status, "没有这个码" in page) == (422, True)
 
 
-def test_wrong_codes_wait_but_lock_nobody_out(client: Client, letter: str) -> None:
+def test_wrong_codes_are_rate_limited_per_address_but_valid_code_works(client: Client, letter: str) -> None:
     def guess(address: str) -> int:
-        return typed(client, base32.generate_code(code_rules.LETTER_LENGTH), address)[0]
+        return enter_code(client, base32.generate_code(code_rules.LETTER_LENGTH), address)[0]
 
     assert [guess("10.0.0.1") for _ in range(12)] == [422] * 10 + [429] * 2
     rows = db.session.execute(text("SELECT count(*) FROM sign_in_attempt")).scalar()
     assert rows == 20  # ten under the address, ten under everybody; none for what was only refused
     assert guess("10.0.0.2") == 422
-    assert typed(client, letter, "10.0.0.1") == (303, "/vote/ballot")  # the right one always goes through
+    assert enter_code(client, letter, "10.0.0.1") == (
+        303,
+        "/vote/ballot",
+    )  # the right one always goes through
 
 
-def test_everybody_together_is_limited_too(
+def test_wrong_codes_are_also_rate_limited_globally(
     client: Client, letter: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(code_rules, "ALL_TRIES", 3)
-    guesses = [typed(client, base32.generate_code(18), f"10.0.1.{n}")[0] for n in range(5)]
+    guesses = [enter_code(client, base32.generate_code(18), f"10.0.1.{n}")[0] for n in range(5)]
     assert guesses == [422, 422, 422, 429, 429]
-    assert typed(client, letter, "10.0.1.9")[0] == 303
+    assert enter_code(client, letter, "10.0.1.9")[0] == 303
 
 
-def test_late_is_late(client: Client, voting: Story, letter: str) -> None:
-    typed(client, letter)
+def test_ballot_by_code_is_refused_at_closing_time(
+    client: Client, voting: VotingScenario, letter: str
+) -> None:
+    enter_code(client, letter)
     voting.clock.move_to(voting.round.closes_at - timedelta(minutes=1))
-    typed(client, letter)
+    enter_code(client, letter)
     voting.clock.move_to(voting.round.closes_at)
     status, page = cast(client, voting.codes[0])
     assert (status, "投票已经截止，这张选票没有计入" in page) == (409, True)
-    assert typed(client, letter)[0] == 409
+    assert enter_code(client, letter)[0] == 409
     assert not queries.turnout(voting.round.id)
 
 
-def test_a_voided_round_takes_no_code(client: Client, voting: Story, letter: str, sign_in: SignIn) -> None:
+def test_void_round_refuses_letter_codes_and_printing(
+    client: Client, voting: VotingScenario, letter: str, sign_in: SignIn
+) -> None:
     """Neither one typed after, nor a ballot that somebody was choosing; and no letter is printed for it."""
     a, moderator = voting.codes[0], voting.actor("moderator")
-    typed(client, letter)
+    enter_code(client, letter)
     with begin_write() as now:
         result_actions.ask_void(moderator, voting.round, "roll", "名册少了一栋楼。", now)
         hooks.void_decided(voting.round.id, "carry", moderator, now)
     assert voting.round.state == "void"
     status, page = cast(client, a)
     assert (status, "这张选票没有计入" in page) == (409, True)
-    assert typed(client, letter)[0] == 409
+    assert enter_code(client, letter)[0] == 409
     assert client.get("/vote/ballot").status_code == 303
     assert not queries.sealed(voting.round.id)
     sign_in("worker1")
@@ -376,7 +389,9 @@ def test_a_voided_round_takes_no_code(client: Client, voting: Story, letter: str
     assert db.session.scalar(select(func.count()).select_from(VotingCode)) == 1
 
 
-def test_a_ticket_ends_by_itself_and_cannot_be_forged(client: Client, voting: Story, letter: str) -> None:
+def test_ballot_cookie_expires_and_cannot_be_forged(
+    client: Client, voting: VotingScenario, letter: str
+) -> None:
     a = voting.codes[0]
     answer = client.post("/vote", data={"code": letter})
     (cookie,) = (c for c in answer.headers.getlist("Set-Cookie") if c.startswith("ballot-ticket="))
@@ -387,7 +402,7 @@ def test_a_ticket_ends_by_itself_and_cannot_be_forged(client: Client, voting: St
     assert letter.replace("-", "") not in cookie
     voting.clock.forward(timedelta(minutes=15))
     assert cast(client, a)[0] == 403
-    typed(client, letter)
+    enter_code(client, letter)
     for forged in (value[:-2] + "xx", "", "x.y.z", "[1,2]"):
         client.set_cookie("ballot-ticket", forged, domain="127.0.0.1", path="/vote")
         assert cast(client, a)[0] == 403
@@ -395,25 +410,25 @@ def test_a_ticket_ends_by_itself_and_cannot_be_forged(client: Client, voting: St
     assert not queries.turnout(voting.round.id)
 
 
-def test_no_form_of_another_site_votes(client: Client, voting: Story, letter: str) -> None:
-    typed(client, letter)
+def test_voting_by_code_requires_csrf_token(client: Client, voting: VotingScenario, letter: str) -> None:
+    enter_code(client, letter)
     client.form_token = False
     assert client.post("/vote/cast", data={"choices": [voting.codes[0]]}).status_code == 400
     assert client.post("/vote", data={"code": letter}).status_code == 400
     assert not queries.turnout(voting.round.id)
 
 
-def test_leaving_takes_the_ticket_back(client: Client, letter: str) -> None:
-    typed(client, letter)
+def test_returning_to_code_page_ends_voting_session(client: Client, letter: str) -> None:
+    enter_code(client, letter)
     assert client.get("/vote/ballot").status_code == 200
     client.get("/vote")
     assert client.get("/vote/ballot").status_code == 303
 
 
-def test_a_code_reissued_while_somebody_chooses(
-    client: Client, voting: Story, letter: str, sign_in: SignIn
+def test_ballot_is_refused_when_code_is_reissued_during_voting(
+    client: Client, voting: VotingScenario, letter: str, sign_in: SignIn
 ) -> None:
-    typed(client, letter)
+    enter_code(client, letter)
     worker = voting.actor("worker1")
     with begin_write() as now:
         code_actions.issue(
@@ -424,10 +439,10 @@ def test_a_code_reissued_while_somebody_chooses(
     assert not queries.turnout(voting.round.id)
 
 
-def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
+def test_voting_code_works_only_in_its_own_round(voting: VotingScenario, letter: str) -> None:
     row = db.session.scalars(select(VotingCode)).one()
     with pytest.raises(Refused) as caught, begin_write():
-        code_actions._use_letter(voting.round.id + 1, row.id)
+        code_actions._use_letter_code(voting.round.id + 1, row.id)
     assert caught.value.refusal is code_rules.CANCELLED
 
 
@@ -436,7 +451,7 @@ def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
-def test_the_database_itself_refuses(voting: Story) -> None:
+def test_database_rejects_tampering_with_voting_codes(voting: VotingScenario) -> None:
     first, second = entry_of(voting, "resident01"), entry_of(voting, "resident02")
     worker = voting.actor("worker1")
     with begin_write() as now:
@@ -464,7 +479,9 @@ def test_the_database_itself_refuses(voting: Story) -> None:
         db.session.rollback()
 
 
-def test_doctor_names_a_code_slipped_in_and_a_mark_without_one(voting: Story, letter: str) -> None:
+def test_doctor_reports_inserted_code_vote_without_code_and_missing_key(
+    voting: VotingScenario, letter: str
+) -> None:
     assert not [*code_checks.codes(), *code_checks.marks()]
     two = entry_of(voting, "resident02")
     row = db.session.scalars(select(VotingCode)).one()
@@ -494,7 +511,7 @@ def test_doctor_names_a_code_slipped_in_and_a_mark_without_one(voting: Story, le
     assert any("key of voting codes is gone" in found.what for found in code_checks.codes())
 
 
-def test_the_key_is_a_file_of_its_own(voting: Story, letter: str) -> None:
+def test_voting_code_key_is_private_file_outside_database(voting: VotingScenario, letter: str) -> None:
     path = voting.app.extensions["settings"].keys / "codes-1.key"
     assert path.stat().st_mode & 0o777 == 0o600
-    assert repr(path.read_bytes())[2:-1] not in "".join(everything())
+    assert repr(path.read_bytes())[2:-1] not in "".join(dump_tables())

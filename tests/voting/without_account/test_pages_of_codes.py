@@ -15,13 +15,15 @@ from micro_projects.voting.codes import actions as code_actions
 from micro_projects.voting.rounds import queries
 from micro_projects.web.transactions import begin_write
 from support.client import Client
-from support.statements import counted
-from support.voting import Story
+from support.statements import record_statements
+from support.voting import VotingScenario
 
 VISITOR, SIGNED_IN = 8, 12
 
 
-def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Callable[[str], None]) -> None:
+def test_code_and_booth_pages_stay_within_query_budget(
+    client: Client, voting: VotingScenario, sign_in: Callable[[str], None]
+) -> None:
     round_, worker = voting.round, voting.actor("worker1")
     entry = voting.actor("resident01").roll_entry(round_.place_id)
     assert entry is not None
@@ -36,7 +38,7 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
 
     def count_queries(path: str) -> int:
         assert client.get(path).status_code == 200, path
-        with counted() as statements:
+        with record_statements() as statements:
             client.get(path)
         return len(statements)
 
@@ -57,7 +59,7 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
 
 
 @pytest.mark.parametrize("at_booth", [False, True])
-def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Story, at_booth: bool) -> None:
+def test_stale_review_page_cannot_cast_with_next_voters_code(voting: VotingScenario, at_booth: bool) -> None:
     round_, worker, visits = voting.round, voting.actor("worker1"), Visits(voting.app, voting.clock)
     entries = [voting.actor(login).roll_entry(round_.place_id) for login in ("resident01", "resident05")]
     with begin_write() as now:
@@ -76,12 +78,12 @@ def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Stor
     first, _second = reviewed(codes[0]), reviewed(codes[1])
     page = visits.presses("", first, "/cast", 200 if at_booth else 409)
     assert "请重新输入" in page.text
-    assert not [entry for entry in entries if queries.mine(round_.id, entry).channel]
+    assert not [entry for entry in entries if queries.get_entry_status(round_.id, entry).channel]
     visits.presses("", reviewed(codes[0]), "/cast")
-    assert [bool(queries.mine(round_.id, entry).channel) for entry in entries] == [True, False]
+    assert [bool(queries.get_entry_status(round_.id, entry).channel) for entry in entries] == [True, False]
 
 
-def two_letters(voting: Story) -> list[str]:
+def two_letters(voting: VotingScenario) -> list[str]:
     entries = [
         voting.actor(login).roll_entry(voting.round.place_id) for login in ("resident01", "resident05")
     ]
@@ -105,7 +107,7 @@ def test_no_voter_is_shown_the_receipt_of_another(client, voting, sign_in, at: s
     assert "您的选票已记录" in client.get(next_receipt).text
 
 
-def test_a_letter_left_open_at_the_counter_goes_with_signing_out(client, voting, sign_in) -> None:
+def test_worker_sign_out_ends_assisted_voting_session(client, voting, sign_in) -> None:
     sign_in("worker1")
     client.post("/c/FT-LH/counter", data={"q": two_letters(voting)[0]})
     assert client.get("/vote/ballot").status_code == 200
@@ -113,7 +115,7 @@ def test_a_letter_left_open_at_the_counter_goes_with_signing_out(client, voting,
     assert client.get("/vote/ballot").status_code == 303
 
 
-def test_going_back_to_one_voters_code_does_not_show_that_of_the_next(client, voting, sign_in) -> None:
+def test_earlier_check_in_url_does_not_show_next_voters_code(client, voting, sign_in) -> None:
     round_, worker = voting.round, voting.actor("worker1")
     with begin_write() as now:
         booth_actions.open_shift(worker, round_, "南门", round_.opens_at, round_.closes_at, now)

@@ -29,7 +29,7 @@ from micro_projects.web.i18n.messages import build_message
 HOLDER = Actor(None, "持开通单的人")  # zh only
 
 
-def draw(person_ids: Collection[int]) -> dict[int, str]:
+def generate_codes(person_ids: Collection[int]) -> dict[int, str]:
     """Generate a plaintext activation code per person id. Codes are valid only after `issue` or `put_in_force`."""
     return {person_id: base32.generate_code(code_rules.LENGTH) for person_id in dict.fromkeys(person_ids)}
 
@@ -50,10 +50,10 @@ def put_in_force(by: Actor, place_id: int, drawn: dict[int, str], now: datetime)
     """Activate plaintext codes (by person id) without a permission check, cancelling earlier ones; for initial
     setup and the CLI.
     """
-    let_serve(by, place_id, {person_id: codes.mac(code) for person_id, code in drawn.items()}, now)
+    store_codes(by, place_id, {person_id: codes.mac(code) for person_id, code in drawn.items()}, now)
 
 
-def let_serve(
+def store_codes(
     by: Actor,
     place_id: int,
     macs: Mapping[int, bytes],
@@ -107,7 +107,7 @@ def activate(
     slip.used_at = now
     if account is not None and account.password_hash:
         place = db.session.get_one(Place, slip.place_id)
-        actions.set_anew(by, place, account, password_hash, now)
+        actions.force_password_reset(by, place, account, password_hash, now)
         if origin:
             journal.write_audit_entry(
                 by, "people.renew_password", None, now, on_behalf_of=slip.person_id, origin=origin
@@ -121,21 +121,21 @@ def activate(
     journal.write_audit_entry(
         by, "people.activate", None, now, on_behalf_of=slip.person_id, place=slip.place_id, **facts
     )
-    return choose(slip.person_id, login, password_hash, now)
+    return set_credentials(slip.person_id, login, password_hash, now)
 
 
-def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Account:
+def set_credentials(person_id: int, login: str, password_hash: str, now: datetime) -> Account:
     """Set the password of a person whose identity was verified, creating the account with `login` if needed, and
     return it.
     """
     ending.end_codes([person_id], now)
     account = db.session.get(Account, person_id)
     if account is None:
-        account = Account(person_id=person_id, login=_login(login, None), password_hash=password_hash)
+        account = Account(person_id=person_id, login=_choose_login(login, None), password_hash=password_hash)
         db.session.add(account)
         return account
     if not account.password_hash:
-        account.login = _login(login, account)
+        account.login = _choose_login(login, account)
         forget_two_step(person_id)  # accounts closed by earlier releases may still have it
     account.password_hash = password_hash
     account.epoch += 1
@@ -143,19 +143,19 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
     return account
 
 
-def _login(requested: str, account: Account | None) -> str:
+def _choose_login(requested: str, account: Account | None) -> str:
     """Return the requested login; if it is blank, the existing one or a random number.
 
     Raises `Refused` if it is invalid or taken.
     """
     if not requested.strip():
-        return account.login if account else _free_number()
+        return account.login if account else _generate_numeric_login()
     name = code_rules.require_login(requested)
     require((account and account.login == name) or not queries.login_taken(name), rules.LOGIN_TAKEN)
     return name
 
 
-def _free_number() -> str:
+def _generate_numeric_login() -> str:
     """Return a random six-digit login that is not taken."""
     while True:
         number = str(secrets.randbelow(900_000) + 100_000)

@@ -20,7 +20,7 @@ NEXT = "after_activation"
 """Session key for the page that the user was on the way to."""
 
 
-def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
+def handle_password_page(person_id: int, choose: Callable[[str, str], Account]) -> Any:
     """Show and process the form for a password, and a login if the account is new; then sign the user in.
 
     `choose(login, password_hash)` saves them and returns the account.
@@ -32,10 +32,10 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
     if form.is_submitted():
         try:
             require(form.validate(), rules.FORM_INCOMPLETE)
-            require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
+            require(rules.is_strong_password(form.password.data), rules.WEAK_PASSWORD)
             new_hash = actions.hash_password(form.password.data)
             next_page = same_site(session.get(NEXT), url_for("people.activated"))
-            two_step_views.let_in(choose("" if has_password else form.login.data or "", new_hash))
+            two_step_views.start_session(choose("" if has_password else form.login.data or "", new_hash))
             return redirect(next_page, 303)
         except Refused as refused:
             extra, status = [] if form.errors else format_refusal_lines(refused), refused.refusal.status

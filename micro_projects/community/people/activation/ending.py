@@ -26,7 +26,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
 from micro_projects.web.i18n.messages import build_message
 
-_AT_ONCE = 500
+_BATCH_SIZE = 500
 
 
 def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[bool]) -> None:
@@ -34,11 +34,11 @@ def end_codes(person_ids: Sequence[int], now: datetime, *only: ColumnElement[boo
 
     The caller writes the audit entry.
     """
-    for start in range(0, len(person_ids), _AT_ONCE):
+    for start in range(0, len(person_ids), _BATCH_SIZE):
         db.session.execute(
             update(Activation)
             .where(
-                Activation.person_id.in_(person_ids[start : start + _AT_ONCE]),
+                Activation.person_id.in_(person_ids[start : start + _BATCH_SIZE]),
                 Activation.used_at.is_(None),
                 Activation.ended_at.is_(None),
                 *only,
@@ -70,14 +70,14 @@ def after_new_role(person_id: int, now: datetime) -> None:
     The caller writes the audit entry.
     """
     end_wechat_link(person_id)
-    code_ended = _end_code(person_id, now)
-    if _end_password(person_id, now):
-        _ask_for_another(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)
+    code_ended = _revoke_code_if_unauthorized(person_id, now)
+    if _clear_staff_set_password(person_id, now):
+        _notify_new_code_needed(person_id, PASSWORD_ENDED, NEEDS_WAY_IN, now)
     elif code_ended:
-        _ask_for_another(person_id, ENDED_WITH_OFFICE, NEEDS_CODE, now)
+        _notify_new_code_needed(person_id, ENDED_WITH_OFFICE, NEEDS_CODE, now)
 
 
-def _end_code(person_id: int, now: datetime) -> bool:
+def _revoke_code_if_unauthorized(person_id: int, now: datetime) -> bool:
     """Cancel the person's activation code if its issuer has no authority over their account any more; return
     whether an unexpired code was cancelled.
     """
@@ -86,24 +86,24 @@ def _end_code(person_id: int, now: datetime) -> bool:
         return False
     # a sent code without an issuer was requested at /register
     issued_by_operator = code.issued_by is None and not code.channel
-    if issued_by_operator or _could_still(code.issued_by, code.place_id, person_id, now):
+    if issued_by_operator or _can_still_help(code.issued_by, code.place_id, person_id, now):
         return False
     end_codes([person_id], now)
     return now < code.expires_at
 
 
-def _end_password(person_id: int, now: datetime) -> bool:
+def _clear_staff_set_password(person_id: int, now: datetime) -> bool:
     """Clear a password set by staff who may no longer help the person, ending its sessions; return whether it was
     cleared.
 
     If no administrator could restore access, the owner is only asked to change it.
     """
     password_entry = office_queries.password_typed_by_other(person_id) if codes.logins([person_id]) else None
-    if password_entry is None or _could_still(
+    if password_entry is None or _can_still_help(
         password_entry.person_id, password_entry.place_id, person_id, now
     ):
         return False
-    if not codes.logins([admin.person_id for admin in _administrators(person_id, now)]):
+    if not codes.logins([admin.person_id for admin in _list_covering_admins(person_id, now)]):
         people_hooks.notify_people.emit(
             [person_id], build_message(CHANGE_PASSWORD), "/account", now, at_once=True
         )
@@ -113,7 +113,7 @@ def _end_password(person_id: int, now: datetime) -> bool:
     return True
 
 
-def _could_still(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:
+def _can_still_help(helper_id: int | None, place_id: int | None, person_id: int, now: datetime) -> bool:
     """Return whether the helper may still give this person access to their account, given the person's roles."""
     if not codes.ties([person_id], now)[person_id].roles:
         return True
@@ -122,7 +122,7 @@ def _could_still(helper_id: int | None, place_id: int | None, person_id: int, no
     return bool(helper and place and codes.helped_by(helper, place.path, [person_id], now))
 
 
-def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
+def _list_covering_admins(person_id: int, now: datetime) -> list[queries.Holder]:
     """Return the other administrators whose area covers all of this role holder's areas."""
     ties = codes.ties([person_id], now)[person_id]
     paths = [*ties.roles, *filter(None, [ties.roll])]
@@ -133,14 +133,14 @@ def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
     ]
 
 
-def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
+def _notify_new_code_needed(person_id: int, to_owner: str, to_helpers: str, now: datetime) -> None:
     """Notify the person that they need a new activation code and, if they cannot sign in, the nearest
     administrators too. `to_owner` and `to_helpers` are the message ids.
     """
     people_hooks.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if codes.logins([person_id]):
         return
-    admins = _administrators(person_id, now)
+    admins = _list_covering_admins(person_id, now)
     if nearest := max((admin.path for admin in admins), key=len, default=""):
         recipients, place = (
             [admin.person_id for admin in admins if admin.path == nearest],
@@ -157,9 +157,9 @@ def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> lis
     """
     ids = list(indexes)
     unchanged_ids: set[int] = set()
-    for start in range(0, len(ids), _AT_ONCE):
+    for start in range(0, len(ids), _BATCH_SIZE):
         query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
-            PersonSecret.person_id.in_(ids[start : start + _AT_ONCE]), PersonSecret.kind == "phone"
+            PersonSecret.person_id.in_(ids[start : start + _BATCH_SIZE]), PersonSecret.kind == "phone"
         )
         unchanged_ids |= {
             person_id for person_id, index in db.session.execute(query) if index == indexes[person_id]
@@ -172,10 +172,12 @@ def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> lis
 def start_phone_wait(person_ids: Sequence[int], now: datetime) -> None:
     """Keep phone numbers that staff just changed from opening existing accounts for a while, and notify the owners."""
     owners: list[int] = []
-    for start in range(0, len(person_ids), _AT_ONCE):
+    for start in range(0, len(person_ids), _BATCH_SIZE):
         owners += db.session.scalars(
             update(Account)
-            .where(Account.person_id.in_(person_ids[start : start + _AT_ONCE]), Account.password_hash != "")
+            .where(
+                Account.person_id.in_(person_ids[start : start + _BATCH_SIZE]), Account.password_hash != ""
+            )
             .values(phone_corrected_at=now)
             .returning(Account.person_id)
         )

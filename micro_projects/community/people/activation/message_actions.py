@@ -26,17 +26,19 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
     """
     permit(by, "people.print_slips", place.id, place.path)
     actions.require_help(by, place, person_ids, now)
-    return _send(by, place, person_ids, now, waited_for=waited_for, lifetime=rules.LIFE)
+    return _issue_and_send_codes(by, place, person_ids, now, waited_for=waited_for, lifetime=rules.LIFE)
 
 
-def in_turns(place: Place, now: datetime) -> list[list[int]]:
+def batch_waiting_residents(place: Place, now: datetime) -> list[list[int]]:
     """Return the ids of residents who need an activation code and can be reached by message, in batches of one
     transaction each.
     """
-    return _turns([person.person_id for person in queries.residents(place.id, now, None, by_message=True)])
+    return _split_into_batches(
+        [person.person_id for person in queries.residents(place.id, now, None, by_message=True)]
+    )
 
 
-def _turns(person_ids: list[int]) -> list[list[int]]:
+def _split_into_batches(person_ids: list[int]) -> list[list[int]]:
     """Split person ids into batches of one transaction each."""
     return [person_ids[start : start + rules.AT_ONCE] for start in range(0, len(person_ids), rules.AT_ONCE)]
 
@@ -50,21 +52,23 @@ def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: dat
     return send(by, place, waiting_ids, now, waited_for=False) if waiting_ids else 0
 
 
-def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
+def batch_waiting_officials(by: Actor, place: Place, now: datetime) -> list[list[int]]:
     """Return the ids of role holders who need an activation code, can be reached by message and may be given one by
     `by`, in batches.
     """
     permit(by, "people.print_slips", place.id, place.path)
-    return _turns(list(queries.reached_by(_unsent(queries.own_officials(by, place.path, now)))))
+    return _split_into_batches(
+        list(queries.reached_by(_list_ids_needing_code(queries.own_officials(by, place.path, now))))
+    )
 
 
 def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
     """Send activation codes to those role holders of a batch who still need one, and return the count."""
-    waiting_ids = _unsent(queries.officials(place.path, now, among=person_ids))
+    waiting_ids = _list_ids_needing_code(queries.officials(place.path, now, among=person_ids))
     return send(by, place, waiting_ids, now, waited_for=False) if waiting_ids else 0
 
 
-def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
+def _list_ids_needing_code(officials: Sequence[queries.PersonWithoutAccount]) -> list[int]:
     """Return the person ids of the role holders who have neither a valid activation code nor a recent delivery
     failure.
     """
@@ -73,10 +77,10 @@ def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
 
 def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """Send a short-lived code to a person whose self-service request matched the roll, at their registered address."""
-    _send(by, place, [person_id], now, waited_for=True, lifetime=rules.ASKED_LIFE)
+    _issue_and_send_codes(by, place, [person_id], now, waited_for=True, lifetime=rules.ASKED_LIFE)
 
 
-def _send(
+def _issue_and_send_codes(
     by: Actor,
     place: Place,
     person_ids: Collection[int],
@@ -90,15 +94,15 @@ def _send(
     """
     channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
-    new_codes = actions.draw(channels)
+    new_codes = actions.generate_codes(channels)
     macs = {person_id: queries.mac(code) for person_id, code in new_codes.items()}
-    activations = actions.let_serve(by, place.id, macs, now, channels=channels, life=lifetime)
+    activations = actions.store_codes(by, place.id, macs, now, channels=channels, life=lifetime)
     outgoing = [Outgoing(activation, new_codes[activation.person_id]) for activation in activations]
     people_hooks.send_activation_codes(outgoing, now, waited_for=waited_for)
     return len(activations)
 
 
-def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
+def record_delivery(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
     """Record whether these activation codes' messages were delivered; undelivered codes are cancelled."""
     changes = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
     db.session.execute(

@@ -34,24 +34,24 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
     names, logins = queries.secrets(list(drawn), "name"), codes.logins(list(drawn))
     addresses = codes.whereabouts(list(drawn), now)
     with force_chinese():
-        data = {**documents.frame(_("开通账号"), place.name, ""), **_said(now)}
+        data = {**documents.frame(_("开通账号"), place.name, ""), **_build_instructions(now)}
         data["slips"] = [
-            _slip(names.get(person_id, ""), logins.get(person_id, ""), code)
-            | {"to": _to(addresses.get(person_id))}
+            _build_slip_data(names.get(person_id, ""), logins.get(person_id, ""), code)
+            | {"to": _format_address_line(addresses.get(person_id))}
             for person_id, code in drawn.items()
         ]
     with acquire_slot():
         return typeset("activation_slips", data, dated=now)
 
 
-def _to(address: codes.Found | None) -> str:
+def _format_address_line(address: codes.SlipAddress | None) -> str:
     """Return the slip's address line (household, or area and role), which distinguishes people with the same name."""
     if address is None:
         return ""
     return f"{address.where} · {_(ROLES[address.role])}" if address.role else address.where
 
 
-def _slip(name: str, login: str, code: str) -> dict[str, Any]:
+def _build_slip_data(name: str, login: str, code: str) -> dict[str, Any]:
     """Return the template data for one activation slip."""
     grouped = base32.grouped(code, GROUP)
     lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
@@ -65,7 +65,7 @@ def _slip(name: str, login: str, code: str) -> dict[str, Any]:
     }
 
 
-def _said(now: datetime) -> dict[str, Any]:
+def _build_instructions(now: datetime) -> dict[str, Any]:
     """Return the instruction texts printed on every account activation slip, as template data."""
     display_url = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {

@@ -29,7 +29,7 @@ def mac(code: str) -> bytes:
     return queries.vault().index("activation", code)
 
 
-def typed(code: str) -> Activation | None:
+def find_by_code(code: str) -> Activation | None:
     """Return the activation for a normalised plaintext code, or None."""
     return db.session.scalar(select(Activation).where(Activation.mac == mac(code)))
 
@@ -39,7 +39,7 @@ def newest(place_id: int) -> int:
     return db.session.scalar(select(func.max(Activation.id)).where(Activation.place_id == place_id)) or 0
 
 
-class Waiting(NamedTuple):
+class PersonWithoutAccount(NamedTuple):
     """A person without an account, with the expiry and channel of their current code, if any."""
 
     person_id: int
@@ -54,7 +54,7 @@ class Waiting(NamedTuple):
 
 def officials(
     path: str, now: datetime, limit: int | None = None, *, among: Sequence[int] | None = None
-) -> list[Waiting]:
+) -> list[PersonWithoutAccount]:
     """Return the role holders without an account in or below the area at `path`, each once with their first role.
 
     `among` restricts the result to these person ids.
@@ -67,20 +67,22 @@ def officials(
             Place.name,
             Activation.expires_at,
             func.coalesce(Activation.channel, ""),
-            _undelivered(now),
+            _has_recent_delivery_failure(now),
         )
         .join(RoleHolding, RoleHolding.person_id == Person.id)
         .join(Place, Place.id == RoleHolding.place_id)
         .outerjoin(Account, Account.person_id == Person.id)
-        .outerjoin(Activation, _slip(now))
+        .outerjoin(Activation, _has_valid_code(now))
         .where(Place.path.startswith(path, autoescape=True), without_account())
-        .where(_not_over(now), *([] if among is None else [RoleHolding.person_id.in_(among)]))
+        .where(
+            _is_current_or_future_term(now), *([] if among is None else [RoleHolding.person_id.in_(among)])
+        )
         .order_by(Place.path, RoleHolding.id)
         .limit(limit)
     )
-    by_person: dict[int, Waiting] = {}
+    by_person: dict[int, PersonWithoutAccount] = {}
     for row in db.session.execute(query):
-        by_person.setdefault(row[0], Waiting(*row))
+        by_person.setdefault(row[0], PersonWithoutAccount(*row))
     return list(by_person.values())
 
 
@@ -90,9 +92,9 @@ def officials_without_code(path: str, now: datetime) -> int:
         select(func.count(RoleHolding.person_id.distinct()))
         .join(Place, Place.id == RoleHolding.place_id)
         .outerjoin(Account, Account.person_id == RoleHolding.person_id)
-        .outerjoin(Activation, _slip(now, RoleHolding.person_id))
+        .outerjoin(Activation, _has_valid_code(now, RoleHolding.person_id))
         .where(Place.path.startswith(path, autoescape=True), without_account())
-        .where(_not_over(now), Activation.id.is_(None))
+        .where(_is_current_or_future_term(now), Activation.id.is_(None))
     )
     return db.session.scalar(query) or 0
 
@@ -104,13 +106,15 @@ def residents(
     *,
     by_message: bool = False,
     among: Sequence[int] | None = None,
-) -> list[Waiting]:
+) -> list[PersonWithoutAccount]:
     """Return up to `limit` residents of a community without an account, role or valid code, in door-to-door order.
 
     `by_message` keeps only those reachable by message; `among` only these person ids.
     """
     query = (
-        _residents(now, Person.id, Person.public_name, RollEntry.household, Place.name, RollEntry.grid_id)
+        _select_residents_without_account(
+            now, Person.id, Person.public_name, RollEntry.household, Place.name, RollEntry.grid_id
+        )
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RollEntry.place_id == place_id, Activation.id.is_(None))
         .where(*([_can_reach(now)] if by_message else []))
@@ -119,11 +123,12 @@ def residents(
     )
     rows = sorted(db.session.execute(query), key=lambda row: (row.grid_id or 0, door_order(row.household)))
     return [
-        Waiting(resident[0], resident[1], resident[2], resident[3] or "", None) for resident in rows[:limit]
+        PersonWithoutAccount(resident[0], resident[1], resident[2], resident[3] or "", None)
+        for resident in rows[:limit]
     ]
 
 
-class Count(NamedTuple):
+class ActivationCounts(NamedTuple):
     """Residents without an account: all, those with a valid code, and of the rest the reachable and the
     undeliverable.
     """
@@ -134,17 +139,17 @@ class Count(NamedTuple):
     undelivered: int
 
 
-def resident_count(place_id: int, now: datetime) -> Count:
+def resident_count(place_id: int, now: datetime) -> ActivationCounts:
     """Count a community's residents without an account, by activation status."""
     has_no_code = Activation.id.is_(None)
-    query = _residents(
+    query = _select_residents_without_account(
         now,
         func.count(),
         func.count(Activation.id),
         func.count(case((and_(has_no_code, _can_reach(now)), 1))),
-        func.count(case((and_(has_no_code, _undelivered(now)), 1))),
+        func.count(case((and_(has_no_code, _has_recent_delivery_failure(now)), 1))),
     )
-    return Count(*db.session.execute(query.where(RollEntry.place_id == place_id)).one())
+    return ActivationCounts(*db.session.execute(query.where(RollEntry.place_id == place_id)).one())
 
 
 def open_channels() -> list[str]:
@@ -190,26 +195,28 @@ def _can_reach(now: datetime) -> ColumnElement[bool]:
     """Return the SQL condition that a person has an address for activation codes and no recent delivery failure."""
     kinds = [ADDRESSES[channel] for channel in open_channels() if channel in rules.CODES_GO_BY]
     address = select(PersonSecret.id).where(PersonSecret.person_id == Person.id, an_address(kinds))
-    return and_(address.exists(), ~_undelivered(now))
+    return and_(address.exists(), ~_has_recent_delivery_failure(now))
 
 
-def _undelivered(now: datetime) -> ColumnElement[bool]:
+def _has_recent_delivery_failure(now: datetime) -> ColumnElement[bool]:
     """Return the condition that a code message to the person recently failed."""
     other = get_alias(Activation, "undelivered")
     query = select(other.id).where(other.person_id == Person.id, other.undelivered_at > now - LIFE)
     return query.exists()
 
 
-def _residents(now: datetime, *columns):  # type: ignore[no-untyped-def]
+def _select_residents_without_account(now: datetime, *columns):  # type: ignore[no-untyped-def]
     """Select `columns` for residents without an account or a role; role holders get their slips separately."""
-    offices = select(RoleHolding.id).where(RoleHolding.person_id == RollEntry.person_id, _not_over(now))
+    offices = select(RoleHolding.id).where(
+        RoleHolding.person_id == RollEntry.person_id, _is_current_or_future_term(now)
+    )
     # Correlate on the roll entry; otherwise PostgreSQL underestimates the result and scans all people.
     account = select(Account.person_id).where(Account.person_id == RollEntry.person_id, ~without_account())
     return (
         select(*columns)
         .select_from(RollEntry)
         .join(Person, Person.id == RollEntry.person_id)
-        .outerjoin(Activation, _slip(now, RollEntry.person_id))
+        .outerjoin(Activation, _has_valid_code(now, RollEntry.person_id))
         .where(RollEntry.removed_at.is_(None), ~account.exists(), ~offices.exists())
     )
 
@@ -222,7 +229,7 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
         batch = person_ids[start : start + 500]
         role_query = select(RoleHolding.person_id, Place.path).join(Place, Place.id == RoleHolding.place_id)
         for person_id, path in db.session.execute(
-            role_query.where(RoleHolding.person_id.in_(batch), _not_over(now))
+            role_query.where(RoleHolding.person_id.in_(batch), _is_current_or_future_term(now))
         ):
             roles[person_id].append(path)
         roll_query = select(RollEntry.person_id, Place.path).join(Place, Place.id == RollEntry.place_id)
@@ -263,11 +270,13 @@ def administered(by: Actor, person_id: int) -> bool:
     """Return whether `by` administers every area where the person was ever on a roll or held a role (if none, the
     district).
     """
-    places = ever_at(person_id) or db.session.scalars(select(Place).where(Place.parent_id.is_(None)))
+    places = list_past_and_present_places(person_id) or db.session.scalars(
+        select(Place).where(Place.parent_id.is_(None))
+    )
     return all(by.holds(frozenset({"admin"}), place.path) for place in places)
 
 
-def ever_at(person_id: int) -> Sequence[Place]:
+def list_past_and_present_places(person_id: int) -> Sequence[Place]:
     """Return the areas where a person was ever on the roll or held a role."""
     places = union(
         *(select(model.place_id).where(model.person_id == person_id) for model in (RollEntry, RoleHolding))
@@ -283,7 +292,7 @@ def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
     }
 
 
-def own_officials(by: Actor, path: str, now: datetime) -> list[Waiting]:
+def own_officials(by: Actor, path: str, now: datetime) -> list[PersonWithoutAccount]:
     """Return the role holders without an account in or below the area to whom `by` may issue activation codes."""
     all_officials = officials(path, now)
     permitted_ids = helped_by(by, path, [official.person_id for official in all_officials], now)
@@ -295,7 +304,7 @@ def without_account() -> ColumnElement[bool]:
     return or_(Account.person_id.is_(None), and_(Account.password_hash == "", Account.closed_at.is_(None)))
 
 
-def _slip(now: datetime, person_id: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
+def _has_valid_code(now: datetime, person_id: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
     """Return the join condition for a person's currently valid activation code."""
     return and_(
         Activation.person_id == person_id,
@@ -305,35 +314,35 @@ def _slip(now: datetime, person_id: InstrumentedAttribute[int] = Person.id) -> C
     )
 
 
-class Found(NamedTuple):
+class SlipAddress(NamedTuple):
     """Where to deliver a slip: a role and its area's name, or no role and a household."""
 
     role: str
     where: str
 
 
-def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, Found]:
+def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, SlipAddress]:
     """Return where to hand each person their activation slip (role and area, else household), by person id; two
     queries per 500.
     """
-    addresses: dict[int, Found] = {}
+    addresses: dict[int, SlipAddress] = {}
     for start in range(0, len(person_ids), 500):
         batch = person_ids[start : start + 500]
         homes = select(RollEntry.person_id, RollEntry.household).where(
             RollEntry.person_id.in_(batch), RollEntry.removed_at.is_(None)
         )
-        addresses |= {row[0]: Found("", row[1]) for row in db.session.execute(homes)}
+        addresses |= {row[0]: SlipAddress("", row[1]) for row in db.session.execute(homes)}
         offices = (
             select(RoleHolding.person_id, RoleHolding.role, Place.name)
             .join(Place, Place.id == RoleHolding.place_id)
-            .where(RoleHolding.person_id.in_(batch), _not_over(now))
+            .where(RoleHolding.person_id.in_(batch), _is_current_or_future_term(now))
             .order_by(RoleHolding.id.desc())
         )
-        addresses |= {row[0]: Found(row[1], row[2]) for row in db.session.execute(offices)}
+        addresses |= {row[0]: SlipAddress(row[1], row[2]) for row in db.session.execute(offices)}
     return addresses
 
 
-def _not_over(now: datetime) -> ColumnElement[bool]:
+def _is_current_or_future_term(now: datetime) -> ColumnElement[bool]:
     """Return the condition that a role's term is current or in the future."""
     return or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > now.astimezone(ZONE).date())
 

@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_form_write, begin_write
 @allow("people.print_slips")
 def slips(place: str) -> Any:
     """Show who has no account yet: role holders by name, residents as counts."""
-    return _page(_mine(place))
+    return _render_slips_page(_get_permitted_place(place))
 
 
 @bp.post("/people/<place>/slips")
@@ -36,7 +36,7 @@ def print_slips(place: str) -> Any:
     """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
     stored.
     """
-    area, form = _mine(place), PrintSlips()
+    area, form = _get_permitted_place(place), PrintSlips()
     try:
         require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
@@ -47,16 +47,16 @@ def print_slips(place: str) -> Any:
             ]
         else:
             waiting = codes.residents(area.id, now(), code_rules.MOST)
-        return printed(area, [person.person_id for person in waiting[: code_rules.MOST]])
+        return issue_slips_pdf(area, [person.person_id for person in waiting[: code_rules.MOST]])
     except Refused as refused:
-        return _page(area, format_refusal_lines(refused)), refused.refusal.status
+        return _render_slips_page(area, format_refusal_lines(refused)), refused.refusal.status
 
 
 @bp.post("/people/<place>/slips/<token>")
 @allow("people.print_slips")
 def print_slip(place: str, token: str) -> Any:
     """Issue a code to one person at the service counter, cancelling any earlier one, and return the slip as a PDF."""
-    return printed(_mine(place), [queries.by_token(token).id])
+    return issue_slips_pdf(_get_permitted_place(place), [queries.by_token(token).id])
 
 
 @bp.post("/people/<place>/codes")
@@ -65,21 +65,21 @@ def send_codes(place: str) -> Any:
     """Send activation codes to all reachable residents or role holders without an account, in several short
     transactions.
     """
-    area, form = _mine(place), PrintSlips()
+    area, form = _get_permitted_place(place), PrintSlips()
     sent_count = 0
     try:
         require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            for batch in message_actions.officials_in_turns(get_actor(), area, now()):
+            for batch in message_actions.batch_waiting_officials(get_actor(), area, now()):
                 with begin_write() as at:
                     sent_count += message_actions.send_to_officials(get_actor(), area, batch, at)
         else:
-            for batch in message_actions.in_turns(area, now()):
+            for batch in message_actions.batch_waiting_residents(area, now()):
                 with begin_write() as at:
                     sent_count += message_actions.send_to_waiting(get_actor(), area, batch, at)
         require(sent_count, code_rules.NOT_REACHED)
     except Refused as refused:
-        return _page(area, format_refusal_lines(refused)), refused.refusal.status
+        return _render_slips_page(area, format_refusal_lines(refused)), refused.refusal.status
     return redirect(url_for("people.slips", place=area.code, sent=sent_count), 303)
 
 
@@ -87,7 +87,7 @@ def send_codes(place: str) -> Any:
 @allow("people.print_slips")
 def send_code(place: str, token: str) -> Any:
     """Send an activation code immediately to one person at the service counter, cancelling any earlier one."""
-    area, person = _mine(place), queries.by_token(token)
+    area, person = _get_permitted_place(place), queries.by_token(token)
     with begin_form_write() as at:
         message_actions.send(get_actor(), area, [person.id], at, waited_for=True)
     return redirect(url_for("people.sent_code", place=area.code, token=token), 303)
@@ -97,7 +97,7 @@ def send_code(place: str, token: str) -> Any:
 @allow("people.print_slips")
 def sent_code(place: str, token: str) -> Any:
     """Show the delivery status of a person's latest activation code, and offer a printed slip if it failed."""
-    area, person = _mine(place), queries.by_token(token)
+    area, person = _get_permitted_place(place), queries.by_token(token)
     actions.require_help(get_actor(), area, [person.id], now())
     return render_template(
         "community/people/activation/sent.html",
@@ -108,12 +108,12 @@ def sent_code(place: str, token: str) -> Any:
     )
 
 
-def printed(place: Place, person_ids: Sequence[int]) -> Response:
+def issue_slips_pdf(place: Place, person_ids: Sequence[int]) -> Response:
     """Issue codes for these people and return their slips as a PDF response, rendered before the write lock is
     taken.
     """
     require(person_ids, code_rules.NO_SLIPS)
-    new_codes = actions.draw(person_ids)
+    new_codes = actions.generate_codes(person_ids)
     actions.require_help(get_actor(), place, new_codes, now())
     pdf = printing.slips(place, new_codes, now())
     with begin_write() as at:
@@ -124,7 +124,7 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
     return response
 
 
-def _page(place: Place, extra: Sequence[str] = ()) -> str:
+def _render_slips_page(place: Place, extra: Sequence[str] = ()) -> str:
     """Render the activation slips page with the error lines `extra`."""
     administers = may(get_actor(), "people.give_role", place.id, place.path)
     officials = codes.own_officials(get_actor(), place.path, now()) if administers else []
@@ -146,7 +146,7 @@ def _page(place: Place, extra: Sequence[str] = ()) -> str:
     )
 
 
-def _mine(code: str) -> Place:
+def _get_permitted_place(code: str) -> Place:
     """Return the area with this code. Raises `Refused` (403) unless the user may issue activation codes there."""
     place = places.place(code)
     require(may(get_actor(), "people.print_slips", place.id, place.path), NOT_ALLOWED)

@@ -11,7 +11,7 @@ from micro_projects.community.people import actions, queries, rules
 from micro_projects.community.people.activation import actions as activating
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.activation import rules as code_rules
-from micro_projects.community.people.activation.choosing import choosing
+from micro_projects.community.people.activation.choosing import handle_password_page
 from micro_projects.community.people.activation.forms import ActivationCode
 from micro_projects.community.people.activation.models import Activation
 from micro_projects.community.people.blueprint import bp
@@ -44,7 +44,7 @@ def activate() -> Any:
             store_secret(INVITATION, form.code.data, now())
             return redirect(url_for("people.join"), 303)
         try:
-            slip = _typed(form.code.data)
+            slip = _look_up_code(form.code.data)
             if isinstance(slip, PersonRequest):
                 return render_template("community/people/requests/followed.html", asked=slip)
         except Refused as refused:
@@ -57,23 +57,23 @@ def activate() -> Any:
     return render_template("community/people/activation/code.html", form=form), status
 
 
-def _typed(raw_code: str) -> Activation | PersonRequest:
+def _look_up_code(raw_code: str) -> Activation | PersonRequest:
     """Return the valid activation or the tracked request for a typed code, else raise `Refused`.
 
     Only wrong codes are rate-limited.
     """
     code = code_rules.require_typed(raw_code)
-    slip = codes.typed(code)
+    slip = codes.find_by_code(code)
     if slip is None:
         person_request = requests.by_mac(codes.mac(code))
         if person_request is not None:
             return person_request
-        raise _wrong(request.remote_addr or "")
+        raise _record_wrong_code(request.remote_addr or "")
     code_rules.require_in_force(slip, now())
     return slip
 
 
-def _wrong(address: str) -> Refused:
+def _record_wrong_code(address: str) -> Refused:
     """Record a wrong activation code from this IP address and return the error to raise: unknown code or rate
     limit.
     """
@@ -95,7 +95,7 @@ def _wrong(address: str) -> Refused:
 @allow("people.activate")
 def choose_password() -> Any:
     """Let the holder of a just-entered code choose a password, and a login if the account is new."""
-    slip = _ticket()
+    slip = _get_session_activation()
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
     def redeem_code(login: str, password_hash: str) -> Account:
@@ -103,10 +103,10 @@ def choose_password() -> Any:
         with begin_write() as at:
             return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
 
-    return choosing(slip.person_id, redeem_code)
+    return handle_password_page(slip.person_id, redeem_code)
 
 
-def _ticket() -> Activation:
+def _get_session_activation() -> Activation:
     """Return the activation whose code this session entered.
 
     Raises `Refused` if that timed out or it is no longer valid.

@@ -61,7 +61,7 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
     person_id = by.person_id or people_actions.add_person(by, details.name, now, phone=details.phone).id
     require_on_none(person_id, place)
     entry = people_actions.enrol(
-        place.id, None, person_id, households.as_kept(place.id, details.household)[0], now
+        place.id, None, person_id, households.match_household(place.id, details.household)[0], now
     )
     clues.put(clues.prepare([entry]))
     invitation.used_at = now

@@ -9,7 +9,7 @@ from wtforms.validators import NumberRange
 from micro_projects.community.people.invitations.rules import MOST_AT_ONCE
 from micro_projects.tables import kinds
 from micro_projects.web.forms import Form, at_most, required
-from micro_projects.web.import_feedback import Reads
+from micro_projects.web.import_feedback import CellValidator
 
 
 class InviteForm(Form):
@@ -29,8 +29,8 @@ class JoinForm(Form):
     )
     place = SelectField(_l("所在社区"), choices=[])
     name = StringField(
-        _l("姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw={"autocomplete": "name"}
+        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw={"autocomplete": "name"}
     )
-    household = StringField(_l("楼栋和房号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)])
-    phone = TelField(_l("手机号"), [at_most(40), Reads(kinds.PHONE)])
+    household = StringField(_l("楼栋和房号"), [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)])
+    phone = TelField(_l("手机号"), [at_most(40), CellValidator(kinds.PHONE)])
     adult = BooleanField(_l("我住在这里，已满 18 周岁"), [required(_l("请确认后勾选。"))])

@@ -47,7 +47,7 @@ def find_person(place_id: int, name: str, phone: str, household: str) -> int | N
         return person_id
     query = select(RollEntry.person_id).where(
         RollEntry.place_id == place_id,
-        RollEntry.household.in_(households.ways_of(place_id, household)),
+        RollEntry.household.in_(households.list_spellings(place_id, household)),
         RollEntry.removed_at.is_(None),
     )
     names = people.secrets(db.session.scalars(query).all(), "name")

@@ -27,7 +27,7 @@ from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
-from micro_projects.web.secret_flash import read_secret, store_secret, take_back
+from micro_projects.web.secret_flash import clear_secret, read_secret, store_secret
 from micro_projects.web.transactions import begin_write
 
 
@@ -49,7 +49,7 @@ def show_invitations(place: str) -> Any:
 def revoke_invitations(place: str) -> Any:
     """Cancel the codes that have not been used."""
     community, return_url = places.community(place), url_for("people.show_invitations", place=place)
-    take_back(return_url, now())
+    clear_secret(return_url, now())
     return handle_form(
         None,
         lambda at: actions.revoke_invitations(get_actor(), community, at),
@@ -60,7 +60,7 @@ def revoke_invitations(place: str) -> Any:
 
 def _render_invitations(place: Place, form: InviteForm, refused: Refused | None) -> Any:
     """Render the invitations page, with the codes that this session has just issued."""
-    from micro_projects.web.pdf.render import drawn_secret
+    from micro_projects.web.pdf.render import draw_secret_qr_code
 
     permit(get_actor(), "people.invite", place.id, place.path)
     url = current_app.extensions["settings"].base_url + url_for("people.join")
@@ -70,7 +70,7 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
         place=place,
         form=form,
         url=url,
-        issued={code: Markup(drawn_secret(f"{url}#{code}")) for code in issued},  # nosec B704 - generated SVG
+        issued={code: Markup(draw_secret_qr_code(f"{url}#{code}")) for code in issued},  # nosec B704 - generated SVG
         days=LIFE.days,
         unused=len(queries.list_valid(place.id, now())),
         used=queries.count_used(place.id),
@@ -98,7 +98,7 @@ def join() -> Any:
 
     return handle_form(
         form,
-        lambda at, _: _redeem(form, at) if form.code.data else _ask_for_approval(form, at),
+        lambda at, _: _redeem_invitation(form, at) if form.code.data else _ask_for_approval(form, at),
         lambda refused: render_template(
             "community/people/invitations/join.html", form=form, extra=format_refusal_lines(refused)
         ),
@@ -108,7 +108,7 @@ def join() -> Any:
     )
 
 
-def _redeem(form: JoinForm, at: datetime) -> str:
+def _redeem_invitation(form: JoinForm, at: datetime) -> str:
     """Redeem the form's code and return the next page's URL."""
     details = Details(form.name.data, phone=form.phone.data or "", household=form.household.data)
     activation = actions.redeem_invitation(
@@ -125,5 +125,5 @@ def _ask_for_approval(form: JoinForm, at: datetime) -> str:
     details = {name: form[name].data or "" for name in ("name", "phone", "household")}
     submission = f"{session['csrf_token']}|{request.form.get('once')}|{form.place.data}|{details}"
     code = base32.of_secret(people.vault().index("request-code", submission), LENGTH)
-    requests.ask(requests.VISITOR, places.community(form.place.data), "register", details, at, code)
+    requests.file_request(requests.VISITOR, places.community(form.place.data), "register", details, at, code)
     return store_tracking_code(code)

@@ -27,7 +27,7 @@ def forget_contacts(by: Actor, now: datetime) -> None:
     """Delete the actor's phone number and other contact details. Raises `Refused` if they hold a role."""
     permit(by, "people.forget_contacts", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
-    _forget(by.id, rules.CONTACTS)
+    _delete_personal_fields(by.id, rules.CONTACTS)
     ending.end_sent([by.id], rules.CONTACTS, now)
     journal.write_audit_entry(by, "people.forget_contacts", None, now)
 
@@ -39,7 +39,7 @@ def close_account(by: Actor, now: datetime) -> None:
     """
     permit(by, "people.close_account", 0, "")
     require(not by.bound_by, rules.HOLDS_OFFICE)
-    _close(by.id, now)
+    _clear_account_access(by.id, now)
     journal.write_audit_entry(by, "people.close_account", None, now)
 
 
@@ -50,7 +50,7 @@ def close_account_for(by: Actor, place: Place, person_id: int, now: datetime) ->
     role.
     """
     require_closable(by, place, person_id, now)
-    let_go(by, place, person_id, now)
+    close_account_unchecked(by, place, person_id, now)
 
 
 def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> None:
@@ -62,19 +62,19 @@ def require_closable(by: Actor, place: Place, person_id: int, now: datetime) -> 
     require(is_gone(person_id, now), rules.STILL_HERE)
 
 
-def let_go(by: Actor, place: Place, person_id: int, now: datetime) -> None:
+def close_account_unchecked(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """Close someone's account and audit it, without checks; also used when the deceased are removed from the roll."""
-    _close(person_id, now)
+    _clear_account_access(person_id, now)
     journal.write_audit_entry(
         by, "people.close_account_for", None, now, on_behalf_of=person_id, place=place.id
     )
 
 
-def _close(person_id: int, now: datetime) -> None:
+def _clear_account_access(person_id: int, now: datetime) -> None:
     """Clear a person's password, contacts, two-step verification and codes, ending their sessions."""
     if (account := db.session.get(Account, person_id)) is not None:
         account.password_hash, account.epoch = "", account.epoch + 1
-    _forget(person_id, rules.CONTACTS)
+    _delete_personal_fields(person_id, rules.CONTACTS)
     forget_two_step(person_id)
     ending.end_codes([person_id], now)
 
@@ -94,7 +94,7 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
     journal.write_audit_entry(by, "people.forget_person", None, now, person=person_id)
 
 
-def _forget(person_id: int, kinds: tuple[str, ...]) -> None:
+def _delete_personal_fields(person_id: int, kinds: tuple[str, ...]) -> None:
     """Delete a person's fields of these kinds and their former phone numbers, and reindex their roll entry."""
     condition = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
     db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, condition))

@@ -7,7 +7,7 @@ from datetime import datetime
 from sqlalchemy import ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.journal.waiting import Day, Moment
 from micro_projects.community.people.activation.queries import ties
 from micro_projects.community.people.models import Account, PersonKey, RoleHolding, RollEntry
@@ -23,8 +23,8 @@ def is_gone(person_id: int, now: datetime) -> bool:
 
 def was_closed(person_id: int) -> bool:
     """Return whether a person's account was ever closed, by them or on their behalf."""
-    by_owner = (JournalEntry.person_id == person_id, JournalEntry.act == "people.close_account")
-    by_staff = (JournalEntry.on_behalf_of == person_id, JournalEntry.act == "people.close_account_for")
+    by_owner = (AuditEntry.person_id == person_id, AuditEntry.act == "people.close_account")
+    by_staff = (AuditEntry.on_behalf_of == person_id, AuditEntry.act == "people.close_account_for")
     return bool(db.session.scalar(select(exists().where(*by_owner) | exists().where(*by_staff))))
 
 
@@ -40,7 +40,7 @@ def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
     return (
         select(PersonKey.person_id, entry.removed_at)
         .join(entry, entry.person_id == PersonKey.person_id)
-        .where(entry.removed_at <= left, ~later, *_not_needed(on))
+        .where(entry.removed_at <= left, ~later, *_build_erasable_conditions(on))
     )
 
 
@@ -49,10 +49,10 @@ def select_forgotten_staff(on: Day) -> Select[int]:
     term = aliased(RoleHolding)
     listed = exists().where(RollEntry.person_id == PersonKey.person_id)
     ended = select(PersonKey.person_id).join(term, term.person_id == PersonKey.person_id)
-    return ended.where(term.until_on <= on, ~listed, *_not_needed(on))
+    return ended.where(term.until_on <= on, ~listed, *_build_erasable_conditions(on))
 
 
-def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
+def _build_erasable_conditions(on: Day) -> tuple[ColumnElement[bool], ...]:
     """Return the SQL conditions that a person's data is not yet erased and no longer needed: no active account, and
     no role after `on` (contractors are kept three years longer).
     """

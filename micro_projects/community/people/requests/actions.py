@@ -54,7 +54,9 @@ def send_code(by: Actor, person_id: int, said: Newcomer, now: datetime) -> None:
     message_actions.send_to_asker(by, db.session.get_one(Place, entry.place_id), person_id, now)
 
 
-def ask(by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime, code: str = "") -> str:
+def file_request(
+    by: Actor, place: Place, kind: str, typed: Mapping[str, str], now: datetime, code: str = ""
+) -> str:
     """File a resident's registration or correction request (`typed` is the form data) for a community's staff;
     return its tracking code, or "" if the requester is signed in.
 
@@ -92,14 +94,17 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
-    details, person_id = _details(requests.typed(request)), requests.whose(request)
+    details, person_id = (
+        _to_resident_details(requests.decrypt_form_data(request)),
+        requests.find_requester(request),
+    )
     ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
     require(person_id or not match_people([details])[0], request_rules.BY_PHONE_ALONE)
     if ties.roll != place.path:
-        resident_rules.known_of(details.national_id, now.astimezone(ZONE).date())
+        resident_rules.derive_age_band_and_sex(details.national_id, now.astimezone(ZONE).date())
         if person_id:
             resident_actions.require_on_none(person_id, place)
     require(rules.may_help(by, place.path, rules.Ties(ties.roles, place.path)), request_rules.IN_OFFICE)
@@ -108,18 +113,18 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
 def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
     """Confirm a request after checking the person's identity, and apply the registration or correction."""
     require_confirmable(by, place, request, now)
-    form_data = requests.typed(request)
+    form_data = requests.decrypt_form_data(request)
     if request.kind == "register":
-        _admit(by, place, request, form_data, now)
+        _admit_requester(by, place, request, form_data, now)
     else:
         entry = queries.entry_of(request.person_id or 0)
         require(entry, rules.NO_ENTRY)
         assert entry is not None
-        resident_actions.mend_resident(by, place, entry, _details(form_data), now)
-    _decide(by, request, "confirmed", None, now)
+        resident_actions.correct_resident(by, place, entry, _to_resident_details(form_data), now)
+    _record_outcome(by, request, "confirmed", None, now)
 
 
-def _details(form_data: Mapping[str, str]) -> Details:
+def _to_resident_details(form_data: Mapping[str, str]) -> Details:
     """Convert a request's form data to resident details."""
     return Details(
         form_data.get("name", ""),
@@ -129,20 +134,22 @@ def _details(form_data: Mapping[str, str]) -> Details:
     )
 
 
-def _admit(
+def _admit_requester(
     by: Actor, place: Place, request: PersonRequest, form_data: Mapping[str, str], now: datetime
 ) -> None:
     """Add or update the requester's roll entry, and turn their tracking code into an activation code."""
-    details = _details(form_data)
-    person_id = requests.whose(request)
+    details = _to_resident_details(form_data)
+    person_id = requests.find_requester(request)
     entry = queries.entry_of(person_id) if person_id else None
     if entry is None or entry.place_id != place.id:
         entry = resident_actions.add_resident(by, place, details, now)
     elif not requests.is_known(entry.person_id, Newcomer(details.name, details.national_id, details.phone)):
-        resident_actions.mend_resident(by, place, entry, Details(name=details.name, phone=details.phone), now)
+        resident_actions.correct_resident(
+            by, place, entry, Details(name=details.name, phone=details.phone), now
+        )
     activating.require_help(by, place, [entry.person_id], now)
     assert request.mac is not None
-    activating.let_serve(by, place.id, {entry.person_id: request.mac}, now)
+    activating.store_codes(by, place.id, {entry.person_id: request.mac}, now)
 
 
 def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: datetime) -> None:
@@ -151,7 +158,7 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
     require(reason.strip(), request_rules.SAY_WHY)
-    _decide(by, request, "refused", reason.strip(), now)
+    _record_outcome(by, request, "refused", reason.strip(), now)
     if request.person_id:
         message = build_message(
             REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
@@ -163,13 +170,15 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     """Expire an undecided request, deleting its data and notifying the requester if they have an account."""
     permit(by, "people.lapse_request", request.place_id, "")
     require(request.decided_at is None, request_rules.DECIDED)
-    _decide(by, request, "lapsed", None, now)
+    _record_outcome(by, request, "lapsed", None, now)
     if request.person_id:
         message = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
         people_hooks.notify_people.emit([request.person_id], message, "/roll", now)
 
 
-def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime) -> None:
+def _record_outcome(
+    by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime
+) -> None:
     """Record and audit a request's outcome, and delete its encrypted data."""
     request.decided_at, request.decided_by = now, by.person_id
     request.outcome, request.reason = outcome, reason

@@ -27,8 +27,8 @@ from micro_projects.web.form_handling import handle_form
 @allow("people.decide_request")
 def person_requests(place: str) -> Any:
     """List the residents' registration and correction requests that await a decision in a community, oldest first."""
-    community = _mine(place)
-    waiting = [(pending, requests.typed(pending)) for pending in requests.waiting(community.id)]
+    community = _get_permitted_community(place)
+    waiting = [(pending, requests.decrypt_form_data(pending)) for pending in requests.waiting(community.id)]
     names = queries.names([pending.person_id for pending, _ in waiting if pending.person_id])
     return render_template(
         "community/people/requests/waiting.html",
@@ -43,18 +43,18 @@ def person_requests(place: str) -> Any:
 @allow("people.decide_request")
 def person_request(place: str, token: str) -> Any:
     """Show one request beside the person's current roll entry."""
-    community = _mine(place)
-    return _page(community, requests.request_(token, community.id), RefuseRequest())
+    community = _get_permitted_community(place)
+    return _render_request_page(community, requests.request_(token, community.id), RefuseRequest())
 
 
-def _page(
+def _render_request_page(
     place: Place, pending_request: PersonRequest, form: RefuseRequest, extra: list[str] | None = None
 ) -> str:
     """Render the page for deciding a request, with the error lines `extra`."""
-    form_data = requests.typed(pending_request)
-    person_id = requests.whose(pending_request)
+    form_data = requests.decrypt_form_data(pending_request)
+    person_id = requests.find_requester(pending_request)
     entry = queries.entry_of(person_id) if person_id else None
-    obstacles = _why_not(place, pending_request)
+    obstacles = _list_confirmation_obstacles(place, pending_request)
     local_entry = entry if entry and entry.place_id == place.id else None
     moves_in = (
         "household" in form_data
@@ -62,7 +62,7 @@ def _page(
         and not obstacles
     )
     home = (
-        households.as_kept(place.id, form_data["household"], but=local_entry.id if local_entry else 0)
+        households.match_household(place.id, form_data["household"], but=local_entry.id if local_entry else 0)
         if moves_in
         else None
     )
@@ -72,7 +72,7 @@ def _page(
         asked=pending_request,
         typed=form_data,
         what=rules.KINDS[pending_request.kind],
-        known=requests.standing(local_entry.person_id) if local_entry else None,
+        known=requests.load_requester_details(local_entry.person_id) if local_entry else None,
         phone_changed_at=requests.find_recent_phone_change(person_id, pending_request.asked_at)
         if person_id
         else None,
@@ -85,7 +85,7 @@ def _page(
     )
 
 
-def _why_not(place: Place, pending_request: PersonRequest) -> list[str]:
+def _list_confirmation_obstacles(place: Place, pending_request: PersonRequest) -> list[str]:
     """Return the reason why the current user cannot confirm the request, as display lines; empty if they can."""
     try:
         asking.require_confirmable(get_actor(), place, pending_request, now())
@@ -98,11 +98,11 @@ def _why_not(place: Place, pending_request: PersonRequest) -> list[str]:
 @allow("people.decide_request")
 def confirm_request(place: str, token: str) -> Any:
     """Confirm a resident's request and return to the list."""
-    community = _mine(place)
+    community = _get_permitted_community(place)
     return handle_form(
         None,
         lambda at: asking.confirm(get_actor(), community, requests.request_(token, community.id), at),
-        lambda refused: _page(
+        lambda refused: _render_request_page(
             community,
             requests.request_(token, community.id),
             RefuseRequest(None),
@@ -116,20 +116,20 @@ def confirm_request(place: str, token: str) -> Any:
 @allow("people.decide_request")
 def refuse_request(place: str, token: str) -> Any:
     """Reject a resident's request with a reason and return to the list."""
-    community, form = _mine(place), RefuseRequest()
+    community, form = _get_permitted_community(place), RefuseRequest()
     return handle_form(
         form,
         lambda at: asking.refuse(
             get_actor(), community, requests.request_(token, community.id), form.reason.data, at
         ),
-        lambda refused: _page(
+        lambda refused: _render_request_page(
             community, requests.request_(token, community.id), form, format_refusal_lines(refused)
         ),
         url_for("people.person_requests", place=community.code),
     )
 
 
-def _mine(code: str) -> Place:
+def _get_permitted_community(code: str) -> Place:
     """Return the community with this code.
 
     Raises `Refused` (403) unless the user may decide its residents' account and correction requests.

@@ -7,32 +7,32 @@ from wtforms import PasswordField, SelectField, StringField, SubmitField
 
 from micro_projects.tables import kinds
 from micro_projects.web.forms import Form, at_most, required, to_half_width
-from micro_projects.web.import_feedback import Reads
+from micro_projects.web.import_feedback import CellValidator
 
-_OFF = {"autocomplete": "off", "spellcheck": "false"}
+_NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 _TEL = {"autocomplete": "tel", "inputmode": "tel"}
 
 
-class WhoIAm(Form):
+class IdentityForm(Form):
     """Form for the name, ID number and phone of someone registering or recovering an account."""
 
     name = StringField(
-        _l("姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw={"autocomplete": "name"}
+        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw={"autocomplete": "name"}
     )
     national_id = StringField(
-        _l("身份证号码"), [required(), at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF
+        _l("身份证号码"), [required(), at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
     )
-    phone = StringField(_l("手机号"), [required(), at_most(40), Reads(kinds.PHONE)], render_kw=_TEL)
+    phone = StringField(_l("手机号"), [required(), at_most(40), CellValidator(kinds.PHONE)], render_kw=_TEL)
     submit = SubmitField(_l("下一步"))
 
 
-class WhereILive(Form):
+class AddressForm(Form):
     """Form for the community and household, for staff to confirm."""
 
     place = SelectField(_l("所在社区"), [required(_l("请选择社区。"))], choices=[])
     household = StringField(
         _l("楼栋和房号"),
-        [required(), at_most(30), Reads(kinds.HOUSEHOLD)],
+        [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)],
         render_kw={"autocomplete": "street-address"},
     )
     submit = SubmitField(_l("请社区核对"))
@@ -41,9 +41,11 @@ class WhereILive(Form):
 class NewPhone(Form):
     """Form for changing one's phone number, confirmed by the ID number."""
 
-    phone = StringField(_l("新的手机号"), [required(), at_most(40), Reads(kinds.PHONE)], render_kw=_TEL)
+    phone = StringField(
+        _l("新的手机号"), [required(), at_most(40), CellValidator(kinds.PHONE)], render_kw=_TEL
+    )
     national_id = StringField(
-        _l("身份证号码"), [required(), at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF
+        _l("身份证号码"), [required(), at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
     )
     submit = SubmitField(_l("更改手机号"))
 
@@ -73,7 +75,9 @@ class PhoneCode(Form):
 class NewName(Form):
     """Form for requesting a name correction."""
 
-    name = StringField(_l("正确的姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw=_OFF)
+    name = StringField(
+        _l("正确的姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE
+    )
     submit = SubmitField(_l("请社区核对"))
 
 
@@ -81,7 +85,9 @@ class NewHousehold(Form):
     """Form for requesting a change of household."""
 
     household = StringField(
-        _l("现住楼栋和房号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF
+        _l("现住楼栋和房号"),
+        [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)],
+        render_kw=_NO_AUTOCOMPLETE,
     )
     submit = SubmitField(_l("请社区核对"))
 

@@ -32,8 +32,8 @@ from micro_projects.web.context import get_actor, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.forms import Form
-from micro_projects.web.idempotency import first_press
-from micro_projects.web.secret_flash import read_secret, store_secret, take_back
+from micro_projects.web.idempotency import record_submission
+from micro_projects.web.secret_flash import clear_secret, read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_create, begin_write
 
 
@@ -46,7 +46,7 @@ def change_phone() -> Any:
 
     def check_attempt() -> None:
         """Count the attempt, and check the password where it stands in for the ID number."""
-        _count("phone")
+        _count_attempt("phone")
         if by_password:
             account = db.session.get(Account, get_actor().id)
             require(actions.password_fits(account, form.password.data), rules.WRONG_PASSWORD)
@@ -56,7 +56,7 @@ def change_phone() -> Any:
         it; return the next page's URL.
         """
         number, phone = form.data.get("national_id", ""), form.phone.data
-        submission, first_sent_at = first_press(at)
+        submission, first_sent_at = record_submission(at)
         # the client controls duplicate detection, so always check
         asking.require_own_number(get_actor(), number)
         if not by_code:
@@ -73,7 +73,12 @@ def change_phone() -> Any:
         return url_for("people.confirm_phone")
 
     return handle_form(
-        form, start_phone_change, partial(_page, form), str, ahead=check_attempt, within=begin_write
+        form,
+        start_phone_change,
+        partial(_render_details_form, form),
+        str,
+        ahead=check_attempt,
+        within=begin_write,
     )
 
 
@@ -91,15 +96,20 @@ def confirm_phone() -> Any:
         digits = "".join(char for char in form.code.data or "" if char.isdecimal())
         require(compare_digest(digits.encode(), phone_and_code[1].encode()), rules.WRONG_PHONE_CODE)
         asking.take_phone(get_actor(), phone_and_code[0], at)
-        take_back(page_url, at)
+        clear_secret(page_url, at)
         return url_for("people.account", changed="phone")
 
     return handle_form(
-        form, save_phone, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=begin_write
+        form,
+        save_phone,
+        partial(_render_details_form, form),
+        str,
+        ahead=partial(_count_attempt, "phone-code"),
+        within=begin_write,
     )
 
 
-def _count(purpose: str) -> None:
+def _count_attempt(purpose: str) -> None:
     """Record the user's attempt at `purpose`, right or wrong. Raises `Refused` (429) over the rate limit."""
     key = queries.vault().index("attempt", f"{purpose}|{get_actor().id}")
     with begin_attempt() as at:
@@ -112,17 +122,17 @@ def _count(purpose: str) -> None:
 @allow("people.correct_own")
 def correct_name() -> Any:
     """Show and process the form for requesting a name correction."""
-    return _asked(NewName(), "name")
+    return _handle_correction_request(NewName(), "name")
 
 
 @bp.route("/account/household", methods=["GET", "POST"])
 @allow("people.correct_own")
 def correct_household() -> Any:
     """Show and process the form for requesting a change of household within the community."""
-    return _asked(NewHousehold(), "household")
+    return _handle_correction_request(NewHousehold(), "household")
 
 
-def _asked(form: Form, kind: str) -> Any:
+def _handle_correction_request(form: Form, kind: str) -> Any:
     """Handle a form that requests a change of the user's name or household (`kind`)."""
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
@@ -131,18 +141,20 @@ def _asked(form: Form, kind: str) -> Any:
         new_value = form[kind].data
         current_value = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
         require(new_value != current_value, rules.SAME_AS_BEFORE)
-        asking.ask(get_actor(), db.session.get_one(Place, entry.place_id), kind, {kind: new_value}, at)
+        asking.file_request(
+            get_actor(), db.session.get_one(Place, entry.place_id), kind, {kind: new_value}, at
+        )
 
     return handle_form(
         form,
         file_correction,
-        partial(_page, form),
+        partial(_render_details_form, form),
         url_for("people.account", changed="asked"),
         within=begin_create,
     )
 
 
-def _page(form: Form, refused: Refused | None) -> Any:
+def _render_details_form(form: Form, refused: Refused | None) -> Any:
     """Render a form for changing one's own details, with its error if any."""
     return render_template(
         "community/people/requests/own.html", form=form, extra=format_refusal_lines(refused)

@@ -9,11 +9,11 @@ from typing import NamedTuple
 
 from sqlalchemy import Select, func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries
 from micro_projects.community.people.activation import queries as codes
 from micro_projects.community.people.alike import bare
-from micro_projects.community.people.identity import Said, phone_forms
+from micro_projects.community.people.identity import IdentityDetails, phone_forms
 from micro_projects.community.people.invitations.queries import find_person
 from micro_projects.community.people.models import Account, PersonSecret
 from micro_projects.community.people.requests import rules
@@ -25,7 +25,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 
-def confirmed_by_roll(said: Said, now: datetime) -> int | None:
+def confirmed_by_roll(said: IdentityDetails, now: datetime) -> int | None:
     """Return the id of the resident whose ID number, name and phone all match and who may be sent an activation
     code, or None.
 
@@ -47,11 +47,11 @@ def confirmed_by_roll(said: Said, now: datetime) -> int | None:
 
 def find_recent_phone_change(person_id: int, now: datetime) -> datetime | None:
     """Return when anyone last changed an account's phone number, if that was within `rules.NEW_PHONE_WAIT`."""
-    query = select(func.max(JournalEntry.at)).where(
-        JournalEntry.person_id == person_id,
-        JournalEntry.subject_id.is_(None),
-        JournalEntry.act == "people.change_phone",
-        JournalEntry.at > now - rules.NEW_PHONE_WAIT,
+    query = select(func.max(AuditEntry.at)).where(
+        AuditEntry.person_id == person_id,
+        AuditEntry.subject_id.is_(None),
+        AuditEntry.act == "people.change_phone",
+        AuditEntry.at > now - rules.NEW_PHONE_WAIT,
     )
     by_staff = select(Account.phone_corrected_at).where(
         Account.person_id == person_id, Account.phone_corrected_at > now - rules.NEW_PHONE_WAIT
@@ -59,7 +59,7 @@ def find_recent_phone_change(person_id: int, now: datetime) -> datetime | None:
     return max(filter(None, db.session.scalars(query.union_all(by_staff))), default=None)
 
 
-def is_known(person_id: int, said: Said) -> bool:
+def is_known(person_id: int, said: IdentityDetails) -> bool:
     """Return whether the given name and phone number match the person's stored ones."""
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     same_phone = bool(phone_forms(phone) & phone_forms(said.phone))
@@ -95,7 +95,7 @@ def count(place_id: int) -> int:
     return db.session.scalar(query) or 0
 
 
-class Counter(NamedTuple):
+class RequestBacklog(NamedTuple):
     """A community with the number of its pending requests and the time of the oldest."""
 
     code: str
@@ -104,15 +104,15 @@ class Counter(NamedTuple):
     since: datetime
 
 
-def counters(paths: Sequence[str]) -> list[Counter]:
+def list_backlogs(paths: Sequence[str]) -> list[RequestBacklog]:
     """Return each community in or below these area paths where residents' requests await a decision, with their
     count and the oldest one's time; one query.
     """
-    return [Counter(*row) for row in db.session.execute(*_counters(paths))] if paths else []
+    return [RequestBacklog(*row) for row in db.session.execute(*_select_backlogs(paths))] if paths else []
 
 
 @built_once
-def _counters(below: Sequence[str]) -> Select[str, str, int, datetime]:
+def _select_backlogs(below: Sequence[str]) -> Select[str, str, int, datetime]:
     """Select (code, name, count, oldest time) for each community in or below these area paths where residents'
     requests await a decision.
     """
@@ -132,7 +132,7 @@ def request_(token: str, place_id: int) -> PersonRequest:
     return require_found(db.session.scalar(query), rules.NO_REQUEST)
 
 
-def typed(request: PersonRequest) -> dict[str, str]:
+def decrypt_form_data(request: PersonRequest) -> dict[str, str]:
     """Return a request's decrypted form data; empty once it is decided."""
     if request.wrapped is None or request.sealed is None:
         return {}
@@ -140,16 +140,16 @@ def typed(request: PersonRequest) -> dict[str, str]:
     return form_data
 
 
-def whose(request: PersonRequest) -> int | None:
+def find_requester(request: PersonRequest) -> int | None:
     """Return the requester's person id, from their account or the submitted details; None if unknown."""
-    if request.person_id or not (details := typed(request)):
+    if request.person_id or not (details := decrypt_form_data(request)):
         return request.person_id
     if "national_id" in details:
         return queries.person_with("national_id", details["national_id"])
     return find_person(request.place_id, details["name"], details["phone"], details["household"])
 
 
-class Standing(NamedTuple):
+class RequesterDetails(NamedTuple):
     """A requester's current details, shown to the staff who decide."""
 
     name: str
@@ -159,10 +159,10 @@ class Standing(NamedTuple):
     login: str
 
 
-def standing(person_id: int) -> Standing:
+def load_requester_details(person_id: int) -> RequesterDetails:
     """Return a person's decrypted name and phone, household, community and login; unknown values are ""."""
     entry, account = queries.my_entry(person_id), db.session.get(Account, person_id)
-    return Standing(
+    return RequesterDetails(
         queries.secret(person_id, "name") or "",
         queries.secret(person_id, "phone") or "",
         entry.household if entry else "",

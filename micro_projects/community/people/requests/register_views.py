@@ -18,7 +18,7 @@ from micro_projects.community.people.identity import Newcomer
 from micro_projects.community.people.requests import actions as asking
 from micro_projects.community.people.requests import queries as requests
 from micro_projects.community.people.requests import rules
-from micro_projects.community.people.requests.forms import WhereILive, WhoIAm
+from micro_projects.community.people.requests.forms import AddressForm, IdentityForm
 from micro_projects.community.people.rules import WINDOW, compute_wait_minutes
 from micro_projects.community.people.sign_in import sms_actions, sms_views
 from micro_projects.community.places import queries as places
@@ -31,7 +31,7 @@ from micro_projects.web.context import now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
-from micro_projects.web.idempotency import SentBefore
+from micro_projects.web.idempotency import DuplicateSubmission
 from micro_projects.web.secret_flash import read_secret, store_secret
 from micro_projects.web.transactions import begin_attempt, begin_form_write
 
@@ -43,7 +43,7 @@ SAID = "said_who"
 @allow("people.register")
 def register() -> Any:
     """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
-    form = WhoIAm()
+    form = IdentityForm()
     without_id = [not community.needs_id_number for community in places.communities()]
     if without_id and all(without_id) and not form.is_submitted():
         return redirect(url_for("people.join"))
@@ -104,7 +104,7 @@ def count_attempt(identity: str, address: str) -> None:
         actions.record_attempts(keys, at)
 
 
-def _said() -> Newcomer:
+def _load_submitted_identity() -> Newcomer:
     """Return the identity details submitted earlier in this session. Raises `Refused` if they expired."""
     return Newcomer(*json.loads(pending_files.load_pending_file(session.get(SAID, ""), "register")))
 
@@ -126,17 +126,17 @@ def register_address() -> Any:
     secret = queries.vault().index("request-code", session.get(SAID, ""))
     code = base32.of_secret(secret, LENGTH)
     try:
-        return _asking(_said(), code)
-    except (Refused, SentBefore):
+        return _handle_address_form(_load_submitted_identity(), code)
+    except (Refused, DuplicateSubmission):
         db.session.rollback()
         if requests.by_mac(codes.mac(code)) is None:
             raise
-        return redirect(_received(code), 303)
+        return redirect(_finish_registration_request(code), 303)
 
 
-def _asking(identity: Newcomer, code: str) -> Any:
+def _handle_address_form(identity: Newcomer, code: str) -> Any:
     """Handle the address form, filing a registration request under the tracking `code`."""
-    form = WhereILive()
+    form = AddressForm()
     communities = places.communities()
     form.place.choices = [
         *([SelectChoice("", _("请选择"))] if len(communities) > 1 else []),
@@ -147,7 +147,7 @@ def _asking(identity: Newcomer, code: str) -> Any:
         """File the registration request with the chosen community, and return its tracking code."""
         community = places.community(form.place.data)
         form_data = {**identity._asdict(), "household": form.household.data}
-        return asking.ask(asking.VISITOR, community, "register", form_data, at, code)
+        return asking.file_request(asking.VISITOR, community, "register", form_data, at, code)
 
     def render_page(refused: Refused | None) -> str:
         """Render the registration's address form, with the error if it was refused."""
@@ -159,10 +159,10 @@ def _asking(identity: Newcomer, code: str) -> Any:
             extra=format_refusal_lines(refused),
         )
 
-    return handle_form(form, file_registration, render_page, _received)
+    return handle_form(form, file_registration, render_page, _finish_registration_request)
 
 
-def _received(code: str) -> str:
+def _finish_registration_request(code: str) -> str:
     """After a registration request is filed, discard the submitted identity details, store its tracking code for
     display, and return that page's URL.
     """

@@ -11,7 +11,7 @@ from micro_projects.community.people import queries, rules
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.activation.queries import helped_by
 from micro_projects.community.people.models import Account, RollEntry
-from micro_projects.community.people.own_data.actions import let_go
+from micro_projects.community.people.own_data.actions import close_account_unchecked
 from micro_projects.community.people.own_data.queries import is_gone
 from micro_projects.community.people.roll import clues
 from micro_projects.community.people.roll.resident_rules import DIED, REASONS
@@ -40,7 +40,7 @@ def remove_from_roll(by: Actor, place: Place, entry: RollEntry, reason: str, now
     clues.forget([entry.id])
     journal.write_audit_entry(by, "people.remove_from_roll", None, now, entry=entry.id, place=place.id)
     if DIED.fullmatch(reason) and is_gone(entry.person_id, now):
-        let_go(by, place, entry.person_id, now)
+        close_account_unchecked(by, place, entry.person_id, now)
 
 
 def open_resident_account(

@@ -16,7 +16,7 @@ from sqlalchemy import select
 from micro_projects.community.people import pending_files, queries
 from micro_projects.community.people.roll import comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
-from micro_projects.community.people.roll.chain import Chain
+from micro_projects.community.people.roll.chain import BatchedImport
 from micro_projects.community.people.roll.comparing import Renewal
 from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import ROLL_BROKEN_OFF
@@ -36,7 +36,7 @@ def run(app: Flask, stop: Event) -> None:
     """Poll for pending roll imports until `stop` is set."""
     while not stop.wait(SECONDS):
         try:
-            carry_on(app)
+            run_pending_imports(app)
         except Exception:
             log.exception("a roll could not be carried on; tried again when it is left alone")
 
@@ -46,7 +46,7 @@ def purpose(place: Place) -> str:
     return f"roll:{place.code}"
 
 
-def may_bring(by: Actor, renewal: Renewal) -> bool:
+def may_transfer_residents(by: Actor, renewal: Renewal) -> bool:
     """Return whether `by` may remove residents from the rolls of all other communities that a roll import would
     transfer people from.
     """
@@ -54,7 +54,7 @@ def may_bring(by: Actor, renewal: Renewal) -> bool:
     return all(may(by, "people.remove_from_roll", place.id, place.path) for place in places.values())
 
 
-def carry_on(app: Flask) -> int:
+def run_pending_imports(app: Flask) -> int:
     """Run every unclaimed roll import, delete expired pending files, and return the number of imports run."""
     count = 0
     with app.app_context():
@@ -63,17 +63,17 @@ def carry_on(app: Flask) -> int:
             roll_import = db.session.get_one(RollImport, key)
             place = db.session.get_one(Place, roll_import.place_id)
             by = queries.actor(roll_import.person_id, now()) if roll_import.person_id else None
-            chain = Chain(by or CLOCK_ACTOR, place, key)
+            chain = BatchedImport(by or CLOCK_ACTOR, place, key)
             if chain.take():
                 count += 1
-                _one(db.session.get_one(RollImport, key), place, by, chain)
+                _run_import(db.session.get_one(RollImport, key), place, by, chain)
         db.session.rollback()
         with suppress(OSError):  # an unavailable directory is swept later
             pending_files.sweep()
     return count
 
 
-def _one(roll_import: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
+def _run_import(roll_import: RollImport, place: Place, by: Actor | None, chain: BatchedImport) -> None:
     """Run or resume one background roll import.
 
     If its file or confirming user is missing, or it is refused, end it as failed.
@@ -90,18 +90,18 @@ def _one(roll_import: RollImport, place: Place, by: Actor | None, chain: Chain) 
         data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
         lines = roll_file.read(place, data, now(), Choices.from_json(roll_import.told)).lines
         if in_force is None:
-            renewing.renew(
+            renewing.run_import(
                 by,
                 place,
                 lines,
                 renewal_actions.renew_roll,
                 leave=leave,
-                arrivals=partial(may_bring, by),
+                arrivals=partial(may_transfer_residents, by),
                 shown=preview_digest,
                 chain=chain,
             )
         else:
-            chain.follow(comparing.renewal(place, lines, by))
+            chain.follow(comparing.compare_with_roll(place, lines, by))
     except Refused as refused:
         log.info("a roll was not taken over: %s %s", place.code, refused.refusal.code)
         chain.end(refused.refusal.code)

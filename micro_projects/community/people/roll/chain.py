@@ -19,7 +19,7 @@ from micro_projects.community.people.roll import clues, renewal_actions, sealing
 from micro_projects.community.people.roll.comparing import Renewal
 from micro_projects.community.people.roll.models import RollImport
 from micro_projects.community.people.roll.rules import TAKEN_OVER, UNDER_WAY
-from micro_projects.community.people.roll.sealing import Ahead, Ready
+from micro_projects.community.people.roll.sealing import PreparedImport, StagedEntries
 from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.extensions import db
@@ -73,7 +73,7 @@ def under_way(place_id: int) -> RollImport | None:
     return db.session.scalars(query).first()
 
 
-def named(place_id: int, code: str) -> RollImport | None:
+def find_import(place_id: int, code: str) -> RollImport | None:
     """Return a community's background roll import by code, or None."""
     return db.session.scalar(
         select(RollImport).where(RollImport.place_id == place_id, RollImport.code == code)
@@ -81,7 +81,7 @@ def named(place_id: int, code: str) -> RollImport | None:
 
 
 @renamed(tell="report")
-class Chain:
+class BatchedImport:
     """Runs the transactions of one large import and holds this process's claim on it."""
 
     def __init__(
@@ -125,39 +125,41 @@ class Chain:
                 roll_import.worker, roll_import.seen_at = self.worker, now
         return is_claimable
 
-    def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> Ready:
+    def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
         """Insert a large roll import's new residents as inactive entries, in many short transactions, skipping
         those already inserted; return the data for activating them.
         """
-        incoming = sealing.coming(found, arrivals)
+        incoming = sealing.list_incoming(found, arrivals)
         with self._act() as (roll_import, _now):
             if roll_import.first_entry is None:
                 roll_import.first_entry = (db.session.scalar(select(func.max(RollEntry.id))) or 0) + 1
             roll_import.people = len(incoming)
-            staging = Ahead(WAITING + roll_import.code, roll_import.first_entry)
+            staging = StagedEntries(WAITING + roll_import.code, roll_import.first_entry)
         staged_ids = self._written(staging)
         missing = [resident for resident in incoming if resident.person_id not in staged_ids]
         self._leave_out({*staged_ids} - {resident.person_id for resident in incoming}, staging)
         done, analyzed_count = len(incoming) - len(missing), LOT
-        for batch in _lots(missing):
+        for batch in _split_into_batches(missing):
             encrypted = [sealing.newcomer(resident) for resident in batch]
             done += len(batch)
             with self._act() as (roll_import, now):
-                renewal_actions.put_on(self.by, self.place.id, encrypted, now, staging.mark)
+                renewal_actions.insert_entries(self.by, self.place.id, encrypted, now, staging.mark)
                 roll_import.written = done
             self.report(done, len(incoming))
             if done >= analyzed_count * 4:
-                bulk.grown(Person, PersonSecret, RollEntry)
+                bulk.refresh_statistics(Person, PersonSecret, RollEntry)
                 analyzed_count = done
         last_audit_id = seen.get_last_audit_id()
-        if seen.same(found.seen):  # spares the final transaction from scanning every newcomer's audit entry
+        if seen.is_unchanged(
+            found.seen
+        ):  # spares the final transaction from scanning every newcomer's audit entry
             found = replace(found, seen=last_audit_id)
         stubs = [
             sealing.Newcomer(resident.line, "", resident.person_id, resident.leaves) for resident in incoming
         ]
-        return Ready(found, stubs, (), leave, staging)
+        return PreparedImport(found, stubs, (), leave, staging)
 
-    def _written(self, ahead: Ahead) -> set[int | None]:
+    def _written(self, ahead: StagedEntries) -> set[int | None]:
         """Return the ids of the people whom this roll import has already inserted as inactive entries."""
         query = select(RollEntry.person_id).where(
             RollEntry.place_id == self.place.id,
@@ -166,11 +168,11 @@ class Chain:
         )
         return set(db.session.scalars(query))
 
-    def _leave_out(self, persons: set[int | None], ahead: Ahead) -> None:
+    def _leave_out(self, persons: set[int | None], ahead: StagedEntries) -> None:
         """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
         the meantime.
         """
-        for batch in _lots([*persons]):
+        for batch in _split_into_batches([*persons]):
             with self._act():
                 waiting = RollEntry.person_id.in_(batch) & (RollEntry.removed_reason == ahead.mark)
                 for entry in db.session.scalars(select(RollEntry).where(waiting)):
@@ -190,19 +192,19 @@ class Chain:
         """Finish a large roll import: apply its changes to existing residents in batches, skipping those edited by
         hand since, and mark it as ended.
         """
-        bulk.grown(RollEntry)
-        for batch in _lots(clues.left_behind()):
+        bulk.refresh_statistics(RollEntry)
+        for batch in _split_into_batches(clues.left_behind()):
             with self._act():
                 clues.forget(batch)
         since = db.session.get_one(RollImport, self.key).in_force or found.seen
-        for changed in _lots([*found.comparison.changed, *found.comparison.older]):
-            corrections = sealing.mended(found, changed)
+        for changed in _split_into_batches([*found.comparison.changed, *found.comparison.older]):
+            corrections = sealing.encrypt_corrections(found, changed)
             with self._act() as (_import, now):
-                by_hand = seen.mended(since)
+                by_hand = seen.find_corrected_entries(since)
                 remaining = [
                     correction for correction in corrections if correction.changed.was.entry_id not in by_hand
                 ]
-                renewal_actions.mend(self.by, found.place.id, remaining, now)
+                renewal_actions.apply_corrections(self.by, found.place.id, remaining, now)
                 db.session.flush()
                 since = seen.get_last_audit_id()
         self.end()
@@ -216,6 +218,6 @@ class Chain:
                     roll_import.ended_at, roll_import.why = now, why
 
 
-def _lots(items: Sequence[T]) -> Iterator[Sequence[T]]:
+def _split_into_batches(items: Sequence[T]) -> Iterator[Sequence[T]]:
     """Split a sequence into batches of `LOT` items."""
     return (items[start : start + LOT] for start in range(0, len(items), LOT))

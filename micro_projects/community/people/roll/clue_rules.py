@@ -20,7 +20,7 @@ _HAN = re.compile(r"[㐀-鿿豈-﫿\U00020000-\U0003ffff]")
 
 
 @dataclass(frozen=True, slots=True)
-class Known:
+class SearchableDetails:
     """A resident's decrypted details; unknown ones are empty."""
 
     name: str
@@ -65,7 +65,7 @@ def field_of(typed: str) -> tuple[str, str]:
     return ("household" if any(char.isdigit() for char in bare) else "name"), typed
 
 
-def clues(known: Known) -> set[str]:
+def clues(known: SearchableDetails) -> set[str]:
     """Return a resident's partial-search keys, from their name, initials, birth date, number fragments and
     household.
     """
@@ -78,7 +78,7 @@ def clues(known: Known) -> set[str]:
         keys.add(f"tail:{known.tail}")
     if len(phone) >= LEAST:
         keys |= {f"tail:{phone[-4:]}", f"phone:{phone[:7]}"}
-    return keys | set(_of_household(known.household))
+    return keys | set(_build_household_keys(known.household))
 
 
 def initials(name: str) -> set[str]:
@@ -87,12 +87,12 @@ def initials(name: str) -> set[str]:
     """
     if not 1 < len(name) <= 6 or not all(_HAN.match(char) for char in name):
         return set()
-    rest = "".join(_first_letters(char)[0] for char in name[1:])
-    return {letter + rest for letter in _first_letters(name[0])}
+    rest = "".join(_get_pinyin_initials(char)[0] for char in name[1:])
+    return {letter + rest for letter in _get_pinyin_initials(name[0])}
 
 
 @cache
-def _first_letters(character: str) -> tuple[str, ...]:
+def _get_pinyin_initials(character: str) -> tuple[str, ...]:
     """Return the first letters of a Chinese character's pinyin readings, or ("?",) if it has none."""
     from pypinyin import Style, pinyin  # imported lazily to keep startup fast
 
@@ -102,15 +102,15 @@ def _first_letters(character: str) -> tuple[str, ...]:
     )
 
 
-def _of_household(household: str) -> list[str]:
+def _build_household_keys(household: str) -> list[str]:
     """Return a household's search keys: its first and last number, or its text if it has none."""
-    numbers = _numbers(household)
+    numbers = _extract_numbers(household)
     if not numbers:
         return [f"house:{plain(household)}"] if household else []
     return [f"house:{numbers[0]}", f"room:{numbers[-1]}"]
 
 
-def _numbers(household: str) -> list[str]:
+def _extract_numbers(household: str) -> list[str]:
     """Return the numbers in a household without leading zeros, so that ``2栋0102`` matches ``2-102``."""
     return [digits.lstrip("0") or "0" for digits in _NUMBERS.findall(normalize("NFKC", household))]
 
@@ -120,59 +120,67 @@ LEAST = 4
 
 
 @dataclass(frozen=True, slots=True)
-class Way:
+class Interpretation:
     """One interpretation of a search word: clues that must all match, and a test on the decrypted details."""
 
     clues: tuple[str, ...]
-    fits: Callable[[Known], bool] = lambda details: True
+    fits: Callable[[SearchableDetails], bool] = lambda details: True
 
 
-def ways(word: str) -> list[Way]:
+def interpret_word(word: str) -> list[Interpretation]:
     """Return the ways to read one word of a roll search (name, initials, digits of a number, household), each with
     its search keys; empty if it is too short.
     """
     normalized = plain(word)
     interpretations = (
-        list(_as_digits(normalized)) if normalized[:-1].isdigit() and normalized[-1] in "0123456789X" else []
+        list(_interpret_as_digits(normalized))
+        if normalized[:-1].isdigit() and normalized[-1] in "0123456789X"
+        else []
     )
     if any(char.isdigit() for char in normalized):
-        interpretations += _as_household(word)
+        interpretations += _interpret_as_household(word)
     elif len(normalized) >= 2:
-        interpretations.append(Way((f"name:{normalized}",)))
+        interpretations.append(Interpretation((f"name:{normalized}",)))
         if len(normalized) > 2:
             interpretations.append(
-                Way((f"name:{normalized[:2]}",), lambda details: plain(details.name).startswith(normalized))
+                Interpretation(
+                    (f"name:{normalized[:2]}",), lambda details: plain(details.name).startswith(normalized)
+                )
             )
         if normalized.isascii():
-            interpretations.append(Way((f"read:{normalized}",)))
+            interpretations.append(Interpretation((f"read:{normalized}",)))
     return interpretations
 
 
-def _as_digits(digits: str) -> Iterable[Way]:
+def _interpret_as_digits(digits: str) -> Iterable[Interpretation]:
     """Yield the interpretations of digits as part of an ID number, phone number or birth date."""
     if len(digits) < LEAST:
         return
-    yield Way(
+    yield Interpretation(
         (f"tail:{digits[-4:]}",),
         lambda details: details.part.endswith(digits[-PART:]) or plain(details.phone).endswith(digits),
     )
     if 7 <= len(digits) <= 11:
-        yield Way((f"phone:{digits[:7]}",), lambda details: plain(details.phone).startswith(digits))
+        yield Interpretation(
+            (f"phone:{digits[:7]}",), lambda details: plain(details.phone).startswith(digits)
+        )
     if len(digits) == 8:
-        yield Way((f"born:{digits}",))
+        yield Interpretation((f"born:{digits}",))
     if 14 <= len(digits) <= 18:
-        yield Way((f"born:{digits[6:14]}",), lambda details: details.tail.startswith(digits[14:]))
+        yield Interpretation((f"born:{digits[6:14]}",), lambda details: details.tail.startswith(digits[14:]))
 
 
-def _as_household(word: str) -> list[Way]:
+def _interpret_as_household(word: str) -> list[Interpretation]:
     """Return the interpretations of a word as a building, room or full household number."""
-    numbers = _numbers(word)
+    numbers = _extract_numbers(word)
     if len(numbers) == 1:
-        return [Way((f"room:{numbers[0]}",)), Way((f"house:{numbers[0]}",))]
+        return [Interpretation((f"room:{numbers[0]}",)), Interpretation((f"house:{numbers[0]}",))]
     return [
-        Way(
+        Interpretation(
             (f"house:{numbers[0]}", f"room:{numbers[-1]}"),
-            lambda details: _numbers(details.household) == numbers,
+            lambda details: _extract_numbers(details.household) == numbers,
         ),
-        Way((f"house:{numbers[0]}",), lambda details: plain(details.household).startswith(plain(word))),
+        Interpretation(
+            (f"house:{numbers[0]}",), lambda details: plain(details.household).startswith(plain(word))
+        ),
     ]

@@ -11,7 +11,7 @@ from sqlalchemy import delete, exists, select, update
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import clue_rules, seen
-from micro_projects.community.people.roll.clue_rules import Known
+from micro_projects.community.people.roll.clue_rules import SearchableDetails
 from micro_projects.community.people.roll.models import RollClue
 from micro_projects.community.people.sealed_queries import sealed_fields
 from micro_projects.db import bulk
@@ -27,12 +27,12 @@ def mark(place_id: int, clue: str) -> int:
     return int.from_bytes(queries.vault().index(f"clue:{place_id}", clue)[:8], "big", signed=True)
 
 
-def marks(place_id: int, known: Known) -> list[int]:
+def marks(place_id: int, known: SearchableDetails) -> list[int]:
     """Return the keyed hashes (blind indexes) of all of a resident's partial-search keys."""
     return [mark(place_id, clue) for clue in clue_rules.clues(known)]
 
 
-def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
+def decrypt_search_fields(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
     """Return the decrypted name, phone and partial ID number by person id, in one query.
 
     Display only their last digits.
@@ -46,12 +46,12 @@ def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
     return by_person
 
 
-def known(entry: RollEntry, secrets: Mapping[str, str]) -> Known:
+def build_searchable_details(entry: RollEntry, secrets: Mapping[str, str]) -> SearchableDetails:
     """Combine a roll entry's household with its person's decrypted fields."""
-    return Known(secrets["name"], secrets["phone"], entry.household, secrets["national_id"])
+    return SearchableDetails(secrets["name"], secrets["phone"], entry.household, secrets["national_id"])
 
 
-class Prepared(NamedTuple):
+class PreparedIndex(NamedTuple):
     """Computed clue rows for roll entries, and the audit id as of which they were read."""
 
     ids: list[int]
@@ -59,21 +59,21 @@ class Prepared(NamedTuple):
     seen: int
 
 
-def prepare(entries: Sequence[RollEntry]) -> Prepared:
+def prepare(entries: Sequence[RollEntry]) -> PreparedIndex:
     """Compute the blind index rows for partial search from these roll entries' current details, without storing
     them; two queries.
     """
     since = seen.get_last_audit_id()
-    secrets = opened([entry.person_id for entry in entries])
+    secrets = decrypt_search_fields([entry.person_id for entry in entries])
     rows = [
         (entry.place_id, key_hash, entry.id)
         for entry in entries
-        for key_hash in marks(entry.place_id, known(entry, secrets[entry.person_id]))
+        for key_hash in marks(entry.place_id, build_searchable_details(entry, secrets[entry.person_id]))
     ]
-    return Prepared([entry.id for entry in entries], sorted(rows), since)
+    return PreparedIndex([entry.id for entry in entries], sorted(rows), since)
 
 
-def put(ready: Prepared) -> None:
+def put(ready: PreparedIndex) -> None:
     """Replace roll entries' partial-search blind indexes with the prepared ones, and mark the entries as indexed."""
     forget(ready.ids)
     bulk.insert_rows(RollClue, "place_id mark entry_id", ready.rows)
@@ -86,7 +86,7 @@ def forget(entry_ids: Sequence[int]) -> None:
         db.session.execute(delete(RollClue).where(RollClue.entry_id.in_(entry_ids[start : start + 500])))
 
 
-def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[int]]:
+def find_entries_by_key(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[int]]:
     """Return the ids of a community's roll entries that match each partial-search key, reading at most `most` rows
     in one query.
     """

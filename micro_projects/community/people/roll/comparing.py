@@ -19,9 +19,9 @@ from micro_projects.community.people.roll.comparison_rules import (
     NUMBER,
     NUMBER_OF_ANOTHER,
     PHONE,
-    Brought,
     Comparison,
-    Standing,
+    CurrentResident,
+    ImportedLine,
     compare,
 )
 from micro_projects.community.people.roll.rules import RollLine
@@ -45,7 +45,7 @@ class Key(NamedTuple):
     """The current public name: masked, or in full for a role holder."""
 
 
-class There(NamedTuple):
+class OtherRollEntry(NamedTuple):
     """A person's entry on another community's roll."""
 
     entry_id: int
@@ -60,7 +60,7 @@ class Renewal:
     comparison: Comparison
     persons: Mapping[bytes, int]
     """Ids of newcomers who already exist (through a role or an earlier roll), by ID number hash."""
-    elsewhere: Mapping[int, There]
+    elsewhere: Mapping[int, OtherRollEntry]
     """The entries of those newcomers who are on another community's roll, by person id."""
     seen: int
     """The latest audit entry id when the roll was read."""
@@ -89,10 +89,10 @@ class Renewal:
 
     def doubts(self) -> list[Note]:
         """Return warnings about households that may be wrongly merged or split."""
-        return household_rules.doubts(self.lines, self.comparison.gone, self.respelt)
+        return household_rules.list_household_warnings(self.lines, self.comparison.gone, self.respelt)
 
     @property
-    def arrivals(self) -> list[tuple[Brought, There]]:
+    def arrivals(self) -> list[tuple[ImportedLine, OtherRollEntry]]:
         """Return the newcomers who are still on another community's roll, with their entries there."""
         pairs = ((imported, self.persons.get(imported.number or b"", 0)) for imported in self.comparison.new)
         return [(imported, self.elsewhere[person]) for imported, person in pairs if person in self.elsewhere]
@@ -109,20 +109,20 @@ class Renewal:
         return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
 
 
-def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
+def compare_with_roll(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) -> Renewal:
     """Compare the lines that `by` imports with a community's roll, and return the changes (new, gone, changed)
     without writing anything.
 
     Six queries, plus a few per 500 new or changed residents.
     """
     since = seen.get_last_audit_id()
-    vault, on_roll = queries.vault(), standing(place.id)
+    vault, on_roll = queries.vault(), load_current_residents(place.id)
     if any(line.bare for line in lines):
         grids = {grid.id: grid.name for grid in places.grids(place.id)}
         lines = [*household_rules.with_grids(lines, on_roll, grids)]
     lines, respelt = household_rules.as_on_roll(lines, on_roll)
     imported_lines = [
-        Brought(
+        ImportedLine(
             line,
             vault.index("national_id", line.national_id) if line.national_id else None,
             vault.index("phone", line.phone) if line.phone else None,
@@ -130,12 +130,12 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
         for line in lines
     ]
     comparison = compare(imported_lines, on_roll)
-    persons = known([imported.number for imported in comparison.new if imported.number])
-    numberless = _numberless(comparison, persons, on_roll)
+    persons = find_by_number_hashes([imported.number for imported in comparison.new if imported.number])
+    numberless = _match_by_name_and_phone(comparison, persons, on_roll)
     persons |= numberless
     protected_ids = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
-    outdated = {imported: _without_phone(imported) for imported in _outdated(comparison, persons)}
-    in_office = _in_office(by, place, comparison, persons) if by.person_id else {}
+    outdated = {imported: _strip_phone(imported) for imported in _find_outdated_phones(comparison, persons)}
+    in_office = _protect_role_holders(by, place, comparison, persons) if by.person_id else {}
     in_office = {
         imported: replacement
         for imported, replacement in in_office.items()
@@ -143,10 +143,10 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     }
     if replacements := outdated | in_office:
         comparison = compare([replacements.get(imported, imported) for imported in imported_lines], on_roll)
-    comparison.faults.extend(_numbers_of_others(comparison))
-    other_entries = _elsewhere(list(persons.values()))
+    comparison.faults.extend(_find_id_number_clashes(comparison))
+    other_entries = _load_current_entries(list(persons.values()))
     incoming_ids = [person for person in persons.values() if person not in protected_ids]
-    keys = _keys(
+    keys = _load_person_keys(
         [*incoming_ids, *(change.was.person_id for change in (*comparison.changed, *comparison.older))]
     )
     skipped_counts = len(replacements) - len(in_office), len(in_office) + len(protected_ids)
@@ -155,8 +155,8 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
     )
 
 
-def _numberless(
-    comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
+def _match_by_name_and_phone(
+    comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[CurrentResident]
 ) -> dict[bytes, int]:
     """Return person ids, by the file's ID number hash, for new lines of an imported roll that uniquely match
     someone by name and phone.
@@ -170,20 +170,23 @@ def _numberless(
     }
 
 
-def _numbers_of_others(comparison: Comparison) -> list[Fault]:
+def _find_id_number_clashes(comparison: Comparison) -> list[Fault]:
     """Return a fault for each line that would give a resident another person's ID number."""
     lines = {change.now.number: change.now.line.line for change in comparison.of(NUMBER) if change.now.number}
-    return [Fault(line, NUMBER_OF_ANOTHER) for line in sorted(lines[number] for number in known([*lines]))]
+    return [
+        Fault(line, NUMBER_OF_ANOTHER)
+        for line in sorted(lines[number] for number in find_by_number_hashes([*lines]))
+    ]
 
 
-def _without_phone(imported: Brought) -> Brought:
+def _strip_phone(imported: ImportedLine) -> ImportedLine:
     """Return a copy of the line without its phone number."""
-    return Brought(replace(imported.line, phone=""), imported.number, None)
+    return ImportedLine(replace(imported.line, phone=""), imported.number, None)
 
 
-def _in_office(
+def _protect_role_holders(
     by: Actor, place: Place, comparison: Comparison, persons: Mapping[bytes, int]
-) -> dict[Brought, Brought]:
+) -> dict[ImportedLine, ImportedLine]:
     """Map each line of an imported roll that would change the ID or phone number of a role holder beyond the
     authority of `by` to a version without that change.
     """
@@ -199,16 +202,16 @@ def _in_office(
         line = replace(change.now.line, phone="")
         if NUMBER in change.what:  # also drop the values derived from the number
             line = replace(line, national_id="", age_band=None, sex=None)
-        replacements[change.now] = Brought(
+        replacements[change.now] = ImportedLine(
             line, change.was.number, None if change.was.number else change.was.phone
         )
     for person in protected_ids & arrivals.keys():
         if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(arrivals[person].line.phone):
-            replacements[arrivals[person]] = _without_phone(arrivals[person])
+            replacements[arrivals[person]] = _strip_phone(arrivals[person])
     return replacements
 
 
-def _outdated(comparison: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
+def _find_outdated_phones(comparison: Comparison, persons: Mapping[bytes, int]) -> list[ImportedLine]:
     """Return the lines that would restore a phone number that its owner or staff have replaced."""
     lines = {change.was.person_id: change.now for change in comparison.of(PHONE)}
     lines |= {
@@ -227,9 +230,9 @@ def _outdated(comparison: Comparison, persons: Mapping[bytes, int]) -> list[Brou
     return outdated
 
 
-def standing(place_id: int) -> list[Standing]:
+def load_current_residents(place_id: int) -> list[CurrentResident]:
     """Return everyone on a community's roll in the form used for comparison, in two queries."""
-    decrypted, hashed = _secrets_of(place_id)
+    decrypted, hashed = _load_roll_secrets(place_id)
     query = select(
         RollEntry.id,
         RollEntry.person_id,
@@ -242,7 +245,7 @@ def standing(place_id: int) -> list[Standing]:
     for entry_id, person_id, household, grid_id, age_band, sex in db.session.execute(query):
         details, hashes = decrypted.get(person_id, {}), hashed.get(person_id, {})
         residents.append(
-            Standing(
+            CurrentResident(
                 entry_id,
                 person_id,
                 details.get("name", ""),
@@ -258,7 +261,7 @@ def standing(place_id: int) -> list[Standing]:
     return residents
 
 
-def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
+def _load_roll_secrets(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
     """Return two maps by person id for a roll: the decrypted name and partial ID number, and the ID and phone
     hashes.
     """
@@ -289,7 +292,7 @@ def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dic
     return decrypted, hashed
 
 
-def known(numbers: Sequence[bytes]) -> dict[bytes, int]:
+def find_by_number_hashes(numbers: Sequence[bytes]) -> dict[bytes, int]:
     """Return person ids by ID number hash, omitting unknown numbers."""
     person_ids: dict[bytes, int] = {}
     for start in range(0, len(numbers), 500):
@@ -300,20 +303,20 @@ def known(numbers: Sequence[bytes]) -> dict[bytes, int]:
     return person_ids
 
 
-def _elsewhere(persons: Sequence[int]) -> dict[int, There]:
+def _load_current_entries(persons: Sequence[int]) -> dict[int, OtherRollEntry]:
     """Return the current roll entry and community of each of these people, by person id."""
-    entries: dict[int, There] = {}
+    entries: dict[int, OtherRollEntry] = {}
     for start in range(0, len(persons), 500):
         query = (
             select(RollEntry.person_id, RollEntry.id, Place)
             .join(Place, Place.id == RollEntry.place_id)
             .where(RollEntry.person_id.in_(persons[start : start + 500]), RollEntry.removed_at.is_(None))
         )
-        entries |= {row[0]: There(row[1], row[2]) for row in db.session.execute(query)}
+        entries |= {row[0]: OtherRollEntry(row[1], row[2]) for row in db.session.execute(query)}
     return entries
 
 
-def _keys(persons: Sequence[int]) -> dict[int, Key]:
+def _load_person_keys(persons: Sequence[int]) -> dict[int, Key]:
     """Return the data key and public name by person id, omitting erased people."""
     keys: dict[int, Key] = {}
     for start in range(0, len(persons), 500):

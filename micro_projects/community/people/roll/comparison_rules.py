@@ -25,7 +25,7 @@ NAME, NUMBER, PHONE, MOVED = "name", "national_id", "phone", "moved"
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class CurrentResident:
     """A current resident. `number` (the ID number) and `phone` are keyed hashes."""
 
     entry_id: int
@@ -41,7 +41,7 @@ class Standing:
 
 
 @dataclass(frozen=True, slots=True)
-class Brought:
+class ImportedLine:
     """A line of the file with the hashes of its ID and phone numbers, None where blank."""
 
     line: RollLine
@@ -50,11 +50,11 @@ class Brought:
 
 
 @dataclass(frozen=True, slots=True)
-class Changed:
+class ResidentChange:
     """A matched resident and what differs: a set of `NAME`, `NUMBER`, `PHONE` and `MOVED`."""
 
-    was: Standing
-    now: Brought
+    was: CurrentResident
+    now: ImportedLine
     what: frozenset[str]
 
 
@@ -62,33 +62,33 @@ class Changed:
 class Comparison:
     """The differences between a file and a roll."""
 
-    new: list[Brought]
-    gone: list[Standing]
-    changed: list[Changed]
-    older: list[Changed]
+    new: list[ImportedLine]
+    gone: list[CurrentResident]
+    changed: list[ResidentChange]
+    older: list[ResidentChange]
     """Residents with only a new age band or previously unknown details; updated but not reported."""
     same: int
     faults: list[Fault]
 
     @property
-    def corrected(self) -> list[Changed]:
+    def corrected(self) -> list[ResidentChange]:
         """Return the residents whose name, ID number or phone differs in the imported roll, leaving out those who
         only moved.
         """
         return [change for change in self.changed if change.what != {MOVED}]
 
-    def of(self, what: str) -> list[Changed]:
+    def of(self, what: str) -> list[ResidentChange]:
         """Return the residents whose change in the imported roll includes `what` (`NAME`, `NUMBER`, `PHONE` or
         `MOVED`).
         """
         return [change for change in self.changed if what in change.what]
 
 
-def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Comparison:
+def compare(brought: Sequence[ImportedLine], standing: Sequence[CurrentResident]) -> Comparison:
     """Match the file's lines to the current residents and classify the differences."""
-    pairs, new, unmatched = _by_number(brought, standing)
-    for fits in (_is_same, _may_be_same):
-        name_pairs, new, unmatched = _by_name(new, unmatched, fits)
+    pairs, new, unmatched = _pair_by_id_number(brought, standing)
+    for fits in (_is_same_person, _may_be_same_person):
+        name_pairs, new, unmatched = _pair_by_name(new, unmatched, fits)
         pairs += name_pairs
     comparison = Comparison([], unmatched, [], [], 0, [])
     for newcomer in new:
@@ -98,22 +98,22 @@ def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Compari
             comparison.new.append(newcomer)
     unchanged_count = 0
     for resident, imported in pairs:
-        changed_fields = _what_changed(resident, imported)
+        changed_fields = _find_changed_fields(resident, imported)
         if changed_fields:
-            comparison.changed.append(Changed(resident, imported, changed_fields))
-        elif _grew(resident, imported):
-            comparison.older.append(Changed(resident, imported, changed_fields))
+            comparison.changed.append(ResidentChange(resident, imported, changed_fields))
+        elif _has_new_demographics(resident, imported):
+            comparison.older.append(ResidentChange(resident, imported, changed_fields))
         else:
             unchanged_count += 1
     return replace(comparison, same=unchanged_count)
 
 
-_Pairs = list[tuple[Standing, Brought]]
+_Pairs = list[tuple[CurrentResident, ImportedLine]]
 
 
-def _by_number(
-    imported_lines: Sequence[Brought], residents: Sequence[Standing]
-) -> tuple[_Pairs, list[Brought], list[Standing]]:
+def _pair_by_id_number(
+    imported_lines: Sequence[ImportedLine], residents: Sequence[CurrentResident]
+) -> tuple[_Pairs, list[ImportedLine], list[CurrentResident]]:
     """Pair imported lines and current residents by ID number; return (pairs, unmatched lines, unmatched residents)."""
     by_number = {resident.number: resident for resident in residents if resident.number}
     pairs = [
@@ -124,11 +124,11 @@ def _by_number(
     return pairs, new, [resident for resident in residents if resident.entry_id not in matched_ids]
 
 
-def _by_name(
-    imported_lines: Sequence[Brought],
-    residents: Sequence[Standing],
-    fits: Callable[[Standing, Brought], bool],
-) -> tuple[_Pairs, list[Brought], list[Standing]]:
+def _pair_by_name(
+    imported_lines: Sequence[ImportedLine],
+    residents: Sequence[CurrentResident],
+    fits: Callable[[CurrentResident, ImportedLine], bool],
+) -> tuple[_Pairs, list[ImportedLine], list[CurrentResident]]:
     """Pair imported lines with residents of the same name where `fits` gives a unique match; return (pairs,
     unmatched lines, unmatched residents).
     """
@@ -137,7 +137,7 @@ def _by_name(
     by_name = defaultdict(list)
     for resident in residents:
         by_name[plain(resident.name)].append(resident)
-    candidates: Mapping[int, list[Standing]] = {
+    candidates: Mapping[int, list[CurrentResident]] = {
         index: [resident for resident in by_name[plain(imported.line.name)] if fits(resident, imported)]
         for index, imported in enumerate(imported_lines)
     }
@@ -155,7 +155,7 @@ def _by_name(
     )
 
 
-def _is_same(resident: Standing, now: Brought) -> bool:
+def _is_same_person(resident: CurrentResident, now: ImportedLine) -> bool:
     """Return whether a resident and a line with the same name are one person whose ID number was missing or
     miscopied.
     """
@@ -178,20 +178,20 @@ def may_be_one(part: str, other: str) -> bool:
     )
 
 
-def _may_be_same(resident: Standing, now: Brought) -> bool:
+def _may_be_same_person(resident: CurrentResident, now: ImportedLine) -> bool:
     """Return whether a resident without an ID number matches the line, also by phone alone; tried last, as families
     share one.
     """
     return resident.number is None and (
-        _is_same(resident, now) or (bool(resident.phone) and resident.phone == now.phone)
+        _is_same_person(resident, now) or (bool(resident.phone) and resident.phone == now.phone)
     )
 
 
-def _what_changed(resident: Standing, imported: Brought) -> frozenset[str]:
+def _find_changed_fields(resident: CurrentResident, imported: ImportedLine) -> frozenset[str]:
     """Return which of `NAME`, `NUMBER`, `PHONE` and `MOVED` differ between a resident and their line."""
     line = imported.line
     return frozenset(
-        _true(
+        _filter_true_labels(
             (NAME, plain(resident.name) != plain(line.name)),
             (NUMBER, imported.number is not None and resident.number != imported.number),
             (PHONE, imported.phone is not None and resident.phone != imported.phone),
@@ -200,12 +200,12 @@ def _what_changed(resident: Standing, imported: Brought) -> frozenset[str]:
     )
 
 
-def _true(*pairs: tuple[str, bool]) -> Iterable[str]:
+def _filter_true_labels(*pairs: tuple[str, bool]) -> Iterable[str]:
     """Yield the labels whose condition is true."""
     return (label for label, condition in pairs if condition)
 
 
-def _grew(resident: Standing, imported: Brought) -> bool:
+def _has_new_demographics(resident: CurrentResident, imported: ImportedLine) -> bool:
     """Return whether an imported line gives a resident another age band, sex or partial ID number than the stored
     one.
     """

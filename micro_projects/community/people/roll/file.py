@@ -32,7 +32,7 @@ BESIDE = N_(
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class ParsedRoll:
     """A parsed roll file. Nothing may be imported while it has faults."""
 
     lines: list[RollLine]
@@ -48,7 +48,7 @@ class Checked:
         return {"people": len(self.lines), "households": households, "children": len(self.children)}
 
 
-def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> Checked:
+def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | None = None) -> ParsedRoll:
     """Parse a roll file without comparing it to the roll; `told` is the user's column mapping.
 
     Raises `Refused` if it is unreadable.
@@ -58,7 +58,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
     lines, faults = roll_rules.read(table.rows, grids, now.astimezone(ZONE).date())
-    if _is_door(table.written["household"]):
+    if _is_door_number_heading(table.written["household"]):
         lines = list(household_rules.with_buildings(lines))
         preview_pairs = zip(table.rows[:FIRST], lines, strict=False)
         table = replace(
@@ -76,7 +76,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
         if fault.line not in children
     ]
     adults = [line for line in lines if line.line not in children]
-    return Checked(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
+    return ParsedRoll(adults, faults, sorted(children), build_preview(table, WITH_HOME, told, faults))
 
 
 def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
@@ -91,13 +91,13 @@ def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str
     ]
 
 
-def _is_door(heading: str) -> bool:
+def _is_door_number_heading(heading: str) -> bool:
     """Return whether the household column holds door numbers, which recur in every building."""
     name = normalize_heading(heading)
     return name in DOORS or re.search("^@|门牌|房间|室|(?<!楼栋)房号", name) is not None  # zh only
 
 
-def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
+def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.ParsedTable:
     """Read the roll table with its address columns, or without them if only they cause errors."""
     try:
         with_address = tables.read(book, WITH_HOME, told)
@@ -121,13 +121,13 @@ def _match_grids(
     place: Place, grids: Sequence[Place], spellings: Sequence[str]
 ) -> tuple[dict[str, int], list[tables.Note]]:
     """Return the grid id for each spelling that fits exactly one grid, and a note for each inexact one."""
-    exact = {_folded(key): grid for grid in grids for key in (grid.code, grid.name)}
+    exact = {_fold_name(key): grid for grid in grids for key in (grid.code, grid.name)}
     short: dict[str, list[Place]] = {}
     for grid in grids:
-        short.setdefault(shorten_grid(_folded(grid.name), place.name), []).append(grid)
+        short.setdefault(shorten_grid(_fold_name(grid.name), place.name), []).append(grid)
     ids, notes = {}, []
     for spelling in filter(None, dict.fromkeys(spellings)):
-        name = _folded(spelling)
+        name = _fold_name(spelling)
         if name in exact:
             ids[spelling] = exact[name].id
         elif len(matches := short.get(shorten_grid(name, place.name), [])) == 1:
@@ -137,7 +137,7 @@ def _match_grids(
     return ids, notes
 
 
-def _folded(name: str) -> str:
+def _fold_name(name: str) -> str:
     """Return a name without spaces, case- and width-folded."""
     return compact(name).casefold()
 

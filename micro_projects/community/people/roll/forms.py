@@ -14,9 +14,9 @@ from micro_projects.community.people.roll.resident_rules import WHY_NUMBER
 from micro_projects.tables import kinds
 from micro_projects.web.formatting import get_place_name
 from micro_projects.web.forms import Form, at_most, required
-from micro_projects.web.import_feedback import Reads
+from micro_projects.web.import_feedback import CellValidator
 
-_OFF = {"autocomplete": "off", "spellcheck": "false"}
+_NO_AUTOCOMPLETE = {"autocomplete": "off", "spellcheck": "false"}
 
 
 class _Resident(Form):
@@ -45,12 +45,20 @@ class AddResident(_Resident):
 
     national_id = StringField(
         _l("证件号码"),
-        [required(), at_most(40), Reads(kinds.IDENTITY)],
-        render_kw=_OFF,
+        [required(), at_most(40), CellValidator(kinds.IDENTITY)],
+        render_kw=_NO_AUTOCOMPLETE,
     )
-    name = StringField(_l("姓名"), [required(), at_most(40), Reads(kinds.NAME)], render_kw=_OFF)
-    household = StringField(_l("户号"), [required(), at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF)
-    phone = StringField(_l("电话"), [at_most(40), Reads(kinds.PHONE)], render_kw=_OFF | {"inputmode": "tel"})
+    name = StringField(
+        _l("姓名"), [required(), at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE
+    )
+    household = StringField(
+        _l("户号"), [required(), at_most(30), CellValidator(kinds.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
+    )
+    phone = StringField(
+        _l("电话"),
+        [at_most(40), CellValidator(kinds.PHONE)],
+        render_kw=_NO_AUTOCOMPLETE | {"inputmode": "tel"},
+    )
     grid = SelectField(_l("网格"), choices=[])
     submit = SubmitField(_l("列入名册"))
 
@@ -58,17 +66,27 @@ class AddResident(_Resident):
 class AddResidentWithoutId(AddResident):
     """Form for adding a resident in a community that does not require ID numbers."""
 
-    national_id = StringField(_l("证件号码"), [at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF)
+    national_id = StringField(
+        _l("证件号码"), [at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+    )
 
 
-class MendResident(_Resident):
+class CorrectResidentForm(_Resident):
     """Form for correcting a resident; empty fields stay unchanged."""
 
-    name = StringField(_l("姓名"), [at_most(40), Reads(kinds.NAME)], render_kw=_OFF)
-    phone = StringField(_l("电话"), [at_most(40), Reads(kinds.PHONE)], render_kw=_OFF | {"inputmode": "tel"})
-    household = StringField(_l("户号"), [at_most(30), Reads(kinds.HOUSEHOLD)], render_kw=_OFF)
+    name = StringField(_l("姓名"), [at_most(40), CellValidator(kinds.NAME)], render_kw=_NO_AUTOCOMPLETE)
+    phone = StringField(
+        _l("电话"),
+        [at_most(40), CellValidator(kinds.PHONE)],
+        render_kw=_NO_AUTOCOMPLETE | {"inputmode": "tel"},
+    )
+    household = StringField(
+        _l("户号"), [at_most(30), CellValidator(kinds.HOUSEHOLD)], render_kw=_NO_AUTOCOMPLETE
+    )
     grid = SelectField(_l("网格"), choices=[])
-    national_id = StringField(_l("证件号码"), [at_most(40), Reads(kinds.IDENTITY)], render_kw=_OFF)
+    national_id = StringField(
+        _l("证件号码"), [at_most(40), CellValidator(kinds.IDENTITY)], render_kw=_NO_AUTOCOMPLETE
+    )
     why = SelectField(
         _l("为什么更正证件号码"),
         choices=[

@@ -25,10 +25,10 @@ def helped(code: str | None) -> Hit | None:
     row = db.session.execute(query.where(RollEntry.code == code, RollEntry.removed_at.is_(None))).first()
     if row is None or not may(get_actor_or_none(), "people.roll", row.place_id, row.path):
         return None
-    return search.listed(row.place_id, code)
+    return search.get_by_code(row.place_id, code)
 
 
-def still_helped(code: str | None) -> Hit | None:
+def require_assisted_resident(code: str | None) -> Hit | None:
     """Return the assisted resident of a submitted form, or None without a code.
 
     Raises `Refused` (404) if they left the roll, so that the worker does not act as themselves.

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from micro_projects.community.people.roll.clue_rules import part_of, plain
-from micro_projects.community.people.roll.comparison_rules import Standing, may_be_one
+from micro_projects.community.people.roll.comparison_rules import CurrentResident, may_be_one
 from micro_projects.community.people.roll.rules import LONGEST_HOUSEHOLD, RollLine, is_none
 from micro_projects.kernel.refusal import N_
 from micro_projects.tables import Note
@@ -29,15 +29,15 @@ ALIKE = N_("“%(household)s”和“%(other)s”可能是同一户，现在算�
 RESPELT = N_("“%(household)s”算作“%(other)s”这一户。")
 FURTHER = N_("这样的还有%(count)d处，没有列出。")
 
-_BEHIND = ("-", "栋", "单元")  # zh only
+_PART_SUFFIXES = ("-", "栋", "单元")  # zh only
 """Suffixes for an estate, building and staircase whose name ends in a digit or letter."""
-_BETWEEN = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
+_SEPARATORS = re.compile("(?:号楼|#楼|[栋幢座#-])+")  # zh only
 _STAIRCASE = re.compile("(-[0-9A-Z]+)单元-?")  # zh only
-_IDLE = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
-_BARE = re.compile("[0-9]+[室房号]?")  # zh only
+_REDUNDANT_CHARS = re.compile("(?<![0-9])0+(?=[0-9])|(?<=[0-9])[室房]$|-$")  # zh only
+_BARE_DOOR_NUMBER = re.compile("[0-9]+[室房号]?")  # zh only
 _FIGURES = re.compile("([0-9]+)")
 
-_Marks = set[tuple[int, object]]
+_Location = set[tuple[int, object]]
 """Known location details as (position, value): the grid, then each part of `RollLine.home`."""
 
 
@@ -45,7 +45,7 @@ def folded(household: str) -> str:
     """Return a household's canonical spelling: ``3栋0502室`` and ``3#502`` both give ``3-502``."""  # zh only
     if household.isdigit():  # 0101 may be a serial number while 101 is a door
         return household
-    return _IDLE.sub("", _STAIRCASE.sub(r"\1-", _BETWEEN.sub("-", compact(household).upper())))
+    return _REDUNDANT_CHARS.sub("", _STAIRCASE.sub(r"\1-", _SEPARATORS.sub("-", compact(household).upper())))
 
 
 def door_order(household: str) -> tuple[list[str | int], str]:
@@ -63,18 +63,20 @@ def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
     for line in lines:
         door = line.household
         full_number = (
-            previous[1] if door == previous[0] and not any(line.home[:3]) else _whole(door, line.home)
+            previous[1]
+            if door == previous[0] and not any(line.home[:3])
+            else _prefix_door_number(door, line.home)
         )
         previous = (door, full_number)
         fits = full_number != door and len(full_number) <= LONGEST_HOUSEHOLD and not is_none(door)
         if fits:
             yield replace(line, household=full_number, door=door)
         else:
-            yield replace(line, bare=True) if _BARE.fullmatch(door) else line
+            yield replace(line, bare=True) if _BARE_DOOR_NUMBER.fullmatch(door) else line
 
 
 def with_grids(
-    lines: Sequence[RollLine], roll: Sequence[Standing], names: Mapping[int, str]
+    lines: Sequence[RollLine], roll: Sequence[CurrentResident], names: Mapping[int, str]
 ) -> Iterator[RollLine]:
     """Yield the lines, prefixing the grid's name to bare door numbers that occur in several grids.
 
@@ -100,15 +102,15 @@ def with_grids(
 
 def in_grid(door: str, grid: str) -> str:
     """Prefix a door number with its grid's name, unless the result would be too long."""
-    full_number = _whole(door, [compact(grid)])
+    full_number = _prefix_door_number(door, [compact(grid)])
     return full_number if len(full_number) <= LONGEST_HOUSEHOLD else door
 
 
-def _whole(door: str, home: Sequence[str]) -> str:
+def _prefix_door_number(door: str, home: Sequence[str]) -> str:
     """Prefix a door number with the estate, building and staircase that it does not already include."""
     parts = [
         part + suffix if part[-1:].isascii() and part[-1:].isalnum() else part
-        for part, suffix in zip(home, _BEHIND, strict=False)
+        for part, suffix in zip(home, _PART_SUFFIXES, strict=False)
     ]
     for index in range(len(parts)):  # skip the parts that the door number already includes
         prefix = folded("".join(parts[index:]))
@@ -123,9 +125,9 @@ class Spellings:
     def __init__(self, there: Iterable[tuple[str, int | None]]) -> None:
         """Index how a resident roll spells its household numbers; `there` holds (household number, grid id) pairs."""
         self._ways: defaultdict[str, list[str]] = defaultdict(list)
-        self._marks: dict[str, _Marks] = {}
+        self._marks: dict[str, _Location] = {}
         for household, grid_id in there:
-            self._note(household, _marks(grid_id))
+            self._note(household, _build_location(grid_id))
 
     def written(self, household: str, grid_id: int | None, home: Sequence[str] = ()) -> str:
         """Return the roll's spelling of a household number if exactly one household at a compatible location
@@ -133,36 +135,40 @@ class Spellings:
         """
         if is_none(household):
             return ""
-        marks = _marks(grid_id, home)
+        marks = _build_location(grid_id, home)
         if household not in self._marks:
             matches = [
-                spelling for spelling in self._ways[folded(household)] if _agree(marks, self._marks[spelling])
+                spelling
+                for spelling in self._ways[folded(household)]
+                if _are_locations_compatible(marks, self._marks[spelling])
             ]
             household = matches[0] if len(matches) == 1 else household
         self._note(household, marks)
         return household
 
-    def _note(self, household: str, marks: _Marks) -> None:
+    def _note(self, household: str, marks: _Location) -> None:
         """Remember a household's spelling and location details."""
         if household not in self._marks:
             self._ways[folded(household)].append(household)
         self._marks.setdefault(household, set()).update(marks)
 
 
-def _marks(grid_id: int | None, home: Sequence[str] = ()) -> _Marks:
+def _build_location(grid_id: int | None, home: Sequence[str] = ()) -> _Location:
     """Return the known location details of a grid and address as (position, value) pairs."""
     parts = (grid_id, *(part and folded(part).removesuffix("单元") for part in home))  # zh only
     return {(position, value) for position, value in enumerate(parts) if value}
 
 
-def _agree(location: _Marks, other: _Marks) -> bool:
+def _are_locations_compatible(location: _Location, other: _Location) -> bool:
     """Return whether two households' location details (grid, estate, building, ...) are compatible: `location` has no
     value that contradicts `other`.
     """
     return not {position for position, _ in location - other} & {position for position, _ in other}
 
 
-def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[list[RollLine], dict[str, str]]:
+def as_on_roll(
+    lines: Sequence[RollLine], roll: Sequence[CurrentResident]
+) -> tuple[list[RollLine], dict[str, str]]:
     """Return the lines with households spelled as on the roll, and a map of the spellings that changed.
 
     A resident already stored under a bare door number or placeholder stays so, with their family, unless the roll
@@ -206,17 +212,19 @@ def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[lis
     return result, respelt
 
 
-def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[str, str]) -> list[Note]:
+def list_household_warnings(
+    lines: Sequence[RollLine], others: Sequence[CurrentResident], respelt: dict[str, str]
+) -> list[Note]:
     """Return warnings about households that look merged, split or respelled.
 
     `others` are the residents not in `lines`.
     """
-    marks: defaultdict[str, _Marks] = defaultdict(set)
+    marks: defaultdict[str, _Location] = defaultdict(set)
     for line in lines:
-        marks[line.household] |= _marks(line.grid_id, line.home)
+        marks[line.household] |= _build_location(line.grid_id, line.home)
     imported_households = dict.fromkeys(household for household in marks if household)
     for other in others:
-        marks[other.household] |= _marks(other.grid_id)
+        marks[other.household] |= _build_location(other.grid_id)
     sizes = Counter([imported.household for imported in lines] + [resident.household for resident in others])
     apart = dict.fromkeys(
         household for household in imported_households if len(dict(marks[household])) < len(marks[household])
@@ -237,7 +245,7 @@ def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[
     alike = {
         household: door
         for household, door in alike.items()
-        if door in unplaced and _agree(marks[household], marks[door])
+        if door in unplaced and _are_locations_compatible(marks[household], marks[door])
     }
     first_spellings: dict[str, str] = {}
     for household in marks:
@@ -245,20 +253,24 @@ def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[
         if (
             other_spelling != household
             and other_spelling in imported_households
-            and _agree(marks[household], marks[other_spelling])
+            and _are_locations_compatible(marks[household], marks[other_spelling])
         ):
             alike[household] = other_spelling
     return [
-        *_some([Note(APART, {"household": household}) for household in apart]),
-        *_some([Note(CROWDED, {"household": household, "count": sizes[household]}) for household in crowded]),
-        *_some([Note(ALIKE, {"household": household, "other": other}) for household, other in alike.items()]),
-        *_some(
+        *_truncate_notes([Note(APART, {"household": household}) for household in apart]),
+        *_truncate_notes(
+            [Note(CROWDED, {"household": household, "count": sizes[household]}) for household in crowded]
+        ),
+        *_truncate_notes(
+            [Note(ALIKE, {"household": household, "other": other}) for household, other in alike.items()]
+        ),
+        *_truncate_notes(
             [Note(RESPELT, {"household": household, "other": other}) for household, other in respelt.items()]
         ),
     ]
 
 
-def _some(notes: list[Note]) -> list[Note]:
+def _truncate_notes(notes: list[Note]) -> list[Note]:
     """Truncate warnings to `MOST_NAMED`, adding a count of the rest."""
     omitted = len(notes) - MOST_NAMED
     return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": omitted})] if omitted > 0 else [])

@@ -13,10 +13,13 @@ from micro_projects.extensions import db
 from micro_projects.tables.kinds import compact
 
 
-def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:
+def match_household(place_id: int, typed: str, grid_id: int | None = None, but: int = 0) -> tuple[str, bool]:
     """Return the roll's spelling of a typed household, and whether anyone other than the entry `but` lives there."""
     query = select(RollEntry.household, RollEntry.grid_id).where(
-        RollEntry.place_id == place_id, _near(typed), RollEntry.removed_at.is_(None), RollEntry.id != but
+        RollEntry.place_id == place_id,
+        _has_same_numbers(typed),
+        RollEntry.removed_at.is_(None),
+        RollEntry.id != but,
     )
     candidates = [(row[0], row[1]) for row in db.session.execute(query.distinct())]
     if grid_id and any(candidate_grid == grid_id for _, candidate_grid in candidates):
@@ -30,10 +33,12 @@ def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0)
     return household, any(household == spelling for spelling, _ in candidates if spelling)
 
 
-def ways_of(place_id: int, typed: str) -> set[str]:
+def list_spellings(place_id: int, typed: str) -> set[str]:
     """Return the typed household and all equivalent spellings on a community's roll, past or present, in one query."""
     plain = compact(typed)
-    query = select(RollEntry.household).where(RollEntry.place_id == place_id, _near(plain)).distinct()
+    query = (
+        select(RollEntry.household).where(RollEntry.place_id == place_id, _has_same_numbers(plain)).distinct()
+    )
     return {
         typed,
         *(
@@ -58,7 +63,7 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
     return list(db.session.scalars(query.order_by(Place.id)))
 
 
-def _near(household: str) -> ColumnElement[bool]:
+def _has_same_numbers(household: str) -> ColumnElement[bool]:
     """Return the SQL condition that a household contains the same numbers as `household`, in order."""
     numbers = re.findall("[0-9]+", folded(household))
     return (

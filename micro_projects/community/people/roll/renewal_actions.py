@@ -12,14 +12,19 @@ from typing import Any, cast
 from sqlalchemy import Table, bindparam, delete, update
 
 from micro_projects.community.journal import actions as journal
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import hookspecs as people_hooks
 from micro_projects.community.people.activation import ending
 from micro_projects.community.people.models import Person, PersonKey, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clues, comparing, seen
 from micro_projects.community.people.roll.comparison_rules import MOVED
 from micro_projects.community.people.roll.rules import ROLL_MOVED
-from micro_projects.community.people.roll.sealing import Ahead, Mended, Newcomer, Ready
+from micro_projects.community.people.roll.sealing import (
+    EncryptedCorrection,
+    Newcomer,
+    PreparedImport,
+    StagedEntries,
+)
 from micro_projects.community.people.vault import MASTER_VERSION
 from micro_projects.db import bulk
 from micro_projects.extensions import db
@@ -35,11 +40,11 @@ CORRECTED = N_(
     "社区导入了新的名册，您的姓名、证件号码或手机号有改动。请在“我的数据”里核对；不对的，请马上告诉社区。"
 )
 _PERSON, _ENTRY = cast(Table, Person.__table__), cast(Table, RollEntry.__table__)
-_AT_ONCE = 500
+_BATCH_SIZE = 500
 """Ids per statement."""
 
 
-def renew_roll(by: Actor, ready: Ready, now: datetime) -> None:
+def renew_roll(by: Actor, ready: PreparedImport, now: datetime) -> None:
     """Check the actor's permission and apply a prepared import atomically.
 
     Raises `Refused` if the roll changed since the comparison.
@@ -49,7 +54,7 @@ def renew_roll(by: Actor, ready: Ready, now: datetime) -> None:
     renew(by, ready, now)
 
 
-def renew(by: Actor, ready: Ready, now: datetime) -> None:
+def renew(by: Actor, ready: PreparedImport, now: datetime) -> None:
     """Apply a prepared roll import without a permission check: remove, update and add residents, and audit it.
     Raises `Refused` if a roll changed since the comparison.
 
@@ -59,14 +64,14 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
     seen.require_same(ready.renewal.seen)
     gone = [resident.entry_id for resident in comparison.gone] if ready.leave else []
     leaving = [newcomer.leaves for newcomer in ready.newcomers if newcomer.leaves]
-    _take_off(by, gone, NOT_IN_FILE, now)
-    _take_off(by, leaving, MOVED_AWAY, now)
+    _remove_entries(by, gone, NOT_IN_FILE, now)
+    _remove_entries(by, leaving, MOVED_AWAY, now)
     if ready.ahead:
-        _come_in_force(place.id, ready.ahead, now)
+        _activate_staged_entries(place.id, ready.ahead, now)
     else:
         clues.forget([*gone, *leaving])
-        mend(by, place.id, ready.mended, now)
-        put_on(by, place.id, ready.newcomers, now)
+        apply_corrections(by, place.id, ready.mended, now)
+        insert_entries(by, place.id, ready.newcomers, now)
     counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(comparison.changed)}
     journal.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
@@ -74,16 +79,18 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
         people_hooks.roll_created.emit(place, len(ready.newcomers), now)
 
 
-def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
+def _remove_entries(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
     """Mark these roll entries as removed for `reason`, and audit each."""
-    for ids in _some(entries):
+    for ids in _split_into_batches(entries):
         removal = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
         removal = removal.values(removed_at=now, removed_reason=reason)
         rows = sorted(db.session.execute(removal.returning(RollEntry.id, RollEntry.place_id)))
-        _journal(by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now)
+        _insert_audit_entries(
+            by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now
+        )
 
 
-def _come_in_force(place_id: int, staging: Ahead, now: datetime) -> None:
+def _activate_staged_entries(place_id: int, staging: StagedEntries, now: datetime) -> None:
     """Activate at once all the roll entries that a large import inserted as inactive."""
     waiting = update(RollEntry).where(
         RollEntry.place_id == place_id,
@@ -96,16 +103,18 @@ def _come_in_force(place_id: int, staging: Ahead, now: datetime) -> None:
     )
 
 
-def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetime, waiting: str = "") -> None:
+def insert_entries(
+    by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetime, waiting: str = ""
+) -> None:
     """Bulk-insert roll entries, creating new people as needed. A `waiting` mark stages them as inactive."""
     new = [newcomer for newcomer in newcomers if newcomer.person_id is None]
     numbers = [
         secret.index for newcomer in new for secret in newcomer.secrets if secret.kind == "national_id"
     ]
-    require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
-    persons, at = _persons(by, new, now), bulk.encode_instant(now)
-    _tell(
-        _reseal(
+    require(not comparing.find_by_number_hashes([index for index in numbers if index]), ROLL_MOVED)
+    persons, at = _insert_persons(by, new, now), bulk.encode_instant(now)
+    _notify_of_correction(
+        _replace_secrets(
             [(newcomer.person_id, newcomer) for newcomer in newcomers if newcomer.person_id is not None], now
         ),
         now,
@@ -131,7 +140,7 @@ def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetim
     )
 
 
-def _persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> Iterator[int]:
+def _insert_persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> Iterator[int]:
     """Bulk-insert new people with their keys and encrypted fields, and return their ids in order."""
     ids, at = bulk.reserve_ids(Person, len(newcomers)), bulk.encode_instant(now)
     numbered = list(zip(ids, newcomers, strict=True))
@@ -145,12 +154,12 @@ def _persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> Iterato
         "person_id master_version wrapped",
         [(id_, MASTER_VERSION, newcomer.wrapped) for id_, newcomer in numbered],
     )
-    _secrets((id_, newcomer) for id_, newcomer in numbered)
-    _journal(by, "people.add_person", ((None, f'{{"person":{id_}}}') for id_ in ids), now)
+    _insert_secrets((id_, newcomer) for id_, newcomer in numbered)
+    _insert_audit_entries(by, "people.add_person", ((None, f'{{"person":{id_}}}') for id_ in ids), now)
     return iter(ids)
 
 
-def _secrets(records: Iterable[tuple[int, Newcomer | Mended]]) -> None:
+def _insert_secrets(records: Iterable[tuple[int, Newcomer | EncryptedCorrection]]) -> None:
     """Bulk-insert the encrypted fields of (person id, record) pairs."""
     bulk.insert_rows(
         PersonSecret,
@@ -163,7 +172,9 @@ def _secrets(records: Iterable[tuple[int, Newcomer | Mended]]) -> None:
     )
 
 
-def _reseal(records: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
+def _replace_secrets(
+    records: Sequence[tuple[int, Newcomer | EncryptedCorrection]], now: datetime
+) -> list[int]:
     """Replace people's encrypted fields of the same kinds, cancelling activation codes sent to replaced phone
     numbers; return the ids of those whose number changed.
     """
@@ -173,24 +184,24 @@ def _reseal(records: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> 
     changed_ids = ending.before_new_phones(phones, now)
     for kind in sorted({secret.kind for _id, record in records for secret in record.secrets}):
         persons = [id_ for id_, record in records if any(secret.kind == kind for secret in record.secrets)]
-        for ids in _some(persons):
+        for ids in _split_into_batches(persons):
             deletion = delete(PersonSecret).where(PersonSecret.person_id.in_(ids), PersonSecret.kind == kind)
             db.session.execute(deletion)
-    _secrets(records)
+    _insert_secrets(records)
     ending.start_phone_wait(changed_ids, now)
     return changed_ids
 
 
-def _tell(person_ids: Sequence[int], now: datetime) -> None:
+def _notify_of_correction(person_ids: Sequence[int], now: datetime) -> None:
     """Notify these people that an import changed their details."""
     if person_ids:
         people_hooks.notify_people.emit(person_ids, build_message(CORRECTED), "/account/data", now)
 
 
-def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:
+def apply_corrections(by: Actor, place_id: int, mended: Sequence[EncryptedCorrection], now: datetime) -> None:
     """Write the changed details of existing residents, audit them, and notify those who did more than move."""
-    _reseal([(correction.changed.was.person_id, correction) for correction in mended], now)
-    _update(
+    _replace_secrets([(correction.changed.was.person_id, correction) for correction in mended], now)
+    _execute_many(
         update(_PERSON).where(_PERSON.c.id == bindparam("p")).values(public_name=bindparam("shown")),
         [
             {"p": correction.changed.was.person_id, "shown": correction.shown}
@@ -200,20 +211,25 @@ def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> N
     )
     columns = ("household", "grid_id", "age_band", "sex")
     new_values: dict[str, Any] = {name: bindparam(f"new_{name}") for name in columns}
-    _update(
+    _execute_many(
         update(_ENTRY).where(_ENTRY.c.id == bindparam("e")).values(has_clues=None, **new_values),
-        [{"e": correction.changed.was.entry_id} | _columns(correction, columns) for correction in mended],
+        [
+            {"e": correction.changed.was.entry_id} | _build_update_parameters(correction, columns)
+            for correction in mended
+        ],
     )
     changes = [correction.changed for correction in mended if correction.changed.what]
     facts = (
         canonical.dump({"entry": change.was.entry_id, "what": list[Any](sorted(change.what))})
         for change in changes
     )
-    _journal(by, "people.mend_resident", ((place_id, encoded.decode()) for encoded in facts), now)
-    _tell([change.was.person_id for change in changes if change.what != {MOVED}], now)
+    _insert_audit_entries(
+        by, "people.mend_resident", ((place_id, encoded.decode()) for encoded in facts), now
+    )
+    _notify_of_correction([change.was.person_id for change in changes if change.what != {MOVED}], now)
 
 
-def _columns(correction: Mended, names: Sequence[str]) -> dict[str, Any]:
+def _build_update_parameters(correction: EncryptedCorrection, names: Sequence[str]) -> dict[str, Any]:
     """Return the UPDATE parameters for a changed roll entry: the imported values of the columns `names`, or the
     existing ones where the file is blank.
 
@@ -224,19 +240,21 @@ def _columns(correction: Mended, names: Sequence[str]) -> dict[str, Any]:
     return values | {"new_household": line.household}
 
 
-def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
+def _insert_audit_entries(
+    by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime
+) -> None:
     """Bulk-insert audit entries for `act`; `facts` are (area id, canonical JSON) pairs."""
     at = bulk.encode_instant(now)
     rows = [(at, by.person_id, act, *place_and_facts) for place_and_facts in facts]
-    bulk.insert_rows(JournalEntry, "at person_id act place_id facts", rows)
+    bulk.insert_rows(AuditEntry, "at person_id act place_id facts", rows)
 
 
-def _update(statement: Any, rows: Sequence[dict[str, Any]]) -> None:
+def _execute_many(statement: Any, rows: Sequence[dict[str, Any]]) -> None:
     """Execute the statement for each parameter row, if there are any."""
     if rows:
         db.session.execute(statement, rows)
 
 
-def _some(ids: Sequence[int]) -> Iterable[Sequence[int]]:
-    """Split ids into batches of `_AT_ONCE`."""
-    return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
+def _split_into_batches(ids: Sequence[int]) -> Iterable[Sequence[int]]:
+    """Split ids into batches of `_BATCH_SIZE`."""
+    return (ids[start : start + _BATCH_SIZE] for start in range(0, len(ids), _BATCH_SIZE))

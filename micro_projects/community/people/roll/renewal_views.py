@@ -14,9 +14,9 @@ from micro_projects.community.people.blueprint import bp
 from micro_projects.community.people.forms import ConfirmRoll, ImportRoll
 from micro_projects.community.people.roll import chain, comparing, renewal_actions, renewing
 from micro_projects.community.people.roll import file as roll_file
-from micro_projects.community.people.roll.carrying import may_bring, purpose
+from micro_projects.community.people.roll.carrying import may_transfer_residents, purpose
 from micro_projects.community.people.roll.comparing import Renewal
-from micro_projects.community.people.roll.file import Checked
+from micro_projects.community.people.roll.file import ParsedRoll
 from micro_projects.community.people.roll.rules import (
     NO_IMPORT,
     PENDING_GONE,
@@ -24,7 +24,7 @@ from micro_projects.community.people.roll.rules import (
     ROLL_MOVED,
 )
 from micro_projects.community.people.roll.table import WITH_HOME
-from micro_projects.community.people.roll.views import kept_by_me
+from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.kernel.text import public_name
@@ -48,7 +48,7 @@ MOST_NAMED = 100
 """Maximum residents listed per kind of change."""
 SMALL = 128 * 1024
 """Largest file, in bytes, that is imported within the request: about 2,000 people."""
-_WHY = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
+_REFUSALS_BY_CODE = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
 """Failures of a background import that have a specific message."""
 
 
@@ -56,10 +56,10 @@ _WHY = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_GONE, NOT_ALLO
 @allow("people.import_roll")
 def import_roll(place: str) -> Any:
     """Show the roll upload form."""
-    return _choosing(kept_by_me(place), ImportRoll(), 200)
+    return _render_upload_page(get_managed_community(place), ImportRoll(), 200)
 
 
-def _choosing(
+def _render_upload_page(
     community: Place,
     form: ImportRoll,
     status: int,
@@ -87,16 +87,16 @@ def _choosing(
 @allow("people.import_roll")
 def import_roll_post(place: str) -> Any:
     """Validate an uploaded roll and show its errors or a preview of the changes, without changing the roll."""
-    community, form = kept_by_me(place), ImportRoll()
+    community, form = get_managed_community(place), ImportRoll()
     if "token" not in request.form and not form.validate():
-        return _choosing(community, form, 422)
+        return _render_upload_page(community, form, 422)
     data, token = pending_files.read_upload(form.file, purpose(community))
     choices = read_column_choices(WITH_HOME)
     try:
         parsed = roll_file.read(community, data, now(), choices)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(
+        return _render_upload_page(
             community,
             form,
             refused.refusal.status,
@@ -104,16 +104,18 @@ def import_roll_post(place: str) -> Any:
             build_column_questions(WITH_HOME, refused, choices),
             token,
         )
-    renewal = None if parsed.faults else comparing.renewal(community, parsed.lines, get_actor())
+    renewal = None if parsed.faults else comparing.compare_with_roll(community, parsed.lines, get_actor())
     faults = renewal.comparison.faults if renewal else parsed.faults
     if faults or renewal is None:
-        return _choosing(community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token)
-    return _confirming(parsed, renewal, token)
+        return _render_upload_page(
+            community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token
+        )
+    return _render_preview(parsed, renewal, token)
 
 
-def _confirming(parsed: Checked, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
+def _render_preview(parsed: ParsedRoll, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
     """Render the preview of an import's changes, and return it with its status code."""
-    comparison, may_transfer = renewal.comparison, may_bring(get_actor(), renewal)
+    comparison, may_transfer = renewal.comparison, may_transfer_residents(get_actor(), renewal)
     roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
     page = render_template(
         "community/people/roll/roll_confirm.html",
@@ -145,33 +147,35 @@ def confirm_roll(place: str) -> Any:
 
     A large file is imported in the background, with a progress page.
     """
-    community, form = kept_by_me(place), ConfirmRoll()
+    community, form = get_managed_community(place), ConfirmRoll()
     token = form.token.data or ""
     data = pending_files.load_pending_file(token, purpose(community)).encode("latin-1")
     if len(data) > SMALL:
-        return _left_to_the_clockwork(community, form, token)
+        return _queue_background_import(community, form, token)
     choices = read_column_choices(WITH_HOME)
     parsed = roll_file.read(community, data, now(), choices)
     try:
-        prepared = renewing.renew(
+        prepared = renewing.run_import(
             get_actor(),
             community,
             parsed.lines,
             renewal_actions.renew_roll,
             leave=bool(form.leave.data),
-            arrivals=partial(may_bring, get_actor()),
+            arrivals=partial(may_transfer_residents, get_actor()),
             shown=form.shown.data or "-",
         )
     except Refused as refused:
         if refused.refusal is not ROLL_MOVED:
             raise
-        return _confirming(parsed, comparing.renewal(community, parsed.lines, get_actor()), token, refused)
+        return _render_preview(
+            parsed, comparing.compare_with_roll(community, parsed.lines, get_actor()), token, refused
+        )
     pending_files.drop(token)
     remember_choices(WITH_HOME, choices)
     return redirect(url_for("people.roll", place=community.code, imported=len(prepared.newcomers)), 303)
 
 
-def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
+def _queue_background_import(community: Place, form: ConfirmRoll, token: str) -> Any:
     """Queue a large roll import for the background thread and redirect to its progress page."""
     choices = read_column_choices(WITH_HOME)
     leave, preview_digest = bool(form.leave.data), form.shown.data or "-"
@@ -199,13 +203,13 @@ def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> A
 @allow("people.import_roll")
 def roll_under_way(place: str, code: str) -> Any:
     """Show a background import's progress; the page reloads until it ends."""
-    community = kept_by_me(place)
-    roll_import = require_found(chain.named(community.id, code), NO_IMPORT)
+    community = get_managed_community(place)
+    roll_import = require_found(chain.find_import(community.id, code), NO_IMPORT)
     return render_template(
         "community/people/roll/roll_under_way.html",
         place=community,
         one=roll_import,
-        why=format_refusal_lines(Refused(_WHY.get(roll_import.why, ROLL_BROKEN_OFF)))
+        why=format_refusal_lines(Refused(_REFUSALS_BY_CODE.get(roll_import.why, ROLL_BROKEN_OFF)))
         if roll_import.why
         else [],
     )

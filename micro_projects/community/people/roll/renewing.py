@@ -9,10 +9,10 @@ from collections.abc import Callable, Sequence
 from datetime import datetime
 
 from micro_projects.community.people.roll import comparing, sealing
-from micro_projects.community.people.roll.chain import Chain, is_large
+from micro_projects.community.people.roll.chain import BatchedImport, is_large
 from micro_projects.community.people.roll.comparing import Renewal
 from micro_projects.community.people.roll.rules import ROLL_BROKEN_OFF, ROLL_MOVED, WRONG_ROLL, RollLine
-from micro_projects.community.people.roll.sealing import Ready
+from micro_projects.community.people.roll.sealing import PreparedImport
 from micro_projects.community.places.models import Place
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import Refused, require
@@ -21,27 +21,31 @@ from micro_projects.web.transactions import begin_write
 TRIES = 10
 
 
-def renew(
+def run_import(
     by: Actor,
     place: Place,
     lines: Sequence[RollLine],
-    write: Callable[[Actor, Ready, datetime], None],
+    write: Callable[[Actor, PreparedImport, datetime], None],
     *,
     leave: bool,
     arrivals: Callable[[Renewal], bool],
     shown: str = "",
-    chain: Chain | None = None,
-) -> Ready:
+    chain: BatchedImport | None = None,
+) -> PreparedImport:
     """Import `lines` into a community's roll, calling `write` inside the transaction, and return what was applied.
 
     `leave` removes residents not in the file, and `arrivals` decides whether to transfer people from other rolls.
     Raises `Refused` if the file has faults or the changes no longer match the confirmed digest `shown`.
     """
-    chain = chain or Chain(by, place)
+    chain = chain or BatchedImport(by, place)
     try:
-        prepared = _tried(by, place, lines, write, leave, arrivals, shown, chain)
+        prepared = _import_with_retries(by, place, lines, write, leave, arrivals, shown, chain)
         if prepared.ahead:
-            chain.follow(comparing.renewal(place, lines, by) if _may_mend(prepared) else prepared.renewal)
+            chain.follow(
+                comparing.compare_with_roll(place, lines, by)
+                if _may_need_corrections(prepared)
+                else prepared.renewal
+            )
     except Refused as refused:
         chain.end(refused.refusal.code)
         raise
@@ -51,7 +55,7 @@ def renew(
     return prepared
 
 
-def _may_mend(prepared: Ready) -> bool:
+def _may_need_corrections(prepared: PreparedImport) -> bool:
     """Return whether a large roll import may still have to update existing or previously known people after its new
     entries are activated.
     """
@@ -59,22 +63,22 @@ def _may_mend(prepared: Ready) -> bool:
     return bool(renewal.comparison.changed or renewal.comparison.older or renewal.persons)
 
 
-def _tried(
+def _import_with_retries(
     by: Actor,
     place: Place,
     lines: Sequence[RollLine],
-    write: Callable[[Actor, Ready, datetime], None],
+    write: Callable[[Actor, PreparedImport, datetime], None],
     leave: bool,
     arrivals: Callable[[Renewal], bool],
     preview_digest: str,
-    chain: Chain,
-) -> Ready:
+    chain: BatchedImport,
+) -> PreparedImport:
     """Compare, encrypt and write a roll import and return what was applied, retrying up to `TRIES` times if the
     roll changes meanwhile.
     """
     attempts = 0
     while True:
-        renewal = comparing.renewal(place, lines, by)
+        renewal = comparing.compare_with_roll(place, lines, by)
         faults = renewal.comparison.faults
         require(not faults, WRONG_ROLL, count=len(faults))
         require(preview_digest in ("", renewal.digest()), ROLL_MOVED)
@@ -83,7 +87,7 @@ def _tried(
             if is_large(renewal):
                 prepared = chain.write_ahead(renewal, leave=leave, arrivals=may_transfer)
             else:
-                prepared = sealing.ready(renewal, leave=leave, arrivals=may_transfer)
+                prepared = sealing.prepare_import(renewal, leave=leave, arrivals=may_transfer)
             with begin_write() as now:
                 write(by, prepared, now)
                 if prepared.ahead:

@@ -43,33 +43,33 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     Raises `Refused` if they are under 18 or already on a roll.
     """
     permit(by, "people.add_resident", place.id, place.path)
-    band, sex = resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
+    band, sex = resident_rules.derive_age_band_and_sex(said.national_id, now.astimezone(ZONE).date())
     person_id = match_people([said])[0]
     if not said.national_id:
         person_id = find_person(place.id, said.name, said.phone, said.household)
     corrections = Details()
     if person_id is not None:
         require_on_none(person_id, place)
-        corrections = _other_than_known(person_id, said)
+        corrections = _find_changed_details(person_id, said)
         if not in_office_beyond(by, place.path, [person_id], now):
             keep_number(person_id, said.national_id)
     else:
         person = actions.add_person(by, said.name, now, national_id=said.national_id, phone=said.phone)
         person_id = person.id
-    household, _ = households.as_kept(place.id, said.household, said.grid_id)
+    household, _ = households.match_household(place.id, said.household, said.grid_id)
     entry = actions.enrol(place.id, said.grid_id, person_id, household, now, age_band=band, sex=sex)
     journal.write_audit_entry(
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
     db.session.flush()
     if corrections.name or corrections.phone:
-        mend_resident(by, place, entry, corrections, now)
+        correct_resident(by, place, entry, corrections, now)
     else:
         clues.put(clues.prepare([entry]))
     return entry
 
 
-def _other_than_known(person_id: int, details: Details) -> Details:
+def _find_changed_details(person_id: int, details: Details) -> Details:
     """Return the name and phone from `details`, blanking those that equal the stored ones."""
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     return Details(
@@ -88,7 +88,7 @@ def require_on_none(person_id: int, place: Place) -> None:
     require(False, resident_rules.ON_ANOTHER_ROLL, place=other_place.name)
 
 
-def mend_resident(
+def correct_resident(
     by: Actor, place: Place, entry: RollEntry, said: Details, now: datetime, *, why: str = ""
 ) -> None:
     """Apply the non-empty details in `said` to a resident, and notify them.
@@ -106,11 +106,11 @@ def mend_resident(
     if said.national_id:
         _correct_number(entry, said.national_id, why, now)
     if said.name:
-        _rename(entry.person_id, said.name)
-    if _seal(entry.person_id, said, now):
+        _update_public_name(entry.person_id, said.name)
+    if _store_encrypted_details(entry.person_id, said, now):
         ending.start_phone_wait([entry.person_id], now)
     if said.household not in ("", entry.household):
-        entry.household, _ = households.as_kept(place.id, said.household, said.grid_id, but=entry.id)
+        entry.household, _ = households.match_household(place.id, said.household, said.grid_id, but=entry.id)
     entry.grid_id = said.grid_id or entry.grid_id
     facts = {"why": why} if said.national_id else {}
     journal.write_audit_entry(
@@ -131,7 +131,7 @@ def mend_resident(
 
 def write_phone(person_id: int, phone: str, now: datetime) -> None:
     """Store a person's new phone number and update their search indexes. The caller writes the audit entry."""
-    _seal(person_id, Details(phone=phone), now)
+    _store_encrypted_details(person_id, Details(phone=phone), now)
     db.session.flush()
     if (entry := queries.entry_of(person_id)) is not None:
         clues.put(clues.prepare([entry]))
@@ -142,27 +142,27 @@ def _correct_number(entry: RollEntry, number: str, reason: str, now: datetime) -
     require(reason in resident_rules.WHY_NUMBER, resident_rules.SAY_WHY)
     owner_id = queries.person_with("national_id", number)
     require(owner_id in (None, entry.person_id), resident_rules.NUMBER_OF_ANOTHER)
-    band, sex = resident_rules.known_of(number, now.astimezone(ZONE).date())
+    band, sex = resident_rules.derive_age_band_and_sex(number, now.astimezone(ZONE).date())
     entry.age_band, entry.sex = band or entry.age_band, sex or entry.sex
 
 
-def _rename(person_id: int, name: str) -> None:
+def _update_public_name(person_id: int, name: str) -> None:
     """Update the public name, masking it unless it is currently shown in full."""
     person = db.session.get_one(Person, person_id)
     in_full = person.public_name == queries.secret(person_id, "name")
     person.public_name = name if in_full else public_name(name)
 
 
-def _seal(person_id: int, details: Details, now: datetime) -> bool:
+def _store_encrypted_details(person_id: int, details: Details, now: datetime) -> bool:
     """Encrypt and store the non-empty name, ID number and phone; return whether the phone number changed."""
     key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
     new_secrets = sealing.sealed(key, name=details.name, national_id=details.national_id, phone=details.phone)
     index = queries.vault().index("phone", details.phone)
     phone_changed = bool(details.phone and ending.before_new_phones({person_id: index}, now))
     if phone_changed:
-        new_secrets += _given_up(person_id)
+        new_secrets += _build_former_phone_record(person_id)
     # a number taken back into use is no longer a former one
-    kinds = [*(secret.kind for secret in new_secrets), _former(index)]
+    kinds = [*(secret.kind for secret in new_secrets), _format_former_phone_kind(index)]
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))
     )
@@ -175,15 +175,15 @@ def _seal(person_id: int, details: Details, now: datetime) -> bool:
     return phone_changed
 
 
-def _given_up(person_id: int) -> list[sealing.Secret]:
+def _build_former_phone_record(person_id: int) -> list[sealing.Secret]:
     """Return the former-number record (blind index only) for the person's current phone, if they have one."""
     query = select(PersonSecret.blind_index).where(
         PersonSecret.person_id == person_id, PersonSecret.kind == "phone"
     )
     index = db.session.scalar(query)
-    return [sealing.Secret(_former(index), None, index)] if index else []
+    return [sealing.Secret(_format_former_phone_kind(index), None, index)] if index else []
 
 
-def _former(index: bytes) -> str:
+def _format_former_phone_kind(index: bytes) -> str:
     """Return the `PersonSecret` kind for a former phone number with this blind index."""
     return FORMER_PHONE + index.hex()[:8]

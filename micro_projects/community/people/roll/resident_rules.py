@@ -52,7 +52,7 @@ SAY_WHY = Refusal("say_why", N_("更正证件号码要写明原因。"), N_("请
 NOTHING_TO_MEND = Refusal("nothing_to_mend", N_("没有填要更正的内容。"), N_("只填有变化的那几项。"), 422)
 
 
-def known_of(national_id: str, today: date) -> tuple[str | None, str | None]:
+def derive_age_band_and_sex(national_id: str, today: date) -> tuple[str | None, str | None]:
     """Return the age band and sex from a national ID number, or (None, None) for other documents.
 
     Raises `Refused` for an invalid birth date or a minor.

@@ -16,9 +16,9 @@ from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import actions as roll_actions
 from micro_projects.community.people.roll import helped, households, resident_actions, search
 from micro_projects.community.people.roll.clue_rules import field_of
-from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, MendResident
+from micro_projects.community.people.roll.forms import AddResident, AddResidentWithoutId, CorrectResidentForm
 from micro_projects.community.people.roll.resident_rules import REASONS
-from micro_projects.community.people.roll.views import kept_by_me
+from micro_projects.community.people.roll.views import get_managed_community
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
 from micro_projects.kernel import text
@@ -39,7 +39,7 @@ def find_on_roll(place: str) -> Any:
 
     It is a POST, so that the query stays out of URLs and logs.
     """
-    community, search_text = kept_by_me(place), text.clean_line(request.form.get("q", ""))[:80]
+    community, search_text = get_managed_community(place), text.clean_line(request.form.get("q", ""))[:80]
     result = search.search(community.id, search_text)
     if result.only:
         code = result.only.entry.code
@@ -53,8 +53,8 @@ def find_on_roll(place: str) -> Any:
 @allow("people.add_resident")
 def add_resident(place: str) -> Any:
     """Show the form for adding a resident."""
-    community = kept_by_me(place)
-    return _adding(community, _get_add_form(community)())
+    community = get_managed_community(place)
+    return _render_add_page(community, _get_add_form(community)())
 
 
 def _get_add_form(community: Place) -> type[AddResident]:
@@ -66,12 +66,12 @@ def _get_add_form(community: Place) -> type[AddResident]:
 @allow("people.add_resident")
 def add_resident_post(place: str) -> Any:
     """Add a resident and continue to assisted service. With `begun`, only prefill the form from a failed search."""
-    community = kept_by_me(place)
+    community = get_managed_community(place)
     if "begun" in request.form:
         field, search_text = field_of(request.form["begun"])
-        return _adding(community, _get_add_form(community)(formdata=None, **{field: search_text}))
+        return _render_add_page(community, _get_add_form(community)(formdata=None, **{field: search_text}))
     form = _get_add_form(community)()
-    _grids(form, community)
+    _set_grid_choices(form, community)
 
     def build_next_url(entry: RollEntry) -> str:
         """Return the URL of the new resident's service counter page, noting whether their ID number was stored."""
@@ -82,20 +82,22 @@ def add_resident_post(place: str) -> Any:
     return handle_form(
         form,
         lambda at: resident_actions.add_resident(get_actor(), community, form.details(), at),
-        lambda refused: _adding(community, form, format_refusal_lines(refused)),
+        lambda refused: _render_add_page(community, form, format_refusal_lines(refused)),
         build_next_url,
         within=begin_write,
     )
 
 
-def _grids(form: AddResident | MendResident, community: Place) -> None:
+def _set_grid_choices(form: AddResident | CorrectResidentForm, community: Place) -> None:
     """Set the form's grid choices for the community."""
-    form.choose(places.grids(community.id), _("不变") if isinstance(form, MendResident) else _("不知道"))
+    form.choose(
+        places.grids(community.id), _("不变") if isinstance(form, CorrectResidentForm) else _("不知道")
+    )
 
 
-def _adding(community: Place, form: AddResident, extra: Any = ()) -> str:
+def _render_add_page(community: Place, form: AddResident, extra: Any = ()) -> str:
     """Render the page for adding a resident, with the error lines `extra`."""
-    _grids(form, community)
+    _set_grid_choices(form, community)
     return render_template("community/people/roll/add.html", place=community, form=form, extra=list(extra))
 
 
@@ -103,14 +105,14 @@ def _adding(community: Place, form: AddResident, extra: Any = ()) -> str:
 @allow("people.roll")
 def roll_entry(place: str, code: str) -> Any:
     """Show a roll entry with the actions that staff can take."""
-    return _entry_page(kept_by_me(place), code)
+    return _render_entry_page(get_managed_community(place), code)
 
 
-def _entry_page(community: Place, code: str, **overrides: Any) -> str:
+def _render_entry_page(community: Place, code: str, **overrides: Any) -> str:
     """Render the roll entry page; `more` passes a submitted form and its errors."""
-    listing = queries.listed(code, community.id)
-    correction_form = overrides.pop("mending", None) or MendResident(formdata=None)
-    _grids(correction_form, community)
+    listing = queries.get_roll_listing(code, community.id)
+    correction_form = overrides.pop("mending", None) or CorrectResidentForm(formdata=None)
+    _set_grid_choices(correction_form, community)
     blank_forms = {
         "removing": RemoveFromRoll(formdata=None),
         "opening": OpenResidentAccount(formdata=None),
@@ -120,7 +122,7 @@ def _entry_page(community: Place, code: str, **overrides: Any) -> str:
         "community/people/roll/roll_entry.html",
         place=community,
         listed=listing,
-        who=search.listed(community.id, code),
+        who=search.get_by_code(community.id, code),
         reached=codes.reached_by([listing.entry.person_id]),
         helps=bool(codes.helped_by(get_actor(), community.path, [listing.entry.person_id], now())),
         other_grids=households.other_grids(listing.entry) if "done" in request.args else [],
@@ -134,19 +136,19 @@ def _entry_page(community: Place, code: str, **overrides: Any) -> str:
 @allow("people.mend_resident")
 def mend_resident(place: str, code: str) -> Any:
     """Process the form for correcting a resident's details."""
-    community, form = kept_by_me(place), MendResident()
-    entry = queries.listed(code, community.id).entry
-    _grids(form, community)
+    community, form = get_managed_community(place), CorrectResidentForm()
+    entry = queries.get_roll_listing(code, community.id).entry
+    _set_grid_choices(form, community)
 
     def apply_correction(at: datetime) -> None:
         """Apply the form's corrections to the resident's roll entry."""
         details, reason = form.details(), form.why.data or ""
-        resident_actions.mend_resident(get_actor(), community, entry, details, at, why=reason)
+        resident_actions.correct_resident(get_actor(), community, entry, details, at, why=reason)
 
     return handle_form(
         form,
         apply_correction,
-        lambda refused: _entry_page(
+        lambda refused: _render_entry_page(
             community, code, mending=form, mending_extra=format_refusal_lines(refused)
         ),
         url_for("people.roll_entry", place=community.code, code=code, done="mended"),
@@ -157,12 +159,12 @@ def mend_resident(place: str, code: str) -> Any:
 @allow("people.remove_from_roll")
 def remove_from_roll(place: str, code: str) -> Any:
     """Process the form for removing a resident from the roll."""
-    community, form = kept_by_me(place), RemoveFromRoll()
-    entry = queries.listed(code, community.id).entry
+    community, form = get_managed_community(place), RemoveFromRoll()
+    entry = queries.get_roll_listing(code, community.id).entry
     return handle_form(
         form,
         lambda at: roll_actions.remove_from_roll(get_actor(), community, entry, form.reason.data, at),
-        lambda refused: _entry_page(
+        lambda refused: _render_entry_page(
             community, code, removing=form, removing_extra=format_refusal_lines(refused)
         ),
         url_for("people.roll", place=community.code),
@@ -173,14 +175,14 @@ def remove_from_roll(place: str, code: str) -> Any:
 @allow("people.open_resident_account")
 def open_resident_account(place: str, code: str) -> Any:
     """Process the form for creating a resident's account at the service counter."""
-    community, form = kept_by_me(place), OpenResidentAccount()
-    entry = queries.listed(code, community.id).entry
+    community, form = get_managed_community(place), OpenResidentAccount()
+    entry = queries.get_roll_listing(code, community.id).entry
     return handle_form(
         form,
         lambda at, hashed: roll_actions.open_resident_account(
             get_actor(), community, entry, form.login.data, hashed, at
         ),
-        lambda refused: _entry_page(
+        lambda refused: _render_entry_page(
             community, code, opening=form, opening_extra=format_refusal_lines(refused)
         ),
         url_for("people.roll_entry", place=community.code, code=code),
@@ -193,8 +195,8 @@ def open_resident_account(place: str, code: str) -> Any:
 @allow("people.reset_password")
 def reset_resident_password(place: str, code: str) -> Any:
     """Process the form for resetting a resident's password at the service counter."""
-    community, form = kept_by_me(place), ResetPassword()
-    listing = queries.listed(code, community.id)
+    community, form = get_managed_community(place), ResetPassword()
+    listing = queries.get_roll_listing(code, community.id)
 
     def set_password(at: datetime, hashed: str) -> None:
         """Set the resident's new password hash. Raises `Refused` if they have no account."""
@@ -204,7 +206,7 @@ def reset_resident_password(place: str, code: str) -> Any:
     return handle_form(
         form,
         set_password,
-        lambda refused: _entry_page(
+        lambda refused: _render_entry_page(
             community, code, resetting=form, resetting_extra=format_refusal_lines(refused)
         ),
         url_for("people.roll_entry", place=community.code, code=code, reset=1),

@@ -81,7 +81,7 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
     faults: list[Fault] = []
     line_by_number: dict[str, int] = {}
     for row in rows:
-        line, row_faults = _line(row, grids, today)
+        line, row_faults = _parse_row(row, grids, today)
         if line.national_id in line_by_number:
             row_faults.append(Fault(row.line, _TWICE, {"other": line_by_number[line.national_id]}))
         elif line.national_id:
@@ -91,7 +91,7 @@ def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[li
     return lines, faults
 
 
-def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
+def _parse_row(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
     """Parse one roll row and return the line and its faults."""
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
@@ -101,10 +101,10 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
         else []
     )
     if RESIDENT_ID.fullmatch(number):
-        row_faults += [Fault(row.line, message) for message in _of_resident(number, today)]
+        row_faults += [Fault(row.line, message) for message in _validate_id_number(number, today)]
     if grid and grid not in grids:
         row_faults.append(Fault(row.line, _GRID, {"grid": grid[:40]}, "grid", grid))
-    band, sex = _known_of(number, today)
+    band, sex = _derive_age_band_and_sex(number, today)
     return RollLine(
         row.line,
         cells["name"],
@@ -114,11 +114,11 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
         grids.get(grid),
         cells.get("age_band") or band,
         cells.get("sex") or sex,
-        _home(cells),
+        _parse_address_parts(cells),
     ), row_faults
 
 
-def _home(cells: Mapping[str, str]) -> tuple[str, ...]:
+def _parse_address_parts(cells: Mapping[str, str]) -> tuple[str, ...]:
     """Return a row's estate, building, staircase and address; empty if the file has no such columns."""
     if HOME.keys().isdisjoint(cells):
         return ()
@@ -137,16 +137,16 @@ def age_band(age: int) -> str | None:
     return next((band for band, (least, most) in AGE_BANDS.items() if least <= age <= most), None)
 
 
-def _known_of(number: str, today: date) -> tuple[str | None, str | None]:
+def _derive_age_band_and_sex(number: str, today: date) -> tuple[str | None, str | None]:
     """Return the age band and sex from an 18-digit national ID number (GB 11643); (None, None) for other numbers."""
     if not RESIDENT_ID.fullmatch(number):
         return None, None
-    age = _age(number, today)
+    age = _compute_age(number, today)
     sex = "male" if int(number[16]) % 2 else "female"
     return (age_band(age) if age is not None else None), sex
 
 
-def _age(number: str, today: date) -> int | None:
+def _compute_age(number: str, today: date) -> int | None:
     """Return the age from a national ID number, or None if its birth date is invalid."""
     try:
         born = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
@@ -155,14 +155,14 @@ def _age(number: str, today: date) -> int | None:
     return today.year - born.year - ((today.month, today.day) < (born.month, born.day))
 
 
-def _of_resident(number: str, today: date) -> list[str]:
+def _validate_id_number(number: str, today: date) -> list[str]:
     """Return the errors of an 18-digit national ID number (GB 11643): a wrong check digit or birth date, or under
     18.
     """
     total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
     if "10X98765432"[total % 11] != number[17]:
         return [_CHECK]
-    age = _age(number, today)
+    age = _compute_age(number, today)
     if age is None:
         return [_CHECK]
     return [UNDER_AGE] if age < OF_AGE else []

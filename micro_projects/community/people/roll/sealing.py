@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from micro_projects.community.people import queries
 from micro_projects.community.people.roll.clue_rules import part_of
 from micro_projects.community.people.roll.comparing import Key, Renewal
-from micro_projects.community.people.roll.comparison_rules import NAME, NUMBER, PHONE, Changed
+from micro_projects.community.people.roll.comparison_rules import NAME, NUMBER, PHONE, ResidentChange
 from micro_projects.community.people.roll.rules import RollLine
 from micro_projects.kernel.text import public_name
 
@@ -40,17 +40,17 @@ class Newcomer:
 
 
 @dataclass(frozen=True, slots=True)
-class Mended:
+class EncryptedCorrection:
     """A changed resident; `secrets` replace the stored fields of the same kinds."""
 
-    changed: Changed
+    changed: ResidentChange
     shown: str
     """The new public name, or "" if the name is unchanged."""
     secrets: Sequence[Secret]
 
 
 @dataclass(frozen=True, slots=True)
-class Coming:
+class IncomingResident:
     """A resident to add, with their existing person id and their entry on another roll, if any."""
 
     line: RollLine
@@ -59,7 +59,7 @@ class Coming:
     leaves: int | None
 
 
-def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
+def list_incoming(renewal: Renewal, arrivals: bool) -> list[IncomingResident]:
     """Return the residents that a roll import adds; those on another community's roll are included only with
     `arrivals`.
     """
@@ -70,7 +70,7 @@ def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
         other_entry = renewal.elsewhere.get(person) if person else None
         if other_entry is None or arrivals:
             incoming.append(
-                Coming(imported.line, number, person, other_entry.entry_id if other_entry else None)
+                IncomingResident(imported.line, number, person, other_entry.entry_id if other_entry else None)
             )
     return incoming
 
@@ -81,11 +81,11 @@ def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
     """
     return [
         newcomer(resident, renewal.keys.get(resident.person_id or 0))
-        for resident in coming(renewal, arrivals)
+        for resident in list_incoming(renewal, arrivals)
     ]
 
 
-def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
+def newcomer(one: IncomingResident, key: Key | None = None) -> Newcomer:
     """Encrypt a resident's fields for insertion.
 
     An existing person's ID and phone numbers are rewritten only if `key` is given.
@@ -106,7 +106,9 @@ def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
     )
 
 
-def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mended]:
+def encrypt_corrections(
+    renewal: Renewal, some: Sequence[ResidentChange] | None = None
+) -> list[EncryptedCorrection]:
     """Encrypt the new details of all changed residents, or only of `some`, skipping erased people."""
     corrections = []
     for change in (*renewal.comparison.changed, *renewal.comparison.older) if some is None else some:
@@ -120,7 +122,7 @@ def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mend
             "phone": line.phone if PHONE in change.what else "",
         }
         corrections.append(
-            Mended(
+            EncryptedCorrection(
                 change,
                 (line.name if in_full else public_name(line.name)) if NAME in change.what else "",
                 sealed(key.wrapped, **new_values),
@@ -147,7 +149,7 @@ def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str 
 
 
 @dataclass(frozen=True, slots=True)
-class Ahead:
+class StagedEntries:
     """Identifies the staged entries that are activated together."""
 
     mark: str
@@ -157,21 +159,21 @@ class Ahead:
 
 
 @dataclass(frozen=True, slots=True)
-class Ready:
+class PreparedImport:
     """A roll import with all encryption done, ready to apply."""
 
     renewal: Renewal
     newcomers: Sequence[Newcomer]
-    mended: Sequence[Mended]
+    mended: Sequence[EncryptedCorrection]
     leave: bool
     """Whether residents not in the file are removed."""
-    ahead: Ahead | None = None
+    ahead: StagedEntries | None = None
     """If set, `newcomers` are already staged, and changed residents are updated afterwards."""
 
 
-def ready(renewal: Renewal, *, leave: bool, arrivals: bool) -> Ready:
+def prepare_import(renewal: Renewal, *, leave: bool, arrivals: bool) -> PreparedImport:
     """Encrypt everything that a roll import will write, and return it ready to apply.
 
     `leave` removes residents who are not in the file; `arrivals` transfers people from other rolls.
     """
-    return Ready(renewal, newcomers(renewal, arrivals), mended(renewal), leave)
+    return PreparedImport(renewal, newcomers(renewal, arrivals), encrypt_corrections(renewal), leave)

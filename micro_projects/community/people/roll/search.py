@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, select
 from micro_projects.community.people import queries
 from micro_projects.community.people.models import Account, Person, PersonSecret, RollEntry
 from micro_projects.community.people.roll import clue_rules, clues
-from micro_projects.community.people.roll.clue_rules import Known, Way
+from micro_projects.community.people.roll.clue_rules import Interpretation, SearchableDetails
 from micro_projects.community.people.roll.household_rules import door_order
 from micro_projects.community.people.rules import NO_ENTRY, SHARED_PHONE
 from micro_projects.community.places.models import Place
@@ -23,7 +23,7 @@ SHOWN = 20
 LOOKED_AT = 300
 """Maximum candidates decrypted per search; beyond that, the user is asked to be more specific."""
 _MOST_ROWS = 5_000
-_NUMBER = 7
+_MIN_NUMBER_LENGTH = 7
 """Length from which digits are an ID or phone number rather than a household."""
 
 
@@ -46,7 +46,7 @@ class Hit:
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class SearchResult:
     """The results of a search; `more` means that there were too many to show."""
 
     typed: str
@@ -60,18 +60,20 @@ class Found:
         return self.hits[0] if len(self.hits) == 1 and not self.more else None
 
 
-def search(place_id: int, typed: str) -> Found:
+def search(place_id: int, typed: str) -> SearchResult:
     """Search a roll by full or partial ID number, phone, name, pinyin initials or household. All words must match."""
-    return several(place_id, [typed])[0]
+    return search_many(place_id, [typed])[0]
 
 
-def several(place_id: int, typed: Sequence[str]) -> list[Found]:
+def search_many(place_id: int, typed: Sequence[str]) -> list[SearchResult]:
     """Search a community's roll for each text in `typed` (full or partial ID number, phone, name or household);
     return the results in order. Four indexed queries in total.
     """
-    exact_matches = _whole(place_id, typed)
+    exact_matches = _find_by_full_number(place_id, typed)
     partial_searches = {
-        line: [clue_rules.ways(word) for word in _words(line)] for line in typed if line not in exact_matches
+        line: [clue_rules.interpret_word(word) for word in _split_search_words(line)]
+        for line in typed
+        if line not in exact_matches
     }
     keys = {
         clue
@@ -80,27 +82,28 @@ def several(place_id: int, typed: Sequence[str]) -> list[Found]:
         for interpretation in word
         for clue in interpretation.clues
     }
-    ids_by_key = clues.leading_to(place_id, keys, _MOST_ROWS * len(typed)) if keys else {}
+    ids_by_key = clues.find_entries_by_key(place_id, keys, _MOST_ROWS * len(typed)) if keys else {}
     ids = exact_matches | {
-        line: _meant(interpretations, ids_by_key) for line, interpretations in partial_searches.items()
+        line: _find_ids_matching_all(interpretations, ids_by_key)
+        for line, interpretations in partial_searches.items()
     }
     candidate_ids = {
         entry_id
         for line, line_ids in ids.items()
-        for entry_id in _likeliest(line_ids, partial_searches.get(line, []), ids_by_key)
+        for entry_id in _rank_candidates(line_ids, partial_searches.get(line, []), ids_by_key)
     }
-    rows = _rows(RollEntry.id.in_(candidate_ids)) if candidate_ids else {}
-    secrets = clues.opened([row[0].person_id for row in rows.values()])
+    rows = _load_entries(RollEntry.id.in_(candidate_ids)) if candidate_ids else {}
+    secrets = clues.decrypt_search_fields([row[0].person_id for row in rows.values()])
     results = []
     for line in typed:
         interpretations, hits = partial_searches.get(line, []), []
         for entry_id in (entry_id for entry_id in rows if entry_id in ids[line]):
-            details = clues.known(rows[entry_id][0], secrets[rows[entry_id][0].person_id])
-            if all(_fits(entry_id, details, word, ids_by_key) for word in interpretations):
-                hits.append(_hit(rows[entry_id], details))
+            details = clues.build_searchable_details(rows[entry_id][0], secrets[rows[entry_id][0].person_id])
+            if all(_matches_word(entry_id, details, word, ids_by_key) for word in interpretations):
+                hits.append(_build_hit(rows[entry_id], details))
         more = len(hits) > SHOWN or len(ids[line]) > LOOKED_AT
         too_short = line in partial_searches and (not all(interpretations or [[]]) or (more and not hits))
-        results.append(Found(line, hits[:SHOWN], more, too_short))
+        results.append(SearchResult(line, hits[:SHOWN], more, too_short))
     return results
 
 
@@ -109,31 +112,37 @@ def by_number(place_id: int, typed: str) -> RollEntry | None:
 
     Raises `Refused` (422) if several residents match.
     """
-    ids = _whole(place_id, [typed]).get(typed, set())
+    ids = _find_by_full_number(place_id, [typed]).get(typed, set())
     require(len(ids) < 2, SHARED_PHONE)
     return db.session.get_one(RollEntry, ids.pop()) if ids else None
 
 
-def _words(search_text: str) -> list[str]:
+def _split_search_words(search_text: str) -> list[str]:
     """Split a search into at most six words, joining a number typed in groups (138 6796)."""
     words = text.clean_line(search_text).split()[:6]
     joined = "".join(words)
-    return [joined] if len(joined) >= _NUMBER and joined[:-1].isdigit() else words
+    return [joined] if len(joined) >= _MIN_NUMBER_LENGTH and joined[:-1].isdigit() else words
 
 
-def _meant(interpretations: Sequence[Sequence[Way]], ids_by_key: Mapping[str, set[int]]) -> set[int]:
+def _find_ids_matching_all(
+    interpretations: Sequence[Sequence[Interpretation]], ids_by_key: Mapping[str, set[int]]
+) -> set[int]:
     """Return the ids of the roll entries that match every search word in at least one interpretation; `ids_by_key` maps
     search keys to entry ids.
     """
     ids_per_word = [
-        {entry_id for interpretation in word for entry_id in _of_way(interpretation, ids_by_key)}
+        {
+            entry_id
+            for interpretation in word
+            for entry_id in _find_ids_for_interpretation(interpretation, ids_by_key)
+        }
         for word in interpretations
     ]
     return set.intersection(*ids_per_word) if ids_per_word else set()
 
 
-def _likeliest(
-    ids: set[int], interpretations: Sequence[Sequence[Way]], ids_by_key: Mapping[str, set[int]]
+def _rank_candidates(
+    ids: set[int], interpretations: Sequence[Sequence[Interpretation]], ids_by_key: Mapping[str, set[int]]
 ) -> list[int]:
     """Return up to `LOOKED_AT` of the candidate roll entry ids, those matching the most search keys first; `ids_by_key`
     maps keys to entry ids.
@@ -149,15 +158,20 @@ def _likeliest(
     ]
 
 
-def _of_way(interpretation: Way, ids_by_key: Mapping[str, set[int]]) -> set[int]:
+def _find_ids_for_interpretation(
+    interpretation: Interpretation, ids_by_key: Mapping[str, set[int]]
+) -> set[int]:
     """Return the ids of the roll entries that match all search keys of one interpretation of a word; `ids_by_key` maps
     keys to entry ids.
     """
     return set.intersection(*(ids_by_key[clue] for clue in interpretation.clues))
 
 
-def _fits(
-    entry_id: int, details: Known, interpretations: Sequence[Way], ids_by_key: Mapping[str, set[int]]
+def _matches_word(
+    entry_id: int,
+    details: SearchableDetails,
+    interpretations: Sequence[Interpretation],
+    ids_by_key: Mapping[str, set[int]],
 ) -> bool:
     """Return whether a roll entry matches any interpretation of a search word, both by its search keys and by its
     decrypted details.
@@ -168,7 +182,7 @@ def _fits(
     )
 
 
-def _whole(place_id: int, search_texts: Iterable[str]) -> dict[str, set[int]]:
+def _find_by_full_number(place_id: int, search_texts: Iterable[str]) -> dict[str, set[int]]:
     """Return the matching roll entry ids for each text that is a full ID or phone number."""
     vault, lines = queries.vault(), {}
     for line in search_texts:
@@ -191,7 +205,7 @@ def _whole(place_id: int, search_texts: Iterable[str]) -> dict[str, set[int]]:
     return dict(ids_by_text)
 
 
-def listed(place_id: int, code: str) -> Hit:
+def get_by_code(place_id: int, code: str) -> Hit:
     """Return a current roll entry, by code, as a search result. Raises `Refused` (404) if there is none."""
     hits = of_codes(place_id, [code])
     require(hits, NO_ENTRY)
@@ -200,15 +214,18 @@ def listed(place_id: int, code: str) -> Hit:
 
 def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
     """Return the current roll entries with these codes as search results, in two queries."""
-    rows = _rows(RollEntry.code.in_(codes) & (RollEntry.place_id == place_id))
-    secrets = clues.opened([row[0].person_id for row in rows.values()])
-    return [_hit(row, clues.known(row[0], secrets[row[0].person_id])) for row in rows.values()]
+    rows = _load_entries(RollEntry.code.in_(codes) & (RollEntry.place_id == place_id))
+    secrets = clues.decrypt_search_fields([row[0].person_id for row in rows.values()])
+    return [
+        _build_hit(row, clues.build_searchable_details(row[0], secrets[row[0].person_id]))
+        for row in rows.values()
+    ]
 
 
 _Row = tuple[RollEntry, Person, str | None, str | None]
 
 
-def _rows(condition: ColumnElement[bool]) -> dict[int, _Row]:
+def _load_entries(condition: ColumnElement[bool]) -> dict[int, _Row]:
     """Return (entry, person, login, grid name) by id for the current roll entries that match `condition`, in
     door-to-door order.
     """
@@ -223,7 +240,7 @@ def _rows(condition: ColumnElement[bool]) -> dict[int, _Row]:
     return {row[0].id: (row[0], row[1], row[2], row[3]) for row in rows}
 
 
-def _hit(row: _Row, details: Known) -> Hit:
+def _build_hit(row: _Row, details: SearchableDetails) -> Hit:
     """Build a masked search result from a row and its decrypted details."""
     entry, person, login, grid = row
     phone = clue_rules.plain(details.phone)[-4:]

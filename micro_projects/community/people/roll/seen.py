@@ -6,7 +6,7 @@ import json
 
 from sqlalchemy import func, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people.roll.rules import ROLL_MOVED
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require
@@ -22,26 +22,24 @@ ACTS = (
 
 def get_last_audit_id() -> int:
     """Return the latest audit entry id (0 if none). Call this before reading the roll."""
-    return db.session.scalar(select(func.max(JournalEntry.id))) or 0
+    return db.session.scalar(select(func.max(AuditEntry.id))) or 0
 
 
-def same(since: int) -> bool:
+def is_unchanged(since: int) -> bool:
     """Return whether no roll has changed after the audit entry `since`.
 
     Conclusive only inside a write transaction.
     """
-    query = select(JournalEntry.id).where(JournalEntry.id > since, JournalEntry.act.in_(ACTS))
+    query = select(AuditEntry.id).where(AuditEntry.id > since, AuditEntry.act.in_(ACTS))
     return db.session.scalar(query.limit(1)) is None
 
 
 def require_same(since: int) -> None:
     """Raise `Refused` if any roll has changed after the audit entry `since`. Call inside the write transaction."""
-    require(same(since), ROLL_MOVED)
+    require(is_unchanged(since), ROLL_MOVED)
 
 
-def mended(since: int) -> set[int]:
+def find_corrected_entries(since: int) -> set[int]:
     """Return the ids of the roll entries corrected after the audit entry `since`."""
-    query = select(JournalEntry.facts).where(
-        JournalEntry.id > since, JournalEntry.act == "people.mend_resident"
-    )
+    query = select(AuditEntry.facts).where(AuditEntry.id > since, AuditEntry.act == "people.mend_resident")
     return {json.loads(facts)["entry"] for facts in db.session.scalars(query)}

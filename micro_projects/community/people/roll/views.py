@@ -31,7 +31,7 @@ def roll_check() -> Any:
 @allow("people.roll")
 def roll(place: str) -> Any:
     """List a community's roll for its staff, optionally filtered by household."""
-    community = kept_by_me(place)
+    community = get_managed_community(place)
     household = text.clean_line(request.args.get("household", ""))[:30]
     rows = page(queries.roll_page(community.id, after_id(), SIZE + 1, household), lambda row: row[0].id)
     return render_template(
@@ -54,7 +54,7 @@ def roll_sample(place: str) -> Any:
     return response
 
 
-def kept_by_me(code: str) -> Place:
+def get_managed_community(code: str) -> Place:
     """Return the community with this code. Raises `Refused` (403) unless the current user may manage its roll."""
     community = places.community(code)
     require(may(get_actor(), "people.roll", community.id, community.path), NOT_ALLOWED)

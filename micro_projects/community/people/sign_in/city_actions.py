@@ -6,7 +6,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries
-from micro_projects.community.people.activation.actions import choose
+from micro_projects.community.people.activation.actions import set_credentials
 from micro_projects.community.people.models import Account
 from micro_projects.community.people.own_data.queries import was_closed
 from micro_projects.extensions import db
@@ -46,4 +46,4 @@ def account_of(by: Actor, national_id: str, no_password: str, now: datetime) -> 
         require(account.closed_at is None, NOT_KNOWN)
         return account
     journal.write_audit_entry(by, "people.open_by_identity", None, now, on_behalf_of=person_id)
-    return choose(person_id, "", no_password, now)
+    return set_credentials(person_id, "", no_password, now)

@@ -25,10 +25,10 @@ _AUTH_METHODS = ("client_secret_basic", "client_secret_post")
 T = TypeVar("T")
 
 
-def redirected(address: str) -> Any:
+def redirect_to_provider(address: str) -> Any:
     """Return a redirect to the identity provider, which sends the user back to the URL `address`."""
-    client = _client()
-    return _asked(lambda: client.authorize_redirect(address))
+    client = _get_client()
+    return _call_provider(lambda: client.authorize_redirect(address))
 
 
 def national_id() -> str:
@@ -36,8 +36,8 @@ def national_id() -> str:
 
     Authlib verifies the signature, nonce and audience.
     """
-    client, settings = _client(), current_app.extensions["settings"]
-    claims = _asked(lambda: _claims(client, settings))
+    client, settings = _get_client(), current_app.extensions["settings"]
+    claims = _call_provider(lambda: _fetch_claims(client, settings))
     try:
         number = str(
             kinds.IDENTITY.read(str(claims.get(settings.oidc_claim, "")), ColumnFormat("", typed=True))
@@ -50,15 +50,15 @@ def national_id() -> str:
     return number
 
 
-def _claims(client: Any, settings: Any) -> dict[str, Any]:
+def _fetch_claims(client: Any, settings: Any) -> dict[str, Any]:
     """Exchange the authorization code and return the verified claims, adding userinfo if needed."""
     metadata = client.load_server_metadata()
-    _expect(
+    _require_valid_response(
         metadata["issuer"].rstrip("/") == settings.oidc_issuer, "the provider's issuer is not OIDC_ISSUER"
     )
     offered = metadata.get("token_endpoint_auth_methods_supported") or _AUTH_METHODS
     method = next((candidate for candidate in _AUTH_METHODS if candidate in offered), None)
-    _expect(method, "the provider offers neither client_secret_basic nor client_secret_post")
+    _require_valid_response(method, "the provider offers neither client_secret_basic nor client_secret_post")
     client.client_kwargs["token_endpoint_auth_method"] = method
     expected = {
         "iss": {"essential": True, "value": metadata["issuer"]},
@@ -66,15 +66,17 @@ def _claims(client: Any, settings: Any) -> dict[str, Any]:
     }
     token = client.authorize_access_token(claims_options=expected)
     claims = dict(token.get("userinfo") or {})
-    _expect(claims.get("sub"), "the provider sent no ID token")
+    _require_valid_response(claims.get("sub"), "the provider sent no ID token")
     if settings.oidc_claim not in claims and "userinfo_endpoint" in metadata:
         userinfo = client.userinfo(token=token)
-        _expect(userinfo.get("sub") == claims["sub"], "userinfo and the ID token name different subjects")
+        _require_valid_response(
+            userinfo.get("sub") == claims["sub"], "userinfo and the ID token name different subjects"
+        )
         claims |= userinfo
     return claims
 
 
-def _client() -> Any:
+def _get_client() -> Any:
     """Return the cached Authlib client. Raises `Refused` (404) if no provider is configured."""
     settings, extensions = current_app.extensions["settings"], current_app.extensions
     require(settings.oidc_issuer, NOT_SET)
@@ -95,7 +97,7 @@ def _client() -> Any:
     return extensions["city_identity"]
 
 
-def _asked(call: Callable[[], T]) -> T:
+def _call_provider(call: Callable[[], T]) -> T:
     """Call the single sign-on provider through `call` and return the result, turning provider and protocol errors
     into `Refused` (502).
     """
@@ -110,7 +112,7 @@ def _asked(call: Callable[[], T]) -> T:
         raise Refused(NOT_DONE) from error
 
 
-def _expect(condition: object, cause: str) -> None:
+def _require_valid_response(condition: object, cause: str) -> None:
     """Log the cause and raise `Refused` (502) unless the provider's response meets the condition."""
     if not condition:
         current_app.logger.warning("city identity: %s", cause)

@@ -24,7 +24,7 @@ def sign_in_by_city() -> Any:
     """Redirect to the identity provider's sign-in page."""
     session[NEXT] = request.args.get("next", "")
     base: str = current_app.extensions["settings"].base_url
-    return city_identity.redirected(base + url_for("people.back_from_city"))
+    return city_identity.redirect_to_provider(base + url_for("people.back_from_city"))
 
 
 @bp.get("/sign-in/city/back")

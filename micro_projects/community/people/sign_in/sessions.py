@@ -29,17 +29,17 @@ class SignedIn(UserMixin):  # type: ignore[misc]
         self.full = actor
         self.epoch = epoch
         self.two_steps = two_steps
-        self.held_back = two_steps is None and _asked_of(actor)
-        self.actor = _without_offices(actor) if self.held_back else actor
+        self.held_back = two_steps is None and _needs_two_step(actor)
+        self.actor = _suspend_staff_roles(actor) if self.held_back else actor
         self.id = f"{actor.person_id}:{epoch}" + (f":{two_steps}" if two_steps else "")
 
 
-def _asked_of(actor: Actor) -> bool:
+def _needs_two_step(actor: Actor) -> bool:
     """Return whether the actor's roles require two-step verification on this installation."""
     return current_app.extensions["settings"].two_step and bool(actor.roles & OFFICES)
 
 
-def _without_offices(actor: Actor) -> Actor:
+def _suspend_staff_roles(actor: Actor) -> Actor:
     """Return the actor with the roles that need two-step verification moved to `resting`."""
     return replace(
         actor,
@@ -60,13 +60,13 @@ def load(session_id: str) -> SignedIn | None:
         int(two_steps or 0) or None,
     )
     if actor is None or (
-        verified_at and _asked_of(actor) and at.timestamp() - verified_at > WORKING_DAY.total_seconds()
+        verified_at and _needs_two_step(actor) and at.timestamp() - verified_at > WORKING_DAY.total_seconds()
     ):
         return None
     return SignedIn(actor, int(epoch), verified_at)
 
 
-def named() -> tuple[int, int] | None:
+def read_unverified_user_id() -> tuple[int, int] | None:
     """Return the session cookie's unverified (person id, session version), for fast paths that verify them in their
     own transaction.
 

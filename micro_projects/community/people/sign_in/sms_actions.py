@@ -48,7 +48,12 @@ def send_code(by: Actor, phone: str, address: str, now: datetime, person_id: int
     expired = select(SmsCode.id).where(SmsCode.at < now - rules.DAY).limit(FORGOTTEN)
     db.session.execute(delete(SmsCode).where(SmsCode.id.in_(expired)))
     db.session.add(
-        SmsCode(phone_index=_hash(phone), mac=_hash(phone, code) if recipient else None, at=now, attempts=0)
+        SmsCode(
+            phone_index=_hash_phone_code(phone),
+            mac=_hash_phone_code(phone, code) if recipient else None,
+            at=now,
+            attempts=0,
+        )
     )
     if recipient:
         people_hooks.send_sign_in_code(recipient, phone, code, now + rules.LIFE, now)
@@ -66,7 +71,7 @@ def redeem_code(
     newest = next(iter(_list_codes(phone)), None)
     if newest is None or now >= newest.at + rules.LIFE or newest.attempts >= rules.MAX_ATTEMPTS:
         return rules.EXPIRED
-    if not compare_digest(newest.mac or b"", _hash(phone, code)):
+    if not compare_digest(newest.mac or b"", _hash_phone_code(phone, code)):
         newest.attempts += 1
         return rules.WRONG if newest.attempts < rules.MAX_ATTEMPTS else rules.EXPIRED
     people = list_people_by_phone(phone, person_id)
@@ -130,10 +135,10 @@ def _count_request(sent_times: Sequence[datetime], address: str, now: datetime) 
 
 def _list_codes(phone: str) -> Sequence[SmsCode]:
     """Return a number's recent codes, newest first."""
-    query = select(SmsCode).where(SmsCode.phone_index == _hash(phone)).order_by(SmsCode.id.desc())
+    query = select(SmsCode).where(SmsCode.phone_index == _hash_phone_code(phone)).order_by(SmsCode.id.desc())
     return db.session.scalars(query).all()
 
 
-def _hash(phone: str, code: str = "") -> bytes:
+def _hash_phone_code(phone: str, code: str = "") -> bytes:
     """Return the keyed hash of a number, in any spelling, and of its code."""
     return queries.vault().index("sms-code", f"{''.join(filter(str.isdigit, phone))}|{code}")

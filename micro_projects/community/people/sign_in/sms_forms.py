@@ -5,14 +5,14 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from wtforms import StringField
 
-from micro_projects.community.people.requests.forms import PhoneCode, WhoIAm
+from micro_projects.community.people.requests.forms import IdentityForm, PhoneCode
 from micro_projects.web.forms import Form, at_most, to_half_width
 
 
 class RequestCodeForm(Form):
     """The phone number to send a code to."""
 
-    phone = WhoIAm.phone
+    phone = IdentityForm.phone
 
 
 class EnterCodeForm(Form):

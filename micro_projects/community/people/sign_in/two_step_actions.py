@@ -32,10 +32,10 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
     db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
     recovery_codes = rules.spare_codes()
-    _keep(by.id, SECRET, secret)
-    _keep(by.id, LAST, str(step))
+    _store_secret(by.id, SECRET, secret)
+    _store_secret(by.id, LAST, str(step))
     db.session.add_all(
-        PersonSecret(person_id=by.id, kind=f"{SPARE}_{index}", blind_index=_index(code))
+        PersonSecret(person_id=by.id, kind=f"{SPARE}_{index}", blind_index=_hash_recovery_code(code))
         for index, code in enumerate(recovery_codes)
     )
     journal.write_audit_entry(by, "people.two_step", None, now)
@@ -49,7 +49,7 @@ def stop(by: Actor, now: datetime) -> None:
     journal.write_audit_entry(by, "people.stop_two_step", None, now)
 
 
-def fits(person_id: int, typed: str, now: datetime) -> bool:
+def consume_code(person_id: int, typed: str, now: datetime) -> bool:
     """Return whether `typed` is a valid TOTP or recovery code, and consume it.
 
     Call inside a write transaction, with the real time.
@@ -59,13 +59,13 @@ def fits(person_id: int, typed: str, now: datetime) -> bool:
     if step is not None:
         if step <= int(queries.secret(person_id, LAST) or 0):
             return False
-        db.session.execute(_own(person_id, PersonSecret.kind == LAST))
-        _keep(person_id, LAST, str(step))
+        db.session.execute(_build_secret_deletion(person_id, PersonSecret.kind == LAST))
+        _store_secret(person_id, LAST, str(step))
         return True
     recovery_query = select(PersonSecret).where(
         PersonSecret.person_id == person_id,
         PersonSecret.kind.startswith(f"{SPARE}_"),
-        PersonSecret.blind_index == _index(typed),
+        PersonSecret.blind_index == _hash_recovery_code(typed),
     )
     row = db.session.scalar(recovery_query)
     if row is not None:
@@ -75,15 +75,15 @@ def fits(person_id: int, typed: str, now: datetime) -> bool:
 
 def forget(person_id: int) -> None:
     """Delete a person's TOTP secret and recovery codes."""
-    db.session.execute(_own(person_id, PersonSecret.kind.startswith(SECRET)))
+    db.session.execute(_build_secret_deletion(person_id, PersonSecret.kind.startswith(SECRET)))
 
 
-def _own(person_id: int, condition: ColumnElement[bool]) -> Delete:
+def _build_secret_deletion(person_id: int, condition: ColumnElement[bool]) -> Delete:
     """Return a DELETE of the person's secrets that match `condition`."""
     return delete(PersonSecret).where(PersonSecret.person_id == person_id, condition)
 
 
-def _keep(person_id: int, kind: str, value: str) -> None:
+def _store_secret(person_id: int, kind: str, value: str) -> None:
     """Store an encrypted field for the person, without a blind index."""
     key = queries.key_of(person_id)
     assert key is not None
@@ -92,6 +92,6 @@ def _keep(person_id: int, kind: str, value: str) -> None:
     db.session.flush()
 
 
-def _index(code: str) -> bytes:
+def _hash_recovery_code(code: str) -> bytes:
     """Return the keyed hash of a recovery code."""
     return queries.vault().index(SPARE, base32.normalize_code(code))

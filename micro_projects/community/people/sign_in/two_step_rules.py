@@ -49,12 +49,12 @@ def is_secret(text: str) -> bool:
 
 def address(secret: str, login: str, issuer: str) -> str:
     """Return the ``otpauth://`` provisioning URI for the setup QR code."""
-    return _totp(secret).get_provisioning_uri(login, issuer)
+    return _build_totp(secret).get_provisioning_uri(login, issuer)
 
 
 def code(secret: str, step: int) -> str:
     """Return the six-digit TOTP code for a time step (Unix time divided by 30)."""
-    return _totp(secret).generate(step * SECONDS).decode()
+    return _build_totp(secret).generate(step * SECONDS).decode()
 
 
 def step_of(secret: str, typed: str, now: datetime) -> int | None:
@@ -69,9 +69,9 @@ def step_of(secret: str, typed: str, now: datetime) -> int | None:
 
 def spare_codes() -> list[str]:
     """Return a new set of printable recovery codes of 40 bits each."""
-    return [base32.grouped(base32.written(secrets.randbits(40), 8), 4) for _ in range(SPARE)]
+    return [base32.grouped(base32.encode(secrets.randbits(40), 8), 4) for _ in range(SPARE)]
 
 
-def _totp(secret: str) -> TOTP:
+def _build_totp(secret: str) -> TOTP:
     """Return the TOTP generator (SHA-1, six digits, 30 seconds) for a base32 secret."""
     return TOTP(base64.b32decode(secret), 6, SHA1(), SECONDS)  # nosec B303 - what the apps reckon with

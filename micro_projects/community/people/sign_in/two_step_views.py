@@ -25,7 +25,7 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now, real_now
 from micro_projects.web.errors import format_refusal_lines, translate_refusal
-from micro_projects.web.pdf.render import drawn_secret
+from micro_projects.web.pdf.render import draw_secret_qr_code
 from micro_projects.web.secret_flash import by_browser, read_secret, store_secret
 from micro_projects.web.security import same_site
 from micro_projects.web.transactions import begin_attempt, begin_write
@@ -35,7 +35,7 @@ SIGNED_IN_AT = "signed_in_at"
 """Session key for the Unix time of signing in, which only linking WeChat needs."""
 
 
-def tried(login: str, account: Account | None, password: str) -> bool:
+def check_password(login: str, account: Account | None, password: str) -> bool:
     """Return whether the password is correct, recording a failure. Raises `Refused` (429) over the rate limit."""
     return bool(match_password(login, [account] if account else [], password))
 
@@ -59,24 +59,28 @@ def match_password(login: str, accounts: Sequence[Account], password: str) -> li
     return []
 
 
-def not_own_password(account: Account, password: str) -> list[str]:
+def list_password_errors(account: Account, password: str) -> list[str]:
     """Recheck a signed-in user's password and return the field errors; empty if it is correct."""
     try:
-        return [] if tried(account.login, account, password) else [translate_refusal(WRONG_SIGN_IN, {})[0]]
+        return (
+            []
+            if check_password(account.login, account, password)
+            else [translate_refusal(WRONG_SIGN_IN, {})[0]]
+        )
     except Refused as refused:
         return format_refusal_lines(refused)
 
 
 def continue_sign_in(account: Account, next_page: str) -> Any:
     """After the first factor, ask for the second if the account has one, else sign in."""
-    return (ask_code if queries.has_two_step(account.person_id) else enter)(account, next_page)
+    return (ask_code if queries.has_two_step(account.person_id) else complete_sign_in)(account, next_page)
 
 
-def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any:
+def complete_sign_in(account: Account, next_page: str, two_steps: int | None = None) -> Any:
     """Sign the user in and redirect to `next_page` or their start page, or to two-step setup if their role requires
     it.
     """
-    signed_in = let_in(account, two_steps)
+    signed_in = start_session(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
     start_page = next(
@@ -85,7 +89,7 @@ def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any
     return redirect(same_site(next_page, start_page), 303)
 
 
-def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
+def start_session(account: Account, two_steps: int | None = None) -> SignedIn:
     """Audit the sign-in, start a fresh session and return its user.
 
     `two_steps` is the Unix time of code verification.
@@ -93,7 +97,7 @@ def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
     with begin_write() as at:
         actor = queries.actor(account.person_id, at)
         assert actor is not None
-        actions.signed_in(actor, at)
+        actions.record_sign_in(actor, at)
     session.clear()
     signed_in = SignedIn(actor, account.epoch, two_steps)
     login_user(signed_in)
@@ -113,20 +117,20 @@ def ask_code(account: Account, next_page: str) -> Any:
 @allow("people.sign_in")
 def sign_in_code() -> Any:
     """Ask for the two-step verification code and complete the sign-in."""
-    account = _half_way()
+    account = _get_pending_account()
     if account is None:
         return redirect(url_for("people.sign_in", next=request.args.get("next")), 303)
     form = SignInCode()
     if form.validate_on_submit():
         try:
-            at = _checked(account.person_id, form.code.data)
-            return enter(account, request.args.get("next", ""), at)
+            at = _verify_code(account.person_id, form.code.data)
+            return complete_sign_in(account, request.args.get("next", ""), at)
         except Refused as refused:
             form.code.errors = format_refusal_lines(refused)
     return render_template("community/people/sign_in_code.html", form=form), 422 if form.errors else 200
 
 
-def _half_way() -> Account | None:
+def _get_pending_account() -> Account | None:
     """Return the account that recently passed the first sign-in step in this session, or None."""
     person_id, epoch, since = session.get(HALF) or (None, 0, "")
     account = db.session.get(Account, person_id) if person_id else None
@@ -135,7 +139,7 @@ def _half_way() -> Account | None:
     return account if now() - datetime.fromisoformat(since) <= rules.HALF_WAY else None
 
 
-def _checked(person_id: int, code: str) -> int:
+def _verify_code(person_id: int, code: str) -> int:
     """Verify a two-step code and return the Unix time.
 
     Raises `Refused` if it is wrong, which is recorded, or rate-limited.
@@ -143,7 +147,7 @@ def _checked(person_id: int, code: str) -> int:
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:
         minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.TRIES)
-        is_correct = not minutes and steps.fits(person_id, code, real_now())
+        is_correct = not minutes and steps.consume_code(person_id, code, real_now())
         if not minutes and not is_correct:
             actions.record_attempts([key], at)
     require(not minutes, WAIT, minutes=minutes)
@@ -160,7 +164,7 @@ def two_step() -> Any:
         form.secret.data = rules.fresh_secret()
     account = db.session.get_one(Account, get_actor().id)
     if form.validate_on_submit():
-        if errors := not_own_password(account, form.password.data):
+        if errors := list_password_errors(account, form.password.data):
             form.password.errors = errors
         else:
             try:
@@ -178,7 +182,7 @@ def two_step() -> Any:
     page = render_template(
         "community/people/two_step.html",
         form=form,
-        square=drawn_secret(rules.address(form.secret.data, account.login, issuer)),
+        square=draw_secret_qr_code(rules.address(form.secret.data, account.login, issuer)),
         stop=StopTwoStep(formdata=None) if queries.has_two_step(get_actor().id) else None,
         by_city=bool(current_app.extensions["settings"].oidc_issuer),
     )
@@ -199,7 +203,7 @@ def spare_codes() -> Any:
 @allow("people.two_step")
 def stop_two_step() -> Any:
     """Disable the user's two-step verification after checking a code."""
-    _checked(get_actor().id, StopTwoStep().code.data or "")
+    _verify_code(get_actor().id, StopTwoStep().code.data or "")
     with begin_write() as at:
         steps.stop(get_actor(), at)
     login_user(SignedIn(current_user.full, db.session.get_one(Account, get_actor().id).epoch, None))

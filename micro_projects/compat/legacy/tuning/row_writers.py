@@ -9,19 +9,19 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.people.roll import clues
-from micro_projects.community.people.roll.sealing import Ahead
-from micro_projects.deliberation.viewpoints.closing_actions import cut_some
+from micro_projects.community.people.roll.sealing import StagedEntries
+from micro_projects.deliberation.viewpoints.closing_actions import anonymise_batch
 from micro_projects.extensions import db
-from micro_projects.voting.opening.actions import Opened, _put
+from micro_projects.voting.opening.actions import DecryptedBallots, _insert_records
 
 
-def write_clues(ready: clues.Prepared, _now: datetime) -> bool:
+def write_clues(ready: clues.PreparedIndex, _now: datetime) -> bool:
     """Store the prepared search index of roll entries."""
     clues.put(ready)
     return True
 
 
-def let_in(place_id: int, ahead: Ahead, now: datetime) -> bool:
+def let_in(place_id: int, ahead: StagedEntries, now: datetime) -> bool:
     """Activate the staged roll entries of people who are on no other roll."""
     other = aliased(RollEntry)
     staged = update(RollEntry).where(
@@ -39,10 +39,10 @@ def let_in(place_id: int, ahead: Ahead, now: datetime) -> bool:
 
 def write_cut(conversation_id: int, _now: datetime | None = None) -> bool:
     """Anonymise some answers to a closed viewpoint survey, and return whether any were left."""
-    return cut_some(conversation_id)
+    return anonymise_batch(conversation_id)
 
 
-def write_records(round_id: int, found: Opened, _now: datetime) -> int:
+def write_records(round_id: int, found: DecryptedBallots, _now: datetime) -> int:
     """Store a round's cast-vote records and return their number."""
-    _put(round_id, found.records)
+    _insert_records(round_id, found.records)
     return len(found.records)

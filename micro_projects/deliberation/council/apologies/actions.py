@@ -29,7 +29,7 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
     Members excuse themselves; the chair may excuse any member.
     """
     permit(by, "session.excuse", session.place_id, session.path)
-    _require_may(by, session, people)
+    _require_may_excuse(by, session, people)
     session_state = halls.load_session_state(session)
     for person in dict.fromkeys(people):
         require(person in session_state.names, refusals.NO_SUCH_MEMBER)
@@ -43,7 +43,7 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
 def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], now: datetime) -> None:
     """Withdraw the apologies for absence of the members `people`."""
     permit(by, "session.excuse", session.place_id, session.path)
-    _require_may(by, session, people)
+    _require_may_excuse(by, session, people)
     for person in halls.load_session_state(session).excused & set(people):
         db.session.execute(
             delete(Apology).where(Apology.session_id == session.id, Apology.person_id == person)
@@ -51,7 +51,7 @@ def come_after_all(by: Actor, session: CouncilSession, people: Sequence[int], no
         journal.write_audit_entry(by, "session.come_after_all", session.ref, now, person=person)
 
 
-def _require_may(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:
+def _require_may_excuse(by: Actor, session: CouncilSession, people: Sequence[int]) -> None:
     """Raise `Refused` if it is too late for apologies, or if `by` acts for others without being the chair."""
     require(session.state in BEFORE, refusals.APOLOGY_LATE)
     require(chairs(by, session) or set(people) == {by.id}, refusals.FOR_ANOTHER)

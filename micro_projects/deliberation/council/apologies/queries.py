@@ -8,7 +8,7 @@ from micro_projects.deliberation.council.sessions.hall import SessionState
 from micro_projects.deliberation.council.sessions.queries import Member
 
 
-class Expected(NamedTuple):
+class AttendanceForecast(NamedTuple):
     """Attendance forecast: the excused members, how many are expected, and how many the quorum needs."""
 
     excused: list[Member]
@@ -26,11 +26,11 @@ class Expected(NamedTuple):
         return self.come - self.needed
 
 
-def expected(hall: SessionState) -> Expected:
+def expected(hall: SessionState) -> AttendanceForecast:
     """Return the attendance forecast, assuming that every member who is not excused attends."""
     away = [
         member
         for member in hall.members
         if member.person_id in hall.excused and member.person_id not in hall.here
     ]
-    return Expected(away, len(hall.members) - len(away), hall.count().needed)
+    return AttendanceForecast(away, len(hall.members) - len(away), hall.count().needed)

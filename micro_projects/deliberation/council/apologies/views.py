@@ -8,7 +8,7 @@ from flask import request
 
 from micro_projects.deliberation.council.apologies import actions as apology_actions
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import back, ticked_or_me
+from micro_projects.deliberation.council.live.views import redirect_to_session, ticked_or_me
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -24,4 +24,4 @@ def excuse(code: str) -> Any:
     action = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse
     with begin_write() as at:
         action(get_actor(), session, people, at)
-    return back(code, for_self)
+    return redirect_to_session(code, for_self)

@@ -99,7 +99,7 @@ def withdraw(by: Actor, place: Place, now: datetime) -> None:
     journal.apply_transition(drafted.row, COMMITTEE, "drop", by=by, at=now)
 
 
-def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
+def list_due_establishment(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return the agenda entry for the community's pending committee draft, or an empty list."""
     drafted = committee_queries.drafted(place_id)
     if drafted is None:
@@ -108,7 +108,7 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
     text = build_message(
         SET_TEXT,
         n=len(drafted.members),
-        names="、".join(_names(drafted, now)),
+        names="、".join(_list_member_names(drafted, now)),
         until={"day": row.until_on.isoformat()},
         may="、".join(MAY[purpose] for purpose in drafted.purposes),
         limit=row.amount_limit,
@@ -116,37 +116,37 @@ def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
     return [AgendaDue(Subject(row.KIND, row.id), row.code, build_message(SET_TITLE, code=row.code), text)]
 
 
-def _names(committee: Committee, now: datetime) -> list[str]:
+def _list_member_names(committee: Committee, now: datetime) -> list[str]:
     """Return the names of the committee's members."""
     members = queries.members(committee.row.place_id, now.astimezone(ZONE).date())
     return list(committee_queries.as_named(committee, members).members.values())
 
 
-def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
+def apply_establishment_vote(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the council's vote on a committee draft: if carried it replaces the current committee, else it is
     dropped.
     """
-    drafted = committee_queries.one(subject_id)
+    drafted = committee_queries.get_committee(subject_id)
     row = drafted.row
     if choice != "carry":
         journal.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
         return
-    previous = committee_queries.standing(row.place_id)
+    previous = committee_queries.find_established(row.place_id)
     if previous is not None:
         journal.apply_transition(previous, COMMITTEE, "replace", by=by, at=now)
-        _call_off(previous, by, now)
+        _cancel_future_sessions(previous, by, now)
     journal.apply_transition(row, COMMITTEE, "set", by=by, at=now)
-    _disclose(drafted, now)
+    _disclose_committee(drafted, now)
 
 
-def _call_off(committee: StandingCommittee, by: Actor, now: datetime) -> None:
+def _cancel_future_sessions(committee: StandingCommittee, by: Actor, now: datetime) -> None:
     """Cancel the future sessions of a replaced committee. One that has already begun can no longer call a vote."""
     for session, _ in committee_queries.sessions(committee.place_id):
         if session.committee_id == committee.id and session.state == "convened" and now < session.starts_at:
             convening_actions.call_off(by, session, REPLACED, now)
 
 
-def _disclose(committee: Committee, now: datetime) -> None:
+def _disclose_committee(committee: Committee, now: datetime) -> None:
     """Publish the standing committee's members, mandate and term in the public log."""
     row = committee.row
     disclose_about(
@@ -156,7 +156,7 @@ def _disclose(committee: Committee, now: datetime) -> None:
         at=now,
         facts={
             "limit": row.amount_limit.fen,
-            "members": [mark_person_name(name) for name in _names(committee, now)],
+            "members": [mark_person_name(name) for name in _list_member_names(committee, now)],
             "purposes": [{"purpose": purpose} for purpose in committee.purposes],
             "until_on": row.until_on.isoformat(),
         },
@@ -172,13 +172,15 @@ def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
             Subject(CouncilSession.KIND, session.id),
             session.code,
             build_message(REPORT_TITLE, code=session.code),
-            build_message(REPORT_TEXT, code=session.code, results=_results(results.get(session.id, []))),
+            build_message(
+                REPORT_TEXT, code=session.code, results=_summarize_results(results.get(session.id, []))
+            ),
         )
         for session in unreported
     ]
 
 
-def _results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
+def _summarize_results(lines: Iterable[tuple[AgendaItem, Motion]]) -> str:
     """Return a Chinese summary of each item's outcome and vote counts, for the text of the report motion."""
     return "；".join(
         f"第{item.number}项“{format_message(item.title, json.loads(item.title_facts), 'zh')}”"

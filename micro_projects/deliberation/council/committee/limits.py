@@ -18,7 +18,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require, require_found
 
 
-def meeting(place: Place, on: date) -> Committee:
+def require_committee(place: Place, on: date) -> Committee:
     """Return the standing committee in force on a date. Raises `Refused` if there is none or its term has ended."""
     return require_found(committee_queries.in_force(place.id, on), committee_rules.NO_COMMITTEE)
 
@@ -46,7 +46,10 @@ def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | Non
     """Raise `Refused` if this is a committee session and any (purpose, subject id) in `asked` exceeds its mandate."""
     if session.committee_id is None:
         return
-    require(all(within(committee_queries.one(session.committee_id), asked)), committee_rules.BEYOND_LIMITS)
+    require(
+        all(within(committee_queries.get_committee(session.committee_id), asked)),
+        committee_rules.BEYOND_LIMITS,
+    )
 
 
 def takes_topics(session: CouncilSession) -> bool:
@@ -67,4 +70,4 @@ def require_runs(session: CouncilSession, on: date) -> None:
     if session.committee_id is not None:
         row = db.session.get_one(StandingCommittee, session.committee_id)
         require(row.state == "in_force", committee_rules.REPLACED)
-        require(committee_rules.runs(row.until_on, on), committee_rules.TIME_OVER)
+        require(committee_rules.is_within_term(row.until_on, on), committee_rules.TIME_OVER)

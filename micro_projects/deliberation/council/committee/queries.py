@@ -17,7 +17,7 @@ from micro_projects.deliberation.council.committee.models import (
     CommitteeReport,
     StandingCommittee,
 )
-from micro_projects.deliberation.council.committee.rules import NO_COMMITTEE, runs
+from micro_projects.deliberation.council.committee.rules import NO_COMMITTEE, is_within_term
 from micro_projects.deliberation.council.sessions.models import AgendaItem, CouncilSession, Motion
 from micro_projects.deliberation.council.sessions.queries import Member
 from micro_projects.extensions import db
@@ -36,7 +36,7 @@ class Committee(NamedTuple):
     purposes: list[str]
 
 
-def _of(rows: Sequence[StandingCommittee]) -> list[Committee]:
+def _load_committees(rows: Sequence[StandingCommittee]) -> list[Committee]:
     """Load the members and purposes of these committees, in two queries."""
     ids = [row.id for row in rows]
     member_query = (
@@ -67,16 +67,16 @@ def all_of(place_id: int) -> list[Committee]:
     """Return a community's latest 20 committees in any state, newest first."""
     query = select(StandingCommittee).join(SubjectRow, SubjectRow.id == StandingCommittee.id)
     query = query.where(SubjectRow.place_id == place_id).order_by(StandingCommittee.id.desc())
-    return _of(db.session.scalars(query.limit(20)).all())
+    return _load_committees(db.session.scalars(query.limit(20)).all())
 
 
-def _in_state(place_id: int, state: str) -> Committee | None:
+def _find_in_state(place_id: int, state: str) -> Committee | None:
     """Return a community's standing committee in the given state, or None."""
-    return next(iter(_of(db.session.scalars(*_rows(place_id, state)).all())), None)
+    return next(iter(_load_committees(db.session.scalars(*_select_in_state(place_id, state)).all())), None)
 
 
 @built_once
-def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
+def _select_in_state(place_id: int, state: str) -> Select[StandingCommittee]:
     """Build the query for a community's standing committees in the given state."""
     return (
         select(StandingCommittee)
@@ -87,28 +87,29 @@ def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
 
 def in_force(place_id: int, on: date) -> Committee | None:
     """Return the community's standing committee if its term covers the date `on`, otherwise None."""
-    committee = _in_state(place_id, "in_force")
-    return committee if committee and runs(committee.row.until_on, on) else None
+    committee = _find_in_state(place_id, "in_force")
+    return committee if committee and is_within_term(committee.row.until_on, on) else None
 
 
 def drafted(place_id: int) -> Committee | None:
     """Return the community's committee draft awaiting the council's vote, or None."""
-    return _in_state(place_id, "drafted")
+    return _find_in_state(place_id, "drafted")
 
 
-def standing(place_id: int) -> StandingCommittee | None:
+def find_established(place_id: int) -> StandingCommittee | None:
     """Return the committee in state ``in_force``, even if its term has ended, or None.
 
     A new committee replaces it.
     """
-    committee = _in_state(place_id, "in_force")
+    committee = _find_in_state(place_id, "in_force")
     return committee.row if committee else None
 
 
-def one(committee_id: int) -> Committee:
+def get_committee(committee_id: int) -> Committee:
     """Return the committee with this id, with its members and purposes."""
     return require_found(
-        next(iter(_of([db.session.get_one(StandingCommittee, committee_id)])), None), NO_COMMITTEE
+        next(iter(_load_committees([db.session.get_one(StandingCommittee, committee_id)])), None),
+        NO_COMMITTEE,
     )
 
 
@@ -134,10 +135,10 @@ def next_number(place_code: str, year: int) -> int:
 
 def unreported(place_id: int) -> Sequence[CouncilSession]:
     """Return the ended committee sessions whose decisions have not been reported to the council, oldest first."""
-    return db.session.scalars(*_unreported(place_id)).all()
+    return db.session.scalars(*_select_unreported(place_id)).all()
 
 
-def _decides() -> ColumnElement[bool]:
+def _is_deciding_motion() -> ColumnElement[bool]:
     """Build the SQL condition that a motion disposed of its agenda item, or part of it: a main, defer or refer
     motion that ended in a decision, a referral or being voided.
     """
@@ -146,9 +147,9 @@ def _decides() -> ColumnElement[bool]:
 
 
 @built_once
-def _unreported(place_id: int) -> Executable:
+def _select_unreported(place_id: int) -> Executable:
     """Build the query for ended committee sessions whose decisions have not been reported to the council."""
-    decided = select(Motion.id).where(Motion.session_id == CouncilSession.id, _decides())
+    decided = select(Motion.id).where(Motion.session_id == CouncilSession.id, _is_deciding_motion())
     heard = select(CommitteeReport.session_id).where(CommitteeReport.session_id == CouncilSession.id)
     query = (
         select(CouncilSession)
@@ -185,7 +186,7 @@ def results(session_ids: Sequence[int]) -> dict[int, list[tuple[AgendaItem, Moti
     query = (
         select(AgendaItem, Motion)
         .join(Motion, Motion.item_id == AgendaItem.id)
-        .where(AgendaItem.session_id.in_(session_ids), _decides())
+        .where(AgendaItem.session_id.in_(session_ids), _is_deciding_motion())
         .order_by(AgendaItem.number, Motion.number)
     )
     decided: dict[int, list[tuple[AgendaItem, Motion]]] = {}

@@ -84,6 +84,6 @@ def may_decide(purposes: Collection[str], limit: Money, purpose: str, amount: Mo
     return purpose in MAY and purpose in purposes and within
 
 
-def runs(until_on: date, on: date) -> bool:
+def is_within_term(until_on: date, on: date) -> bool:
     """Return whether the date `on` is within a committee's term, which excludes `until_on`."""
     return on < until_on

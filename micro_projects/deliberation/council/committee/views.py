@@ -50,7 +50,7 @@ def committee(place: str) -> Any:
         current=current,
         draft=draft,
         earlier=[candidate for candidate in committees if candidate.row.state in ("replaced", "dropped")],
-        running=current is not None and committee_rules.runs(current.row.until_on, today()),
+        running=current is not None and committee_rules.is_within_term(current.row.until_on, today()),
         sessions=committee_queries.sessions(community.id),
         unreported={session.id for session in committee_queries.unreported(community.id)},
         most=committee_queries.MOST_SESSIONS,
@@ -82,12 +82,12 @@ def draft_committee(place: str) -> Any:
             form.until_on.data,
             at,
         ),
-        lambda refused: _draft_page(community, form, format_refusal_lines(refused)),
+        lambda refused: _render_draft_page(community, form, format_refusal_lines(refused)),
         url_for("council.committee", place=place),
     )
 
 
-def _draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
+def _render_draft_page(place: Place, form: DraftCommittee, extra: Any = None) -> str:
     """Render the form for drafting a standing committee."""
     return render_template("deliberation/council/committee_draft.html", place=place, form=form, extra=extra)
 

@@ -15,7 +15,7 @@ from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.community.places.models import Place
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.cycles import queries as cycles
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db import bulk
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
@@ -108,18 +108,22 @@ def convene(
     is too short or the agenda is empty.
     """
     permit(by, "session.convene", place.id, place.path)
-    board = committee_limits.meeting(place, starts_at.astimezone(ZONE).date()) if committee else None
+    board = (
+        committee_limits.require_committee(place, starts_at.astimezone(ZONE).date()) if committee else None
+    )
     petitions = [] if board else requirement_queries.unmet(place.id)
     form = "committee" if board else "council"
-    _may_convene(by, place, form, third=third, overdue=any(petition.overdue_at for petition in petitions))
-    ruleset = cycles.pack_of(place.id)
+    _require_may_convene(
+        by, place, form, third=third, overdue=any(petition.overdue_at for petition in petitions)
+    )
+    ruleset = cycles.ruleset_of(place.id)
     require(
         rules.called_in_time(now, starts_at, ruleset.convene_days),
         refusals.TOO_LATE_TO_CALL,
         days=ruleset.convene_days,
         earliest=days_ahead(now, ruleset.convene_days),
     )
-    due, omitted = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
+    due, omitted = _split_agenda(waiting(place.id, board, now), order or {}, left_out or {})
     all_topics = [petition.topic_told for petition in petitions] + [topic for topic in topics if topic]
     too_early = [
         motion.due.earliest for motion in due if motion.due.earliest and not motion.is_ready_by(starts_at)
@@ -127,7 +131,7 @@ def convene(
     due = [motion for motion in due if motion.is_ready_by(starts_at)]
     require(due or all_topics or not too_early, upcoming.BEFORE_NOTICE, starts=min(too_early, default=None))
     require(due or all_topics, refusals.EMPTY_AGENDA)
-    session = _new_session(
+    session = _create_session(
         by,
         place,
         ruleset,
@@ -149,13 +153,13 @@ def convene(
             )
     journal.write_audit_entry(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
-    _tell_called(session, items, [(motion, (left_out or {})[motion.key]) for motion in omitted], now)
+    _announce_session(session, items, [(motion, (left_out or {})[motion.key]) for motion in omitted], now)
     live.publish_called(session, items, now)
     return session
 
 
-def _new_session(
-    by: Actor, place: Place, ruleset: Pack, due: Sequence[DueMotion], now: datetime, **columns: Any
+def _create_session(
+    by: Actor, place: Place, ruleset: Ruleset, due: Sequence[DueMotion], now: datetime, **columns: Any
 ) -> CouncilSession:
     """Insert and return the session row, with the next code of the year and a copy of the cycle's meeting rules.
 
@@ -194,7 +198,7 @@ def _new_session(
     return session
 
 
-def _may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:
+def _require_may_convene(by: Actor, place: Place, form: str, *, third: bool, overdue: bool) -> None:
     """Raise `Refused` unless `by` may convene this session.
 
     Only an officer may call a third session after failed quorums; others are called by the moderator, or by an
@@ -220,11 +224,11 @@ def waiting(place_id: int, board: Committee | None, now: datetime) -> list[DueMo
     return [motion for motion, is_allowed in zip(waiting, in_mandate, strict=True) if is_allowed]
 
 
-def _chosen(
+def _split_agenda(
     due: Sequence[DueMotion], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[DueMotion], list[DueMotion]]:
     """Split the due motions into (those on the agenda, in order; those left out)."""
-    included, omitted = convening_rules.chosen(
+    included, omitted = convening_rules.order_agenda(
         [(motion.purpose, motion.due.code) for motion in due], order, left_out
     )
     return [due[index] for index in included], [due[index] for index in omitted]
@@ -241,7 +245,7 @@ def add_items(
         (rules.FREE, None) for _ in topics
     ]
     committee_limits.require_within(session, purposes)
-    urls = _urls(due)
+    urls = _load_subject_urls(due)
     items = [
         new_item(
             session,
@@ -270,12 +274,12 @@ def add_items(
         item.id = key  # without ids, SQLite inserts the rows one at a time
     db.session.add_all(items)
     db.session.flush()
-    _tell_authors(session, due, now)
+    _notify_authors(session, due, now)
     pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     return items
 
 
-def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
+def _notify_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
     """Notify the authors of proposals on the agenda, who may attend and speak."""
     authors = interested.in_any(motion.due.subject for motion in due if motion.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
@@ -294,7 +298,7 @@ def pass_on_to_appellants(
         proposal_letters.pass_on(appealed, msgid, now, at=session.starts_at, venue=session.venue)
 
 
-def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
+def _load_subject_urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
     """Return the page URL of each due motion's subject, where it has one."""
     urls: dict[Subject, str] = {}
     for kind in sorted({motion.due.subject.kind for motion in due}):
@@ -321,7 +325,7 @@ def agenda_facts(items: Sequence[AgendaItem]) -> list[dict[str, object]]:
     ]
 
 
-def _tell_called(
+def _announce_session(
     session: CouncilSession,
     items: Sequence[AgendaItem],
     omitted: Sequence[tuple[DueMotion, str]],
@@ -369,7 +373,7 @@ def called_facts(
     }
 
 
-def concerned(session: CouncilSession) -> list[int]:
+def list_people_to_notify(session: CouncilSession) -> list[int]:
     """Return the person ids to notify about a session: members, observers and authors of proposals on the agenda."""
     query = select(AgendaItem.subject_id).where(
         AgendaItem.session_id == session.id, AgendaItem.subject_kind == "proposal"
@@ -402,7 +406,7 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     journal.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
     facts = {"session": session.code, "reason": reason}
     inbox.send_notification(
-        concerned(session),
+        list_people_to_notify(session),
         build_message(notifications.CANCELLED, **facts, instead=True),
         url(session),
         now,

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.committee import limits as committee_li
 from micro_projects.deliberation.council.convening import upcoming
 from micro_projects.deliberation.council.convening.actions import (
     called_facts,
-    concerned,
+    list_people_to_notify,
     pass_on_to_appellants,
 )
 from micro_projects.deliberation.council.convening.supplement import items_of
@@ -52,7 +52,7 @@ def move(
     permit(by, "session.move", session.place_id, session.path)
     require(session.state == "convened" and now < session.starts_at, refusals.NOT_MOVED_ANY_MORE)
     require(reason, refusals.EMPTY_REASON)
-    days = cycles.pack_of(session.place_id).convene_days
+    days = cycles.ruleset_of(session.place_id).convene_days
     if starts_at != session.starts_at:
         in_time = rules.called_in_time(now, starts_at, days)
         require(in_time, refusals.TOO_LATE_TO_CALL, days=days, earliest=days_ahead(now, days))
@@ -73,7 +73,7 @@ def move(
     }
     members = member_queries.members_of(session)
     inbox.send_notification(
-        concerned(session),
+        list_people_to_notify(session),
         Sentence(notifications.MOVED, message_facts | {"instead": True}),
         url(session),
         now,

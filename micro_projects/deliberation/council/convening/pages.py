@@ -12,16 +12,16 @@ from micro_projects.deliberation.council.convening import supplement as convenin
 from micro_projects.deliberation.council.motions.office_queries import barred_choices
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
-from micro_projects.deliberation.council.requirements.models import Requirement
+from micro_projects.deliberation.council.requirements.models import Petition
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
 from micro_projects.deliberation.council.sessions import hall as halls
 from micro_projects.deliberation.council.sessions import queries, requirement_queries, wording
 from micro_projects.deliberation.council.sessions.forms import (
-    Counter,
+    AssistedResidentForm,
     MoveSession,
     OfficeDecision,
+    PetitionForm,
     Reason,
-    Topic,
 )
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.web.access import may
@@ -31,20 +31,20 @@ from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.paging import SIZE, after_id, page
 
 
-class Demand(NamedTuple):
+class PetitionPanel(NamedTuple):
     """Template data for a petition to convene a session, by members or residents: status, user's rights and form."""
 
     by: str
-    row: Requirement | None
+    row: Petition | None
     signed: int
     mine: bool
     may: bool
     counter: bool
-    form: Topic
+    form: PetitionForm
     extra: list[str] | None
 
 
-def sessions_page(community: Place, form: Topic | None = None, extra: list[str] | None = None) -> str:
+def sessions_page(community: Place, form: PetitionForm | None = None, extra: list[str] | None = None) -> str:
     """Render a community's session list and open petitions, with a submitted `form` and its errors `extra`, if any."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
     actor = get_actor_or_none()
@@ -64,18 +64,20 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
         row, signed = petitions.get(by, (None, 0))
         was_submitted = form is not None and form.by.data == by
         panels.append(
-            Demand(
+            PetitionPanel(
                 by,
                 row,
                 signed,
                 bool(row and row.id in signed_ids),
                 may_sign[by],
                 worker and by == RESIDENTS,
-                _of(by, form if form is not None and was_submitted else Topic(None, by=by)),
+                _prefix_field_ids(
+                    by, form if form is not None and was_submitted else PetitionForm(None, by=by)
+                ),
                 extra if was_submitted else None,
             )
         )
-    ruleset = cycles.pack_of(community.id)
+    ruleset = cycles.ruleset_of(community.id)
     return render_template(
         "deliberation/council/convening/sessions.html",
         place=community,
@@ -87,7 +89,7 @@ def sessions_page(community: Place, form: Topic | None = None, extra: list[str] 
     )
 
 
-def _of(by: str, form: Topic) -> Topic:
+def _prefix_field_ids(by: str, form: PetitionForm) -> PetitionForm:
     """Prefix a petition form's field ids with `by` (members or residents) and return the form, because the page has
     one for each.
     """
@@ -96,13 +98,13 @@ def _of(by: str, form: Topic) -> Topic:
     return form
 
 
-def _as_called(session: CouncilSession) -> MoveSession:
+def _build_reschedule_form(session: CouncilSession) -> MoveSession:
     """Return the rescheduling form, prefilled with the session's current time and venue."""
     at = session.starts_at.astimezone(ZONE).replace(tzinfo=None)
     return MoveSession(None, starts_at=at, venue=session.venue, online=session.online)
 
 
-def _offices(
+def _build_office_decision_forms(
     session_state: halls.SessionState, submitted: OfficeDecision | None, number: int | None
 ) -> dict[int, OfficeDecision]:
     """Return a decision form for each motion referred to the sub-district, keyed by motion number.
@@ -124,9 +126,9 @@ def session_page(code: str, **forms: Any) -> str:
     actor = get_actor_or_none()
     session_state = halls.load_session_state(session)
     context = {
-        "moving": _as_called(session),
+        "moving": _build_reschedule_form(session),
         "cancel": Reason(None),
-        "observing": Counter(),
+        "observing": AssistedResidentForm(),
         "extra": None,
         **forms,
     }
@@ -139,7 +141,7 @@ def session_page(code: str, **forms: Any) -> str:
         place=place,
         hall=session_state,
         count=session_state.count(),
-        offices=_offices(session_state, forms.get("office"), forms.get("deciding")),
+        offices=_build_office_decision_forms(session_state, forms.get("office"), forms.get("deciding")),
         shown=wording.format_stored_message,
         chairs=may(actor, "session.open", place.id, place.path),
         seated=bool(actor and actor.person_id in session_state.names),

@@ -23,21 +23,21 @@ from micro_projects.web.pdf.documents import Data, Document
 @allow("session.read")
 def agenda_pdf(code: str) -> Any:
     """Return a session's agenda as a PDF."""
-    return documents.send_pdf(lambda: _agenda(code), f"{code}-agenda")
+    return documents.send_pdf(lambda: _build_agenda(code), f"{code}-agenda")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet.pdf")
 @allow("session.read")
 def sign_in_sheet(code: str) -> Any:
     """Return the PDF sign-in sheet that members sign on arrival."""
-    return documents.send_pdf(lambda: _sign_in(code), f"{code}-sign-in")
+    return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-sign-in")
 
 
 @bp.get("/sessions/<code>/minutes.pdf")
 @allow("session.read")
 def minutes_sheet(code: str) -> Any:
     """Return a session's minutes as a PDF."""
-    return documents.send_pdf(lambda: _minutes(code), f"{code}-minutes")
+    return documents.send_pdf(lambda: _build_minutes(code), f"{code}-minutes")
 
 
 @bp.get("/sessions/<code>/sign-in-sheet")
@@ -54,7 +54,7 @@ def minutes_sheet_before(code: str) -> Any:
     return redirect(url_for("council.minutes_sheet", code=code), 301)
 
 
-def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
+def _build_session_facts(session: CouncilSession, members: int = 0) -> Data:
     """Build the printed block with the session's code, time, venue and, if given, number of members."""
     return documents.facts(
         [
@@ -67,7 +67,7 @@ def _when_and_where(session: CouncilSession, members: int = 0) -> Data:
     )
 
 
-def _agenda(code: str) -> Document:
+def _build_agenda(code: str) -> Document:
     """Build the printable agenda of the session with this code."""
     session, place = queries.session_and_place(code)
     items = halls.load_session_state(session).items
@@ -92,7 +92,7 @@ def _agenda(code: str) -> Document:
                 n=len(items),
             )
         ),
-        _when_and_where(session),
+        _build_session_facts(session),
         documents.heading(_("议程")),
         documents.numbered(texts, motions),
         documents.prose(_("与某一项有利害关系的成员，请在这一项开始前说明并回避。")),
@@ -100,7 +100,7 @@ def _agenda(code: str) -> Document:
     return Document(_("居民议事会会议议程"), place.name, code, session.convened_at, pieces)
 
 
-def _sign_in(code: str) -> Document:
+def _build_sign_in_sheet(code: str) -> Document:
     """Build the printable sign-in sheet for a session's members and observers."""
     session, place = queries.session_and_place(code)
     members = member_queries.members_of(session)
@@ -114,7 +114,7 @@ def _sign_in(code: str) -> Document:
     rows = [[number, member.name, member.seat, "", ""] for number, member in enumerate(members, 1)]
     pieces = [
         documents.lead(_("请本人签名，不能代签；与某一项有利害关系的，写明回避第几项。")),
-        _when_and_where(session, members=len(members)),
+        _build_session_facts(session, members=len(members)),
         documents.table("", columns, rows, by_hand=True),
         documents.table(
             _("旁听"),
@@ -126,45 +126,48 @@ def _sign_in(code: str) -> Document:
     return Document(_("居民议事会签到表"), place.name, code, session.convened_at, pieces)
 
 
-def _minutes(code: str) -> Document:
+def _build_minutes(code: str) -> Document:
     """Build the printable minutes of a session, with corrections and signatures."""
     session, place = queries.session_and_place(code)
     minutes = minutes_actions.minutes_of(session)
     paragraphs = wording.paragraphs_shown(minutes)
     corrections = [] if minutes.is_withheld else queries.suggestions(session.id)
     notes = [
-        [_correction(correction) for correction in corrections if correction.row.paragraph == number]
+        [_format_correction(correction) for correction in corrections if correction.row.paragraph == number]
         for number in range(1, len(paragraphs) + 1)
     ]
     signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
     late = [documents.prose(_("未按期签署"))] if wording.is_late(minutes, drafted) else []
     pieces = [
-        documents.lead(wording.standing(minutes, drafted)),
+        documents.lead(wording.format_minutes_status(minutes, drafted)),
         *late,
-        _when_and_where(session),
+        _build_session_facts(session),
         documents.numbered(paragraphs, notes),
     ]
     if signers:
         rows = [
-            [_part(line, minutes.on_paper), line.name, moment(line.at) if line.at else ""] for line in signers
+            [_format_signer_role(line, minutes.on_paper), line.name, moment(line.at) if line.at else ""]
+            for line in signers
         ]
         columns = [(_("身份"), "text"), (_("姓名"), "text"), (_("签署"), "text")]
         pieces += [
             documents.table(_("签署"), columns, rows),
-            documents.signatures([f"{_part(line, minutes.on_paper)} {line.name}" for line in signers]),
+            documents.signatures(
+                [f"{_format_signer_role(line, minutes.on_paper)} {line.name}" for line in signers]
+            ),
         ]
     dated = minutes.stood_at or minutes.drafted_at
     return Document(_("居民议事会会议纪要"), place.name, code, dated, pieces)
 
 
-def _part(line: queries.SignLine, on_paper: bool) -> str:
+def _format_signer_role(line: queries.SignLine, on_paper: bool) -> str:
     """Return the translated label of a signer's role: chair, confirming attendee or randomly drawn member."""
     member = _("到会成员") if on_paper else _("抽签成员")
     return str(_("召集人") if line.part == "chair" else member)
 
 
-def _correction(correction: queries.Correction) -> str:
+def _format_correction(correction: queries.Correction) -> str:
     """Format a suggested correction to the minutes, with its author and outcome."""
     outcomes = {
         "accepted": _("（召集人接受）"),

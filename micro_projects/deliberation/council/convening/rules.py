@@ -20,7 +20,7 @@ def key_of(purpose: str, code: str) -> str:
     return f"{purpose}:{code}"
 
 
-def chosen(
+def order_agenda(
     waiting: Sequence[tuple[str, str]], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[int], list[int]]:
     """Order a council agenda: return (indexes of the included entries in agenda order, indexes of those left out)

@@ -40,7 +40,7 @@ SUPPLEMENTED = N_("居民议事会会议%(session)s补充%(items)d项议题，�
 
 def may_add(session: CouncilSession, now: datetime) -> bool:
     """Return whether there is still enough notice time to add items to the session's agenda."""
-    ruleset = cycles.pack_of(session.place_id)
+    ruleset = cycles.ruleset_of(session.place_id)
     return session.state == "convened" and rules.called_in_time(now, session.starts_at, ruleset.convene_days)
 
 
@@ -55,7 +55,7 @@ def supplement(
     nothing to add.
     """
     permit(by, "session.supplement", session.place_id, session.path)
-    ruleset = cycles.pack_of(session.place_id)
+    ruleset = cycles.ruleset_of(session.place_id)
     require(may_add(session, now), refusals.TOO_LATE_TO_SUPPLEMENT, days=ruleset.convene_days)
     chosen_keys = set(keys)
     due: list[DueMotion] = [
@@ -121,7 +121,7 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
     )
     is_live = session.state in queries.LIVE
     now_due = (
-        _due_now(
+        _load_due_motions(
             {agenda_item.purpose for agenda_item in items if agenda_item.subject_id}, session.place_id, now
         )
         if is_live
@@ -140,7 +140,7 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
     ]
 
 
-def _due_now(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
+def _load_due_motions(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
     """Return the motions that are due or upcoming in a community, by purpose."""
     upcoming_motions = upcoming.list_upcoming_motions(place_id)
     return {

@@ -11,7 +11,7 @@ from sqlalchemy import case, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.disclosure.log.models import Notice, NoticeSubject
-from micro_projects.disclosure.log.queries import gate_to_come
+from micro_projects.disclosure.log.queries import is_release_pending
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import N_, Refusal
 from micro_projects.proposals import hookspecs as proposal_hooks
@@ -41,7 +41,9 @@ def list_upcoming_motions(place_id: int) -> list[tuple[str, AgendaDue]]:
         .join(NoticeSubject, NoticeSubject.subject_id == Proposal.id)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(SubjectRow.place_id == place_id, Proposal.simplified, Proposal.state.in_(_PURPOSES))
-        .where(Notice.kind == awaited, gate_to_come() | (NoticeSubject.released_at >= Proposal.state_since))
+        .where(
+            Notice.kind == awaited, is_release_pending() | (NoticeSubject.released_at >= Proposal.state_since)
+        )
         .order_by(Proposal.number, Notice.id)
     )
     earliest: dict[str, dict[Proposal, datetime | None]] = {}

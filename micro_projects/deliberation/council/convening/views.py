@@ -31,7 +31,7 @@ from micro_projects.kernel.text import adds_nothing
 from micro_projects.proposals.proposal.withheld import redact_versions
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, now
-from micro_projects.web.converters import as_typed
+from micro_projects.web.converters import parse_typed_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
@@ -42,7 +42,7 @@ NUMBER, OUT, WHY = "number-", "out-", "why-"
 LONGEST_REASON = 200
 
 
-class Line(NamedTuple):
+class AgendaFormRow(NamedTuple):
     """Row of the convening form: a due motion, with the position and omission reason entered for it."""
 
     due: DueMotion
@@ -56,20 +56,22 @@ class Line(NamedTuple):
 @allow("session.convene")
 def convene(place: str) -> Any:
     """Show the form for convening a session, with its proposed agenda."""
-    community = _own(place)
-    return _convene(community, Convene(request.args if {"committee", "topics"} & set(request.args) else None))
+    community = _get_permitted_community(place)
+    return _render_convene_page(
+        community, Convene(request.args if {"committee", "topics"} & set(request.args) else None)
+    )
 
 
-def _own(place: str) -> Place:
+def _get_permitted_community(place: str) -> Place:
     """Return the community with this code; raises `Refused` unless the user may convene its sessions."""
     community = places.community(place)
     require(may(get_actor(), "session.convene", community.id, community.path), NOT_ALLOWED)
     return community
 
 
-def _convene(community: Place, form: Convene, extra: list[str] | None = None) -> str:
+def _render_convene_page(community: Place, form: Convene, extra: list[str] | None = None) -> str:
     """Render the form for convening a session, with the motions and topics waiting for the agenda."""
-    ruleset = cycles.pack_of(community.id)
+    ruleset = cycles.ruleset_of(community.id)
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
     for_committee = board is not None and bool(form.committee.data)
     due = convening_actions.waiting(community.id, board if for_committee else None, now())
@@ -86,7 +88,7 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
         place=community,
         form=form,
         extra=extra,
-        due=[_line(motion, position) for position, motion in enumerate(due, 1)],
+        due=[_build_agenda_row(motion, position) for position, motion in enumerate(due, 1)],
         meets=for_committee,
         takes_topics=FREE in board.purposes if for_committee and board else True,
         may=[_(committee_rules.MAY[purpose]) for purpose in board.purposes]
@@ -107,10 +109,10 @@ def _convene(community: Place, form: Convene, extra: list[str] | None = None) ->
     )
 
 
-def _line(due: DueMotion, position: int) -> Line:
+def _build_agenda_row(due: DueMotion, position: int) -> AgendaFormRow:
     """Build the form row for a due motion, keeping any submitted position, omission and reason."""
     submitted = request.form
-    return Line(
+    return AgendaFormRow(
         due,
         due.purpose in convening_rules.OPTIONAL,
         submitted.get(NUMBER + due.key, str(position))[:4],
@@ -123,7 +125,7 @@ def _line(due: DueMotion, position: int) -> Line:
 @allow("session.convene")
 def convene_post(place: str) -> Any:
     """Convene a session from the submitted form and redirect to it."""
-    community = _own(place)
+    community = _get_permitted_community(place)
     form = Convene()
     return handle_form(
         form,
@@ -137,10 +139,10 @@ def convene_post(place: str) -> Any:
             topics=form.topic_lines(),
             third=form.third.data,
             committee=form.committee.data,
-            order=_order(),
-            left_out=_left_out(),
+            order=_read_agenda_order(),
+            left_out=_read_omission_reasons(),
         ),
-        lambda refused: _convene(community, form, format_refusal_lines(refused)),
+        lambda refused: _render_convene_page(community, form, format_refusal_lines(refused)),
         lambda session: url_for("council.session", code=session.code),
         # Compile every package's queries before taking the write lock; `convene` runs them again.
         ahead=lambda: convening_actions.due_motions(community.id, now()),
@@ -148,18 +150,20 @@ def convene_post(place: str) -> Any:
     )
 
 
-def _order() -> dict[str, int]:
+def _read_agenda_order() -> dict[str, int]:
     """Return the agenda position submitted for each motion, keyed by ``purpose:code``; raises `Refused` if one is
     not a number.
     """
     return {
-        name.removeprefix(NUMBER): require_found(as_typed(value), refusals.ORDER_UNREAD, typed=value[:20])
+        name.removeprefix(NUMBER): require_found(
+            parse_typed_integer(value), refusals.ORDER_UNREAD, typed=value[:20]
+        )
         for name, value in request.form.items()
         if name.startswith(NUMBER) and value.strip()
     }
 
 
-def _left_out() -> dict[str, str]:
+def _read_omission_reasons() -> dict[str, str]:
     """Return the submitted reason for each motion left off the agenda, by key.
 
     Raises `Refused` if a reason is too long, or given for a motion that is not left out.
@@ -180,15 +184,15 @@ def _left_out() -> dict[str, str]:
 @allow("session.supplement")
 def supplement(code: str) -> Any:
     """Show the form for adding items to a session's agenda."""
-    return _supplement(code, Supplement())
+    return _render_supplement_page(code, Supplement())
 
 
-def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> str:
+def _render_supplement_page(code: str, form: Supplement, extra: list[str] | None = None) -> str:
     """Render the form for adding items to a session's agenda; raises `Refused` without permission."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
-    ruleset = cycles.pack_of(place.id)
-    board = committee_queries.one(session.committee_id) if session.committee_id else None
+    ruleset = cycles.ruleset_of(place.id)
+    board = committee_queries.get_committee(session.committee_id) if session.committee_id else None
     return render_template(
         "deliberation/council/convening/supplement.html",
         session=session,
@@ -214,7 +218,7 @@ def supplement_post(code: str) -> Any:
         lambda at: convening_supplement.supplement(
             get_actor(), queries.session(code), request.form.getlist("item"), form.topic_lines(), at
         ),
-        lambda refused: _supplement(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_supplement_page(code, form, format_refusal_lines(refused)),
         url_for("council.session", code=code),
         within=publish,
     )

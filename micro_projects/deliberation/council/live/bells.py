@@ -26,7 +26,7 @@ FILE = "session_bells"
 _PENDING = "sessions_changed"
 
 
-class Bells:
+class ChangeSignals:
     """One process's mapping of the shared change markers.
 
     If the file is unusable, callers fall back to the database.
@@ -59,47 +59,47 @@ class Bells:
     def ring(self, code: str) -> None:
         """Signal that the session with this code changed, by writing a new random marker."""
         if self._marks is not None:
-            offset = _place(code)
+            offset = _get_marker_offset(code)
             self._marks[offset : offset + WIDTH] = os.urandom(WIDTH)
 
     def mark(self, code: str) -> bytes | None:
         """Return the session's current change marker, or None if shared memory is unavailable."""
         if self._marks is None:
             return None
-        offset = _place(code)
+        offset = _get_marker_offset(code)
         return self._marks[offset : offset + WIDTH]
 
 
-def _place(code: str) -> int:
+def _get_marker_offset(code: str) -> int:
     """Return the byte offset of a session's change marker in shared memory."""
     return crc32(code.encode()) % SLOTS * WIDTH
 
 
-def bells() -> Bells:
+def get_signals() -> ChangeSignals:
     """Return this process's handle on the shared memory that signals council session changes between web workers,
     opening it on first use.
     """
     cached = current_app.extensions.get("session_bells")
     if cached is None:
-        cached = Bells(current_app.extensions["settings"].home / FILE)
+        cached = ChangeSignals(current_app.extensions["settings"].home / FILE)
         current_app.extensions["session_bells"] = cached
-    signals: Bells = cached
+    signals: ChangeSignals = cached
     return signals
 
 
-def ring_after_commit(code: str) -> None:
+def signal_after_commit(code: str) -> None:
     """Signal a change to the session with this code once the current transaction commits."""
     db.session().info.setdefault(_PENDING, set()).add(code)
 
 
 @event.listens_for(db.session, "after_commit")
-def _ring(session: Session) -> None:
+def _send_pending_signals(session: Session) -> None:
     """Signal every council session that the committed transaction changed."""
     for code in session.info.pop(_PENDING, ()):
-        bells().ring(code)
+        get_signals().ring(code)
 
 
 @event.listens_for(db.session, "after_rollback")
-def _forget(session: Session) -> None:
+def _discard_pending_signals(session: Session) -> None:
     """Discard the pending "council session changed" signals after a database rollback."""
     session.info.pop(_PENDING, None)

@@ -20,11 +20,11 @@ from micro_projects.kernel.check_result import Finding
 CHECK = "sessions as seen"
 
 
-def seen() -> Iterator[Finding]:
+def check_live_state() -> Iterator[Finding]:
     """Yield an integrity finding for each council session whose stored live-view JSON is missing or, while it runs,
     differs from a fresh computation.
     """
-    for session in live_queries.unseen():
+    for session in live_queries.list_without_live_state():
         yield Finding(CHECK, f"session {session.code}: nothing is kept for those who watch")
     running = select(CouncilSession).where(CouncilSession.state.in_(("checking_in", "open")))
     for session in db.session.scalars(running.order_by(CouncilSession.id)).all():
@@ -33,7 +33,7 @@ def seen() -> Iterator[Finding]:
             yield Finding(CHECK, f"session {session.code}: what is shown is not what is kept")
 
 
-def spoken() -> Iterator[Finding]:
+def check_speeches() -> Iterator[Finding]:
     """Yield a finding for each speech by an absent member, or left unfinished in a session that is not open."""
     was_present = exists().where(
         Attendance.session_id == Speech.session_id,

@@ -26,7 +26,7 @@ def check_in_at_door(by: Actor, session: CouncilSession, scan: str, now: datetim
     permit(by, "session.check_in_at_door", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), live_refusals.NOT_CHECKING_IN)
     require(
-        door_rules.scanned(secret(), session.code, by.id, scan, now),
+        door_rules.is_valid_scan(secret(), session.code, by.id, scan, now),
         live_refusals.DOOR_CODE_OLD,
     )
     actions.record_presence(by, halls.load_session_state(session), by.id, "in_person", now)
@@ -38,7 +38,7 @@ def scan_of(by: Actor, session: CouncilSession, code: str, now: datetime) -> str
     Raises `Refused` if the code is wrong or expired.
     """
     permit(by, "session.check_in_at_door", session.place_id, session.path)
-    require(door_rules.holds(secret(), session.code, code, now), live_refusals.DOOR_CODE_OLD)
+    require(door_rules.is_valid_code(secret(), session.code, code, now), live_refusals.DOOR_CODE_OLD)
     return door_rules.scan(secret(), session.code, by.id, now)
 
 

@@ -23,7 +23,7 @@ def code(secret: str, session: str, at: int) -> str:
     return _sign(secret, "door", session, str(at))
 
 
-def holds(secret: str, session: str, given: str, now: datetime) -> bool:
+def is_valid_code(secret: str, session: str, given: str, now: datetime) -> bool:
     """Return whether `given` is the session's door code for the current or the previous time slot."""
     current_slot = slot(now)
     return any(
@@ -38,7 +38,7 @@ def scan(secret: str, session: str, person_id: int, now: datetime) -> str:
     return f"{at}.{_sign(secret, 'scan', session, str(person_id), at)}"
 
 
-def scanned(secret: str, session: str, person_id: int, given: str, now: datetime) -> bool:
+def is_valid_scan(secret: str, session: str, person_id: int, given: str, now: datetime) -> bool:
     """Return whether `given` is a valid scan token for this person and session, at most `SCAN_SECONDS` old."""
     at, _, signature = given.partition(".")
     if not (at.isascii() and at.isdigit() and len(at) < 12):

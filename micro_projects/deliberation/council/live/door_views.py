@@ -20,7 +20,7 @@ from micro_projects.web.pdf.render import draw_qr_code
 from micro_projects.web.transactions import begin_write
 
 
-def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:
+def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
     """Return the session and its community; raises `Refused` unless the user may show the door code."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.door", place.id, place.path), NOT_ALLOWED)
@@ -31,17 +31,17 @@ def _of_the_chair(code: str) -> tuple[CouncilSession, Place]:
 @allow("session.door")
 def door(code: str) -> Any:
     """Show the check-in QR code, for a tablet at the door of the meeting room."""
-    session, place = _of_the_chair(code)
+    session, place = _get_permitted_session(code)
     return render_template(
         "deliberation/council/live/door.html",
         session=session,
         place=place,
-        slot=_slot(),
-        **live_watch.shown_of(code),
+        slot=_get_current_slot(),
+        **live_watch.build_template_context(code),
     )
 
 
-def _slot() -> int:
+def _get_current_slot() -> int:
     """Return the number of the door code's current time slot."""
     return door_rules.slot(now())
 
@@ -50,8 +50,8 @@ def _slot() -> int:
 @allow("session.door")
 def door_code(code: str) -> Any:
     """Return the session's current check-in QR code as an uncached SVG."""
-    session, _ = _of_the_chair(code)
-    text = door_rules.code(door_actions.secret(), session.code, _slot())
+    session, _ = _get_permitted_session(code)
+    text = door_rules.code(door_actions.secret(), session.code, _get_current_slot())
     base: str = current_app.extensions["settings"].base_url
     svg = draw_qr_code(f"{base}{url_for('council.scanned', code=session.code, given=text)}")
     svg = svg.replace("<svg ", '<svg xmlns="http://www.w3.org/2000/svg" ', 1)

@@ -27,7 +27,7 @@ from micro_projects.kernel.actor import Actor
 
 P = ParamSpec("P")
 T = TypeVar("T")
-_together: ContextVar[bool] = ContextVar("several acts of one press", default=False)
+_is_batching: ContextVar[bool] = ContextVar("several acts of one press", default=False)
 
 
 def in_session(action: Callable[P, T]) -> Callable[P, T]:
@@ -43,7 +43,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
         of commands defers that to its end.
         """
         result = action(*args, **kwargs)
-        if not _together.get():
+        if not _is_batching.get():
             bound = signature.bind(*args, **kwargs).arguments
             settle(bound["by"], bound["session"], bound["now"])
         return result
@@ -52,15 +52,15 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
 
 
 @contextmanager
-def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None]:
+def batch_commands(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None]:
     """Group several commands on a council session, such as four members leaving, so that its quorum, speeches and
     live view are updated only once, at the end.
     """
-    token = _together.set(True)
+    token = _is_batching.set(True)
     try:
         yield
     finally:
-        _together.reset(token)
+        _is_batching.reset(token)
     settle(by, session, now)
 
 
@@ -72,27 +72,27 @@ def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
     """
     db.session.flush()
     session_state = halls.load_session_state(session)
-    _note_quorum(by, session_state, now)
+    _record_quorum_change(by, session_state, now)
     floor = speaking_queries.floor(session)
     if lapse(by, session_state, floor, now):
         floor = speaking_queries.floor(session)
-    _write(session_state, floor, now)
+    _store_live_state(session_state, floor, now)
 
 
 def publish(session: CouncilSession, now: datetime) -> None:
     """Rebuild and store a session's live state, incrementing its version."""
     db.session.flush()
-    _write(halls.load_session_state(session), speaking_queries.floor(session), now)
+    _store_live_state(halls.load_session_state(session), speaking_queries.floor(session), now)
 
 
 def publish_called(session: CouncilSession, items: list[AgendaItem], now: datetime) -> None:
     """Store the initial live state of a session that was just convened with the agenda `items`."""
-    _write(halls.as_called(session, items), Floor([], {}), now)
+    _store_live_state(halls.build_initial_state(session, items), Floor([], {}), now)
 
 
 def write_missing(now: datetime) -> None:
     """Create the live state of sessions that have none because they predate that table."""
-    for session in live_queries.unseen():
+    for session in live_queries.list_without_live_state():
         publish(session, now)
 
 
@@ -101,7 +101,7 @@ def state(session: CouncilSession) -> dict[str, Any]:
     return live_state.state(halls.load_session_state(session), speaking_queries.floor(session))
 
 
-def _note_quorum(by: Actor, session_state: SessionState, now: datetime) -> None:
+def _record_quorum_change(by: Actor, session_state: SessionState, now: datetime) -> None:
     """Record when an open session loses or regains its quorum. The scheduler adjourns it if the loss lasts."""
     session, count = session_state.session, session_state.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
@@ -111,7 +111,7 @@ def _note_quorum(by: Actor, session_state: SessionState, now: datetime) -> None:
     journal.write_audit_entry(by, act, session.ref, now, **count._asdict())
 
 
-def _write(session_state: SessionState, floor: Floor, now: datetime) -> None:
+def _store_live_state(session_state: SessionState, floor: Floor, now: datetime) -> None:
     """Store the session's live state under a new version and signal the change after the commit."""
     session = session_state.session
     state_json = canonical.dump(live_state.state(session_state, floor)).decode()
@@ -121,4 +121,4 @@ def _write(session_state: SessionState, floor: Floor, now: datetime) -> None:
     else:
         row.version, row.state, row.at = row.version + 1, state_json, now
     db.session.flush()
-    live_bells.ring_after_commit(session.code)
+    live_bells.signal_after_commit(session.code)

@@ -18,20 +18,20 @@ from micro_projects.web.context import now
 @allow("session.read")
 def projector(code: str) -> Any:
     """Show the read-only projector view of a session: current item, motion, quorum, speaker and result."""
-    return _watched("deliberation/council/live/projector.html", code)
+    return _render_live_page("deliberation/council/live/projector.html", code)
 
 
 @bp.get("/sessions/<code>/live")
 @allow("session.read")
 def live_page(code: str) -> Any:
     """Show the read-only live view of a session for mobile phones."""
-    return _watched("deliberation/council/live/live.html", code)
+    return _render_live_page("deliberation/council/live/live.html", code)
 
 
-def _watched(template: str, code: str) -> str:
+def _render_live_page(template: str, code: str) -> str:
     """Render `template` with the live state of the session with this code."""
     session, place = queries.session_and_place(code)
-    return render_template(template, session=session, place=place, **live_watch.shown_of(code))
+    return render_template(template, session=session, place=place, **live_watch.build_template_context(code))
 
 
 @bp.get("/sessions/<code>/state")

@@ -23,18 +23,18 @@ def without_quorum() -> Sequence[CouncilSession]:
 
 def running_in(place_id: int) -> Sequence[CouncilSession]:
     """Return a community's sessions that are checking members in or are open."""
-    return db.session.scalars(*_running_in(place_id)).all()
+    return db.session.scalars(*_select_running(place_id)).all()
 
 
 @built_once
-def _running_in(place_id: int) -> Select[CouncilSession]:
+def _select_running(place_id: int) -> Select[CouncilSession]:
     """Build the query for a community's sessions that are checking in or open."""
     query = select(CouncilSession).join(SubjectRow, SubjectRow.id == CouncilSession.id)
     query = query.where(SubjectRow.place_id == place_id, CouncilSession.state.in_(("checking_in", "open")))
     return query.order_by(CouncilSession.id)
 
 
-def unseen() -> Sequence[CouncilSession]:
+def list_without_live_state() -> Sequence[CouncilSession]:
     """Return the council sessions that have no stored JSON snapshot for their live view."""
     with_state = select(SessionLive.session_id)
     query = select(CouncilSession).where(CouncilSession.id.not_in(with_state))

@@ -29,16 +29,18 @@ def state(hall: SessionState, floor: Floor) -> dict[str, Any]:
         "code": session.code,
         "state": session.state if running or session.state == "cancelled" else "over",
         "form": session.form,
-        "starts_at": _at(session.starts_at),
+        "starts_at": _format_instant(session.starts_at),
         "without_quorum": session.without_quorum,
-        "count": _count(hall.count()),
-        "quorum_lost_at": _at(session.quorum_lost_at) if running else None,
-        "recall_until": _at(recall_until(hall)) if running else None,
+        "count": _serialize_count(hall.count()),
+        "quorum_lost_at": _format_instant(session.quorum_lost_at) if running else None,
+        "recall_until": _format_instant(recall_until(hall)) if running else None,
         "current": hall.current.number if running and hall.current else None,
-        "last": _last(hall) if running else None,
-        "items": [_item(hall, item) for item in hall.items] if running else [],
-        "speaking": _speaking(hall, floor) if running else {"now": None, "paused": None, "waiting": []},
-        "presence": _presence(hall) if running else {},
+        "last": _find_last_decided_number(hall) if running else None,
+        "items": [_serialize_item(hall, item) for item in hall.items] if running else [],
+        "speaking": _serialize_floor(hall, floor)
+        if running
+        else {"now": None, "paused": None, "waiting": []},
+        "presence": _serialize_presence(hall) if running else {},
         **({"joined": joined} if joined else {}),
     }
 
@@ -51,7 +53,7 @@ def recall_until(hall: SessionState) -> datetime | None:
     return session.quorum_lost_at + timedelta(minutes=session.recall_minutes)
 
 
-def _last(session_state: SessionState) -> int | None:
+def _find_last_decided_number(session_state: SessionState) -> int | None:
     """Return the number of the council session's most recently decided agenda item, or None.
 
     Its result is displayed until the next item opens.
@@ -60,17 +62,17 @@ def _last(session_state: SessionState) -> int | None:
     return max(decided, key=lambda item: (item.state_since, item.number)).number if decided else None
 
 
-def _at(instant: datetime | None) -> str | None:
+def _format_instant(instant: datetime | None) -> str | None:
     """Format a time as ISO 8601; None stays None."""
     return instant.isoformat() if instant is not None else None
 
 
-def _count(count: rules.Count) -> dict[str, Any]:
+def _serialize_count(count: rules.Count) -> dict[str, Any]:
     """Serialise a quorum count."""
     return {"present": count.present, "base": count.base, "needed": count.needed, "met": count.met}
 
 
-def _item(session_state: SessionState, item: AgendaItem) -> dict[str, Any]:
+def _serialize_item(session_state: SessionState, item: AgendaItem) -> dict[str, Any]:
     """Serialise an agenda item with its recusals, quorum count and motions."""
     recused = [
         {"name": recusal.name, "source": recusal.source, "reason": recusal.reason}
@@ -83,12 +85,12 @@ def _item(session_state: SessionState, item: AgendaItem) -> dict[str, Any]:
         "title_facts": item.title_facts,
         "url": item.url,
         "recused": recused,
-        "count": _count(session_state.count(item)),
-        "motions": [_motion(session_state, motion) for motion in session_state.motions_on(item)],
+        "count": _serialize_count(session_state.count(item)),
+        "motions": [_serialize_motion(session_state, motion) for motion in session_state.motions_on(item)],
     }
 
 
-def _motion(session_state: SessionState, motion: Motion) -> dict[str, Any]:
+def _serialize_motion(session_state: SessionState, motion: Motion) -> dict[str, Any]:
     """Serialise a motion with its result or voting progress. Voters in a secret vote are not named."""
     names = session_state.names
     data: dict[str, Any] = {
@@ -119,17 +121,17 @@ def _motion(session_state: SessionState, motion: Motion) -> dict[str, Any]:
     return data
 
 
-def _speaking(session_state: SessionState, floor: Floor) -> dict[str, Any]:
+def _serialize_floor(session_state: SessionState, floor: Floor) -> dict[str, Any]:
     """Serialise the current speech, the paused speech and the speaking queue."""
     current = floor.now
     return {
-        "now": _speech(session_state, current) if current is not None else None,
-        "paused": _speech(session_state, floor.paused) if floor.paused is not None else None,
-        "waiting": [_speech(session_state, speech) for speech in floor.waiting],
+        "now": _serialize_speech(session_state, current) if current is not None else None,
+        "paused": _serialize_speech(session_state, floor.paused) if floor.paused is not None else None,
+        "waiting": [_serialize_speech(session_state, speech) for speech in floor.waiting],
     }
 
 
-def _speech(session_state: SessionState, speech: Speech) -> dict[str, Any]:
+def _serialize_speech(session_state: SessionState, speech: Speech) -> dict[str, Any]:
     """Serialise a speech with its speaker and time limit."""
     until = None
     if speech.given_at is not None:
@@ -143,14 +145,14 @@ def _speech(session_state: SessionState, speech: Speech) -> dict[str, Any]:
         if speech.person_id in session_state.names
         else None,
         "kind": speech.kind,
-        "since": _at(speech.given_at),
-        "until": _at(until),
+        "since": _format_instant(speech.given_at),
+        "until": _format_instant(until),
         "limit": session_state.session.speech_seconds,
         "out_of_order": speech.out_of_order_reason,
     }
 
 
-def _presence(session_state: SessionState) -> dict[str, list[str]]:
+def _serialize_presence(session_state: SessionState) -> dict[str, list[str]]:
     """Return the names of present members by attendance channel, and of the others under "absent"."""
     present = session_state.here
     by_channel = {

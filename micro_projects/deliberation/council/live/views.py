@@ -31,7 +31,7 @@ from micro_projects.web.converters import parse_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import Page, handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import Form, said_wrong
+from micro_projects.web.forms import Form, format_errors
 from micro_projects.web.optimistic_lock import hash_version
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_write
@@ -54,7 +54,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         session=session,
         place=place,
         hall=session_state,
-        **live_watch.shown_of(code),
+        **live_watch.build_template_context(code),
         count=session_state.count(),
         shown=wording.format_stored_message,
         mark_of=hash_version,
@@ -86,7 +86,7 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
         session=session,
         place=place,
         hall=session_state,
-        **live_watch.shown_of(code),
+        **live_watch.build_template_context(code),
         count=session_state.count(),
         shown=wording.format_stored_message,
         mark_of=hash_version,
@@ -99,48 +99,50 @@ def seat_page(code: str, move: Move | None = None, extra: list[str] | None = Non
     )
 
 
-def again(code: str, own: bool, form: Form) -> Page:
+def build_error_renderer(code: str, own: bool, form: Form) -> Page:
     """Return a callback that redisplays a council session's page with a form's errors at the top: the member's own
     page if `own`, otherwise the chair's.
     """
     page = seat_page if own else chair_page
-    return lambda refused: page(code, extra=format_refusal_lines(refused) or said_wrong(form))
+    return lambda refused: page(code, extra=format_refusal_lines(refused) or format_errors(form))
 
 
-def back(code: str, own: bool) -> Any:
+def redirect_to_session(code: str, own: bool) -> Any:
     """Redirect to the member's seat page if `own` is true, otherwise to the chair's page."""
     return redirect(url_for("council.seat" if own else "council.chair", code=code), 303)
 
 
-def chosen(name: str, among: Collection[str]) -> str:
+def read_choice(name: str, among: Collection[str]) -> str:
     """Return the submitted form value `name`; raises `Refused` unless it is in `among`."""
     value = request.form.get(name, "")
     require(value in among, refusals.WRONG_CHOICE)
     return value
 
 
-def ticked() -> list[int]:
+def read_selected_members() -> list[int]:
     """Return the person ids of the members selected in the submitted form; empty if none were.
 
     The page refreshes itself, so it submits the name displayed with each token. Raises `Refused` if a token is
     unknown or does not match its name.
     """
     tokens = [token for token in request.form.getlist("member")[:200] if token]
-    by_token = queries.named(tokens)
+    by_token = queries.find_people_by_tokens(tokens)
     require(by_token.keys() >= set(tokens), refusals.NO_SUCH_MEMBER)
-    _require_seen([line.partition(" ")[::2] for line in request.form.getlist("seen")[:200]], by_token)
+    _require_same_members([line.partition(" ")[::2] for line in request.form.getlist("seen")[:200]], by_token)
     return [by_token[token][0] for token in tokens]
 
 
-def others() -> list[int]:
+def read_unselected_members() -> list[int]:
     """Return the person ids of the members that the submitted form lists but that were not selected."""
     displayed = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
-    by_token, selected = queries.named(list(displayed)), set(ticked())
-    _require_seen(displayed.items(), by_token)
+    by_token, selected = queries.find_people_by_tokens(list(displayed)), set(read_selected_members())
+    _require_same_members(displayed.items(), by_token)
     return [person for token in displayed if (person := by_token[token][0]) not in selected]
 
 
-def _require_seen(displayed: Iterable[tuple[str, ...]], by_token: Mapping[str, tuple[int, str]]) -> None:
+def _require_same_members(
+    displayed: Iterable[tuple[str, ...]], by_token: Mapping[str, tuple[int, str]]
+) -> None:
     """Raise `Refused` (409) unless each submitted (token, displayed name) pair identifies the same member."""
     mismatches = {
         (token, name) for token, name in displayed if token not in by_token or by_token[token][1] != name
@@ -157,7 +159,7 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
 
     Any other empty selection raises `Refused` (422).
     """
-    people = ticked()
+    people = read_selected_members()
     for_self = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)
     require(people or for_self, refusals.NOBODY_CHOSEN)
     return people or [get_actor().id], not people
@@ -170,7 +172,7 @@ def begin(code: str) -> Any:
     session = queries.session(code)
     with begin_write() as at:
         actions.begin(get_actor(), session, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/attendance")
@@ -180,13 +182,13 @@ def check_in(code: str) -> Any:
     session = queries.session(code)
     if request.form.get("channel") == "others":
         with begin_write() as at:
-            actions.check_in_others(get_actor(), session, others(), at)
-        return back(code, False)
+            actions.check_in_others(get_actor(), session, read_unselected_members(), at)
+        return redirect_to_session(code, False)
     people, for_self = ticked_or_me(session)
-    channel = chosen("channel", rules.CHANNELS) if "channel" in request.form else "online"
+    channel = read_choice("channel", rules.CHANNELS) if "channel" in request.form else "online"
     with begin_write() as at:
         actions.check_in_all(get_actor(), session, people, channel, at)
-    return back(code, for_self)
+    return redirect_to_session(code, for_self)
 
 
 @bp.post("/sessions/<code>/leave")
@@ -195,10 +197,10 @@ def leave(code: str) -> Any:
     """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
-    with begin_write() as at, live.together(get_actor(), session, at):
+    with begin_write() as at, live.batch_commands(get_actor(), session, at):
         for person in people:
             actions.leave(get_actor(), session, person, at)
-    return back(code, for_self)
+    return redirect_to_session(code, for_self)
 
 
 @bp.post("/sessions/<code>/recusals")
@@ -215,7 +217,11 @@ def recuse(code: str) -> Any:
             recusal_actions.recuse(get_actor(), session, item, person, form.reason.data or "", at)
 
     return handle_form(
-        form, recuse_members, again(code, for_self, form), lambda _: back(code, for_self), within=begin_write
+        form,
+        recuse_members,
+        build_error_renderer(code, for_self, form),
+        lambda _: redirect_to_session(code, for_self),
+        within=begin_write,
     )
 
 
@@ -226,7 +232,7 @@ def open_session(code: str) -> Any:
     session = queries.session(code)
     with begin_write() as at:
         actions.open_session(get_actor(), session, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/items/<int:number>/open")
@@ -237,7 +243,7 @@ def open_item(code: str, number: int) -> Any:
     item = queries.item(session.id, number)
     with begin_write() as at:
         motion_actions.open_item(get_actor(), session, item, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/items/<int:number>/put-off")
@@ -248,7 +254,7 @@ def put_off(code: str, number: int) -> Any:
     item = queries.item(session.id, number)
     with begin_write() as at:
         actions.put_off(get_actor(), session, item, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/close")

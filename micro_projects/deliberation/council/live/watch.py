@@ -1,6 +1,6 @@
 """Per-worker cache of sessions' live state, for the polling endpoint.
 
-A cached state is used until `bells` signals a change, and for at most `TRUSTED` seconds. One query then refreshes
+A cached state is used until `get_signals` signals a change, and for at most `TRUSTED` seconds. One query then refreshes
 it for all of the worker's clients.
 """
 
@@ -20,7 +20,7 @@ from markupsafe import Markup
 from sqlalchemy import select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.deliberation.council.live.bells import Bells, bells
+from micro_projects.deliberation.council.live.bells import ChangeSignals, get_signals
 from micro_projects.deliberation.council.live.models import SessionLive
 from micro_projects.deliberation.council.refusals import NO_SESSION
 from micro_projects.deliberation.council.sessions import rules, wording
@@ -40,7 +40,7 @@ VIEWS = {
 
 
 @dataclass
-class Seen:
+class LiveSnapshot:
     """Cached live state of one session, with its ETag and rendered HTML."""
 
     version: int
@@ -91,17 +91,17 @@ INSTANTS = {"when": datetime.fromisoformat, "hour": hour}
 """Template helpers for the timestamps in the live state."""
 
 
-class Watch:
+class LiveStateCache:
     """Thread-safe cache of the live state of recently polled sessions, one per worker."""
 
-    def __init__(self, rung: Bells) -> None:
+    def __init__(self, rung: ChangeSignals) -> None:
         """Create a worker's cache of council sessions' live state; `rung` signals which sessions have changed."""
         self._bells = rung
-        self._known: OrderedDict[str, Seen] = OrderedDict()
+        self._known: OrderedDict[str, LiveSnapshot] = OrderedDict()
         self._lock = threading.Lock()
         self._asking: dict[str, threading.Lock] = {}
 
-    def newest(self, code: str) -> Seen:
+    def newest(self, code: str) -> LiveSnapshot:
         """Return a session's live state from the cache, letting a single thread reload it if stale.
 
         Raises `Refused` (404) if there is no such session.
@@ -119,14 +119,14 @@ class Watch:
                 if not reload_lock.locked():
                     self._asking.pop(code, None)
 
-    def _fresh(self, code: str) -> Seen | None:
+    def _fresh(self, code: str) -> LiveSnapshot | None:
         """Return a council session's cached live state, or None if it is missing, expired or signalled as changed."""
         cached = self._known.get(code)
         if cached is None or cached.mark is None or time.monotonic() - cached.asked >= TRUSTED:
             return None
         return cached if cached.mark == self._bells.mark(code) else None
 
-    def _ask(self, code: str) -> Seen:
+    def _ask(self, code: str) -> LiveSnapshot:
         """Load a council session's live state from the database, cache it and return it, evicting the oldest
         entries.
         """
@@ -137,7 +137,7 @@ class Watch:
         version, text = read(code)
         cached = self._known.get(code)
         if cached is None or (cached.version, cached.text) != (version, text):
-            cached = Seen(version, text, mark, at)
+            cached = LiveSnapshot(version, text, mark, at)
         cached.mark, cached.asked = mark, at
         with self._lock:
             self._known[code] = cached
@@ -158,7 +158,7 @@ def read(code: str) -> tuple[int, str]:
     return row[0], row[1]
 
 
-def newest(code: str) -> Seen:
+def newest(code: str) -> LiveSnapshot:
     """Return a session's live state from this worker's cache.
 
     Call it before any other query in the request: what it loads is served to other clients, so it must not come
@@ -166,14 +166,14 @@ def newest(code: str) -> Seen:
     """
     watch = current_app.extensions.get("session_watch")
     if watch is None:
-        watch = current_app.extensions.setdefault("session_watch", Watch(bells()))
-    snapshot: Seen = watch.newest(code)
+        watch = current_app.extensions.setdefault("session_watch", LiveStateCache(get_signals()))
+    snapshot: LiveSnapshot = watch.newest(code)
     return snapshot
 
 
-def shown_of(code: str) -> dict[str, Any]:
+def build_template_context(code: str) -> dict[str, Any]:
     """Return the template variables for a page that polls a session: live state, server time and time helpers.
 
     Bypasses the cache: a page given a newer ETag than its own content would never refresh.
     """
-    return {"seen": Seen(*read(code), None, 0.0), "now": now(), **INSTANTS}
+    return {"seen": LiveSnapshot(*read(code), None, 0.0), "now": now(), **INSTANTS}

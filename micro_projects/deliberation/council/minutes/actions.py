@@ -26,7 +26,7 @@ from micro_projects.deliberation.discussion import hookspecs as discussion_hooks
 from micro_projects.disclosure.facts.own_parts import mark_user_text
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel import canonical
 from micro_projects.kernel.actor import Actor
@@ -57,7 +57,7 @@ SOON = timedelta(minutes=5)
 
 
 @dataclass(frozen=True, slots=True)
-class StoodMotion:
+class FinalizedMotion:
     """A session's decision on one subject, as passed to `minutes_finalized` listeners."""
 
     purpose: str
@@ -81,8 +81,8 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
     people = [*session_state.came, session.chair_id]
     message = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
     inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
-    if len(_drawable(session_state, minutes)) <= rules.SIGNERS:
-        _signers_are(session, minutes, _drawable(session_state, minutes), now)
+    if len(_list_eligible_signers(session_state, minutes)) <= rules.SIGNERS:
+        _appoint_signers(session, minutes, _list_eligible_signers(session_state, minutes), now)
     return minutes
 
 
@@ -96,7 +96,7 @@ def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now:
     text_hash = hash_of(text_of(minutes, []))
     for signer in (chair, by):
         db.session.add(Signature(session_id=session.id, person_id=signer.id, text_hash=text_hash, at=now))
-    _stand(by, session, minutes, "sign", now)
+    _finalize_minutes(by, session, minutes, "sign", now)
 
 
 def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) -> Minutes:
@@ -108,7 +108,7 @@ def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) ->
         paragraphs=canonical.dump(paragraphs).decode(),
         drafted_at=now,
         round=1,
-        due_at=_deadline(session, now),
+        due_at=_compute_signing_deadline(session, now),
         reservation=False,
     )
     db.session.add(minutes)
@@ -119,12 +119,12 @@ def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) ->
     return minutes
 
 
-def _deadline(session: CouncilSession, now: datetime) -> datetime:
+def _compute_signing_deadline(session: CouncilSession, now: datetime) -> datetime:
     """Return the deadline for signing the session's minutes, counted from `now`."""
     return places.due_after(now, session.minutes_days)
 
 
-def _drawable(session_state: halls.SessionState, minutes: Minutes) -> list[int]:
+def _list_eligible_signers(session_state: halls.SessionState, minutes: Minutes) -> list[int]:
     """Return the person ids eligible to be drawn as signers: attendees other than the chair.
 
     A second round excludes the first round's signers if enough others remain.
@@ -138,7 +138,9 @@ def _drawable(session_state: halls.SessionState, minutes: Minutes) -> list[int]:
     return fresh if len(fresh) >= rules.SIGNERS else attendees
 
 
-def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime | None, now: datetime) -> Lot:
+def announce_signer_draw(
+    by: Actor, session: CouncilSession, source: str, due_at: datetime | None, now: datetime
+) -> RandomDraw:
     """Announce the future public number that will seed the random draw of the two signers, and return the draw.
 
     `source` defaults to dice thrown in the room and `due_at` to about five minutes from now. Raises `Refused` if a
@@ -148,12 +150,14 @@ def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime |
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted" and minutes.lot_id is None, refusals.LOT_NAMED)
     require(due_at is None or due_at > now, refusals.NUMBER_PAST)
-    people = _drawable(halls.load_session_state(session), minutes)
+    people = _list_eligible_signers(halls.load_session_state(session), minutes)
     require(len(people) > rules.SIGNERS, refusals.LOT_NAMED)
-    return _prepare(by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now)
+    return _prepare_signer_draw(
+        by, session, minutes, people, source or DICE, due_at or rounded_up(now + SOON), now
+    )
 
 
-def _prepare(
+def _prepare_signer_draw(
     by: Actor,
     session: CouncilSession,
     minutes: Minutes,
@@ -161,7 +165,7 @@ def _prepare(
     source: str,
     due_at: datetime,
     now: datetime,
-) -> Lot:
+) -> RandomDraw:
     """Create and return the random draw of members who will sign the minutes, from `people` (only those still in
     office, if enough are). `source` and `due_at` say where and when its public seed number appears.
     """
@@ -181,19 +185,21 @@ def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime)
     """
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
-    draw = require_found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
+    draw = require_found(
+        db.session.get(RandomDraw, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT
+    )
     return lots.enter_number(by, draw, number, now)
 
 
-def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
+def signers_drawn(lot: RandomDraw, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
     """Make the first two people of a completed random draw the signers of the minutes, unless the draw is obsolete."""
     session = db.session.get_one(CouncilSession, lot.subject_id)
     minutes = minutes_of(session)
     if minutes.lot_id == lot.id and session.state == "minutes_drafted":
-        _signers_are(session, minutes, list(member_ids)[: rules.SIGNERS], now)
+        _appoint_signers(session, minutes, list(member_ids)[: rules.SIGNERS], now)
 
 
-def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
+def _appoint_signers(session: CouncilSession, minutes: Minutes, people: Sequence[int], now: datetime) -> None:
     """Add the drawn members as signers of the minutes and notify them."""
     for person in people:
         _add_signer(minutes, person, "member")
@@ -228,7 +234,7 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
     )
     require(1 <= paragraph <= len(drafts), refusals.NO_PARAGRAPH)
     require(text, refusals.EMPTY_TEXT)
-    current_text = minutes_rules.reads(
+    current_text = minutes_rules.paragraph_text_at(
         drafts[paragraph - 1], [earlier for earlier in suggestions if earlier.paragraph == paragraph]
     )
     require(text != current_text, minutes_rules.UNCHANGED)
@@ -327,10 +333,10 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     db.session.add(Signature(session_id=session.id, person_id=by.id, text_hash=text_hash, at=now))
     db.session.flush()
     journal.write_audit_entry(by, "minutes.sign", session.ref, now, text=text_hash.hex())
-    return _stand_if_signed(by, session, minutes, text_hash, "sign", now)
+    return _finalize_if_signed(by, session, minutes, text_hash, "sign", now)
 
 
-def _stand_if_signed(
+def _finalize_if_signed(
     by: Actor, session: CouncilSession, minutes: Minutes, text_hash: bytes, act: str, now: datetime
 ) -> bool:
     """Finalise the minutes with the state transition `act` if all signers have signed `text_hash`, and return
@@ -345,17 +351,19 @@ def _stand_if_signed(
     )
     if any(signer.part == "member" for signer in missing):
         return False
-    if drawn < rules.SIGNERS and drawn < len(_drawable(halls.load_session_state(session), minutes)):
+    if drawn < rules.SIGNERS and drawn < len(
+        _list_eligible_signers(halls.load_session_state(session), minutes)
+    ):
         return False
     for chair in missing:
         if not drawn or may(actor(chair.person_id, now), "minutes.sign", session.place_id, session.path):
             return False
     minutes.reservation = bool(missing)
-    _stand(by, session, minutes, act, now)
+    _finalize_minutes(by, session, minutes, act, now)
     return True
 
 
-def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
+def handle_missed_deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Handle minutes that are not fully signed at their deadline; run by the scheduler.
 
     The first time, new signers are drawn and a new deadline is set. The second time, the minutes become final with
@@ -365,33 +373,33 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
     minutes = minutes_of(session)
     if minutes.round > 1:
         minutes.reservation = True
-        _stand(by, session, minutes, "stand", now)
+        _finalize_minutes(by, session, minutes, "stand", now)
         return
     corrections = queries.suggestions(session.id)
     settled = all(correction.row.state != "open" for correction in corrections)
     text_hash = hash_of(text_of(minutes, corrections))
-    if settled and _stand_if_signed(by, session, minutes, text_hash, "stand", now):
+    if settled and _finalize_if_signed(by, session, minutes, text_hash, "stand", now):
         return
-    minutes.round, minutes.due_at, minutes.lot_id = 2, _deadline(session, now), None
+    minutes.round, minutes.due_at, minutes.lot_id = 2, _compute_signing_deadline(session, now), None
     db.session.flush()
     assert session.chair_id is not None
     _add_signer(minutes, session.chair_id, "chair")
-    people = _drawable(halls.load_session_state(session), minutes)
+    people = _list_eligible_signers(halls.load_session_state(session), minutes)
     if len(people) <= rules.SIGNERS:
-        _signers_are(session, minutes, people, now)
+        _appoint_signers(session, minutes, people, now)
     else:
         # The first draw's number is public by now, so a new one is needed.
-        _prepare(by, session, minutes, people, DICE, places.due_after(now, 1), now)
+        _prepare_signer_draw(by, session, minutes, people, DICE, places.due_after(now, 1), now)
     journal.write_audit_entry(by, "minutes.redraw", session.ref, now)
 
 
-def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
+def _finalize_minutes(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: datetime) -> None:
     """Finalise a session's minutes with the state transition `act`: publish them in full, notify attendees and emit
     `minutes_finalized`, which the public notice of the deliberation waits for.
     """
     minutes.stood_at = now
     session_state = halls.load_session_state(session)
-    decided = _stood_motions(session_state)
+    decided = _list_finalized_motions(session_state)
     corrections = queries.suggestions(session.id)
     journal.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
     counts = {
@@ -407,8 +415,10 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
         build_message(msgid, **counts),
         at=now,
         facts={
-            "corrections": [_correction_facts(correction) for correction in corrections],
-            "decided": [_motion_facts(session_state, *decision) for decision in session_state.decisive()],
+            "corrections": [_build_correction_facts(correction) for correction in corrections],
+            "decided": [
+                _build_motion_facts(session_state, *decision) for decision in session_state.decisive()
+            ],
             "reservation": minutes.reservation,
             "session": session.code,
         },
@@ -423,10 +433,10 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
     discussion_hooks.minutes_finalized.emit(session, decided, by, now)
 
 
-def _stood_motions(session_state: halls.SessionState) -> list[StoodMotion]:
+def _list_finalized_motions(session_state: halls.SessionState) -> list[FinalizedMotion]:
     """Return the outcome and vote counts of each motion that decided an agenda item."""
     return [
-        StoodMotion(
+        FinalizedMotion(
             item.purpose,
             item.subject_id,
             choice,
@@ -439,7 +449,7 @@ def _stood_motions(session_state: halls.SessionState) -> list[StoodMotion]:
     ]
 
 
-def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
+def _build_correction_facts(correction: queries.Correction) -> dict[str, Any]:
     """Return the public log facts for a correction to the minutes."""
     row = correction.row
     return {
@@ -450,7 +460,9 @@ def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
     }
 
 
-def _motion_facts(session_state: halls.SessionState, item: Any, motion: Any, choice: str) -> dict[str, Any]:
+def _build_motion_facts(
+    session_state: halls.SessionState, item: Any, motion: Any, choice: str
+) -> dict[str, Any]:
     """Return the public log facts for a motion that decided an agenda item."""
     return {
         "abstain": motion.abstentions,

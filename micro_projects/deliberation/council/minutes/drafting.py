@@ -13,12 +13,12 @@ from micro_projects.deliberation.council.minutes.drafting_record import Record
 from micro_projects.deliberation.council.paper.models import PaperRecord
 from micro_projects.deliberation.council.sessions.hall import choice_of
 from micro_projects.deliberation.council.sessions.models import Attendance
-from micro_projects.deliberation.council.sessions.wording import kept
+from micro_projects.deliberation.council.sessions.wording import serialize_paragraph
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 Paragraph: TypeAlias = list[dict[str, Any]]
-"""A paragraph as stored: a list of serialised messages (see `wording.kept`)."""
+"""A paragraph as stored: a list of serialised messages (see `wording.serialize_paragraph`)."""
 
 
 def correction(text: str, name: str) -> Sentence:
@@ -31,15 +31,17 @@ def draft(record: Record) -> list[Paragraph]:
     closing.
     """
     # A paper record says who missed each vote, but not when they came or left.
-    course = _describe_entry(record, record.paper) if record.paper else _on_the_way(record)
-    paragraphs = [_how(record), _present(record), course, *items(record)]
+    course = (
+        _describe_entry(record, record.paper) if record.paper else _describe_arrivals_and_departures(record)
+    )
+    paragraphs = [_describe_opening(record), _describe_attendance(record), course, *items(record)]
     if not record.hall.items:
         paragraphs.append([build_message(words.NOTHING)])
-    paragraphs.append(_ended(record))
-    return [kept(*sentences) for sentences in paragraphs if sentences]
+    paragraphs.append(_describe_closing(record))
+    return [serialize_paragraph(*sentences) for sentences in paragraphs if sentences]
 
 
-def _how(record: Record) -> list[Sentence]:
+def _describe_opening(record: Record) -> list[Sentence]:
     """Draft the sentences stating when, where and under which chair the session was held."""
     session = record.hall.session
     assert session.opened_at is not None
@@ -48,7 +50,7 @@ def _how(record: Record) -> list[Sentence]:
         "place": record.place,
         "session": session.code,
         "at": {"moment": session.opened_at.isoformat()},
-        "end": _end(session.opened_at, session.ended_at),
+        "end": _format_end_time(session.opened_at, session.ended_at),
         "venue": session.venue,
         "chair": record.chair,
     }
@@ -68,15 +70,15 @@ def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
     return [Sentence(words.ENTERED_AFTERWARDS, facts)]
 
 
-def _present(record: Record) -> list[Sentence]:
+def _describe_attendance(record: Record) -> list[Sentence]:
     """Draft the sentences on the opening quorum, attendance, absences and observers."""
     session_state = record.hall
     opening = next(check for check in record.checks if check.occasion == "opening")
     quorum = words.PAPER_QUORUM if record.paper else words.QUORUM
     sentences = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
-    at_opening = _at_opening(record)
+    at_opening = _list_present_at_opening(record)
     for channel, text in words.CAME.items():
-        sentences += _named(
+        sentences += _build_name_sentences(
             text,
             [
                 session_state.named[attendance.person_id]
@@ -85,7 +87,7 @@ def _present(record: Record) -> list[Sentence]:
             ],
         )
     attendee_ids = session_state.there
-    sentences += _named(
+    sentences += _build_name_sentences(
         words.ABSENT,
         [member.name for member in session_state.members if member.person_id not in attendee_ids],
     )
@@ -96,7 +98,7 @@ def _present(record: Record) -> list[Sentence]:
     ]
 
 
-def _at_opening(record: Record) -> list[Attendance]:
+def _list_present_at_opening(record: Record) -> list[Attendance]:
     """Return the attendance rows of the members present when the session opened, in seat order."""
     session_state, opened = record.hall, record.hall.session.opened_at
     assert opened is not None
@@ -110,7 +112,7 @@ def _at_opening(record: Record) -> list[Attendance]:
     return [present[person] for person in session_state.named if person in present]
 
 
-def _on_the_way(record: Record) -> list[Sentence]:
+def _describe_arrivals_and_departures(record: Record) -> list[Sentence]:
     """Return sentences for arrivals, departures and quorum changes after the opening, in chronological order."""
     session_state, session = record.hall, record.hall.session
     assert session.opened_at is not None
@@ -125,41 +127,41 @@ def _on_the_way(record: Record) -> list[Sentence]:
             moves.append((attendance.left_at, words.LEFT, name))
     moves = sorted((move for move in moves if move[2]), key=lambda move: move[0])
     events: list[tuple[datetime, int, Sentence]] = []
-    for (time, text), group in groupby(moves, key=lambda move: (_clock(move[0]), move[1])):
+    for (time, text), group in groupby(moves, key=lambda move: (_format_time(move[0]), move[1])):
         people = list(group)
         events.append(
-            (people[-1][0], 0, build_message(text, time=time, names=listed(move[2] for move in people)))
+            (people[-1][0], 0, build_message(text, time=time, names=as_name_list(move[2] for move in people)))
         )
     for change in record.quorum:
-        facts: dict[str, Any] = {"time": _clock(change.at), "present": change.present}
+        facts: dict[str, Any] = {"time": _format_time(change.at), "present": change.present}
         if not change.met:
             facts["needed"] = change.needed
         events.append((change.at, 1, build_message(words.BACK if change.met else words.LOST, **facts)))
     return [sentence for _, _, sentence in sorted(events, key=lambda event: event[:2])]
 
 
-def _end(start: datetime, end: datetime) -> Any:
+def _format_end_time(start: datetime, end: datetime) -> Any:
     """Return the end time as a message argument: ``HH:MM``, or a full timestamp if it falls on a later day."""
     same_day = start.astimezone(ZONE).date() == end.astimezone(ZONE).date()
-    return _clock(end) if same_day else {"moment": end.isoformat()}
+    return _format_time(end) if same_day else {"moment": end.isoformat()}
 
 
-def _clock(at: datetime) -> str:
+def _format_time(at: datetime) -> str:
     """Format a time as local HH:MM."""
     return f"{at.astimezone(ZONE):%H:%M}"
 
 
-def _named(text: str, names: Sequence[str]) -> list[Sentence]:
+def _build_name_sentences(text: str, names: Sequence[str]) -> list[Sentence]:
     """Return a message listing and counting `names`, or an empty list if there are none."""
-    return [build_message(text, count=len(names), names=listed(names))] if names else []
+    return [build_message(text, count=len(names), names=as_name_list(names))] if names else []
 
 
-def listed(names: Iterable[str]) -> dict[str, list[str]]:
+def as_name_list(names: Iterable[str]) -> dict[str, list[str]]:
     """Wrap names as a message argument that is joined into a list in the reader's language."""
     return {"names": list(names)}
 
 
-def _ended(record: Record) -> list[Sentence]:
+def _describe_closing(record: Record) -> list[Sentence]:
     """Draft the closing sentences: decisions taken, items postponed and the final quorum count."""
     session_state, session = record.hall, record.hall.session
     decided = session_state.decisive()
@@ -169,7 +171,7 @@ def _ended(record: Record) -> list[Sentence]:
         sentences.append(build_message(words.DECIDED, decided=len(decided), carried=carried))
     postponed = [str(item.number) for item in session_state.items if item.state == "put_off"]
     if postponed:
-        sentences.append(build_message(words.NEXT_TIME, items=listed(postponed)))
+        sentences.append(build_message(words.NEXT_TIME, items=as_name_list(postponed)))
     closing_checks = [check for check in record.checks if check.occasion == "closing"]
     if closing_checks and not record.paper:
         last = closing_checks[-1]

@@ -20,18 +20,18 @@ def items(record: Record) -> Iterator[list[Sentence]]:
     """Yield the paragraphs for every agenda item: heading, recusal motions, discussion, then the other motions."""
     for item in record.hall.items:
         motions = record.hall.motions_on(item)
-        yield _head(record, item)
+        yield _describe_item_opening(record, item)
         for motion in (candidate for candidate in motions if candidate.kind == "recuse"):
-            yield _motion(record, item, motion)
-        discussion = _discussion(record, item)
+            yield _describe_motion(record, item, motion)
+        discussion = _describe_discussion(record, item)
         yield discussion
         for motion in (candidate for candidate in motions if candidate.kind != "recuse"):
-            yield _motion(record, item, motion)
+            yield _describe_motion(record, item, motion)
         if item.state == "put_off":
-            yield [build_message(_why_put_off(record.hall, item, motions, discussion))]
+            yield [build_message(_choose_postponement_message(record.hall, item, motions, discussion))]
 
 
-def _why_put_off(
+def _choose_postponement_message(
     session_state: SessionState, item: AgendaItem, motions: list[Motion], discussion: list[Sentence]
 ) -> str:
     """Return the message id of the sentence in the minutes that explains why an agenda item was postponed.
@@ -48,14 +48,16 @@ def _why_put_off(
     return words.PUT_OFF if motions or discussion else words.NOT_TAKEN_UP
 
 
-def _quoted(msgid: str, facts: str) -> dict[str, Any]:
+def _quote_message(msgid: str, facts: str) -> dict[str, Any]:
     """Wrap a stored message (id and JSON arguments) as an argument of another message."""
     return {"msgid": msgid, "facts": json.loads(facts)}
 
 
-def _head(record: Record, item: AgendaItem) -> list[Sentence]:
+def _describe_item_opening(record: Record, item: AgendaItem) -> list[Sentence]:
     """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
-    sentences = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
+    sentences = [
+        build_message(words.ITEM, number=item.number, title=_quote_message(item.title, item.title_facts))
+    ]
     if item.paper_hash is not None and record.hall.motions_on(item) and not record.paper:
         sentences.append(build_message(words.PAPERS))
     if item.taken_with is not None and item.state == "decided":
@@ -65,7 +67,9 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
             sentences.append(build_message(words.NOTED_WITHOUT_REASON, name=recusal.name))
         elif recusal.source == "declared":
             msgid = words.NOTED if (item.number, recusal.person_id) in record.noted else words.DECLARED
-            sentences.append(build_message(msgid, name=recusal.name, reason=_unstopped(recusal.reason)))
+            sentences.append(
+                build_message(msgid, name=recusal.name, reason=_strip_final_punctuation(recusal.reason))
+            )
         elif recusal.source == "found":
             sentences.append(build_message(words.FOUND[recusal.reason], name=recusal.name))
     mentioned_ids = set()
@@ -79,12 +83,12 @@ def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     return sentences
 
 
-def _unstopped(text: str) -> str:
+def _strip_final_punctuation(text: str) -> str:
     """Strip trailing full stops, semicolons and spaces."""
     return text.rstrip("。.;； ")
 
 
-def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
+def _describe_discussion(record: Record, item: AgendaItem) -> list[Sentence]:
     """Return sentences naming an item's speakers in order; consecutive ordinary speakers share one sentence."""
     ordered = sorted(
         (
@@ -95,65 +99,73 @@ def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
         key=lambda entry: entry[:2],
     )
     sentences: list[Sentence] = []
-    for is_ordinary, group in groupby((speech for _, _, speech in ordered), key=_in_turn):
+    for is_ordinary, group in groupby((speech for _, _, speech in ordered), key=_is_ordinary_speech):
         speeches = list(group)
         if is_ordinary:
-            names = list(dict.fromkeys(_name(record.hall, speech) for speech in speeches))
+            names = list(dict.fromkeys(_get_speaker_name(record.hall, speech) for speech in speeches))
             text = words.SPOKE if len(names) == 1 else words.SPOKE_IN_TURN
             sentences.append(build_message(text, names={"names": names}))
         else:
-            sentences += [sentence for speech in speeches for sentence in _unusual(record.hall, speech)]
+            sentences += [
+                sentence for speech in speeches for sentence in _describe_special_speech(record.hall, speech)
+            ]
     return sentences
 
 
-def _in_turn(speech: Speech) -> bool:
+def _is_ordinary_speech(speech: Speech) -> bool:
     """Return whether this is an ordinary speech: no point of order, not given the floor out of turn, and without a
     summary for the minutes.
     """
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
-def _unusual(session_state: SessionState, speech: Speech) -> Iterator[Sentence]:
+def _describe_special_speech(session_state: SessionState, speech: Speech) -> Iterator[Sentence]:
     """Yield the minutes' sentences for a speech that was given the floor out of turn, was summarised or raised a
     point of order.
     """
-    name = _name(session_state, speech)
+    name = _get_speaker_name(session_state, speech)
     if speech.out_of_order_reason:
-        yield build_message(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))
+        yield build_message(
+            words.OUT_OF_ORDER, name=name, reason=_strip_final_punctuation(speech.out_of_order_reason)
+        )
     if speech.said:
-        yield build_message(words.SAID, name=name, said=_unstopped(speech.said))
+        yield build_message(words.SAID, name=name, said=_strip_final_punctuation(speech.said))
     if speech.kind == "point_of_order":
         yield build_message(words.POINT_OF_ORDER, name=name)
-        facts = {"reason": _unstopped(speech.ruling_reason)} if speech.ruling else {}
+        facts = {"reason": _strip_final_punctuation(speech.ruling_reason)} if speech.ruling else {}
         yield build_message(words.RULED[speech.ruling], name=name, **facts)
 
 
-def _name(session_state: SessionState, speech: Speech) -> str:
+def _get_speaker_name(session_state: SessionState, speech: Speech) -> str:
     """Return the speaker's name, or "" if it is unknown."""
     return session_state.named.get(speech.person_id, "")
 
 
-def _motion(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _describe_motion(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on one motion: how it was moved, who seconded it and its outcome."""
     session_state = record.hall
-    sentences = [_opener(session_state, item, motion)]
-    if motion.seconded_by is not None and not motion.part and not _replaces(session_state, item, motion):
+    sentences = [_introduce_motion(session_state, item, motion)]
+    if (
+        motion.seconded_by is not None
+        and not motion.part
+        and not _is_amended_text(session_state, item, motion)
+    ):
         sentences.append(
             build_message(words.SECONDED, seconder=session_state.named.get(motion.seconded_by, ""))
         )
     if motion.state in ("carried", "lost"):
-        sentences += _vote(record, item, motion)
+        sentences += _describe_vote(record, item, motion)
     elif motion.state in words.RESULT:
         sentences.append(build_message(words.RESULT[motion.state]))
     return sentences
 
 
-def _opener(session_state: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
+def _introduce_motion(session_state: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
     """Draft the sentence that introduces a motion and quotes its text."""
-    text = _quoted(motion.text, motion.text_facts)
+    text = _quote_message(motion.text, motion.text_facts)
     if motion.kind == "recuse":
         return build_message(words.PUT_RECUSAL, text=text)
-    if _replaces(session_state, item, motion):
+    if _is_amended_text(session_state, item, motion):
         return build_message(words.AS_AMENDED, text=text)
     if motion.part:
         return build_message(words.PART, part=motion.part, text=text)
@@ -164,7 +176,7 @@ def _opener(session_state: SessionState, item: AgendaItem, motion: Motion) -> Se
     )
 
 
-def _replaces(session_state: SessionState, item: AgendaItem, motion: Motion) -> bool:
+def _is_amended_text(session_state: SessionState, item: AgendaItem, motion: Motion) -> bool:
     """Return whether `motion` is the new text of a main motion that resulted from a carried amendment."""
     return motion.kind == "main" and any(
         other.kind == "amendment"
@@ -175,7 +187,7 @@ def _replaces(session_state: SessionState, item: AgendaItem, motion: Motion) -> 
     )
 
 
-def _vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _describe_vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on a motion's vote: method, quorum, counts and result."""
     session_state = record.hall
     counts: Mapping[str, Any] = {
@@ -199,12 +211,12 @@ def _vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
         )
         sentences += [build_message(words.NOT_CAST, count=not_cast)] if not_cast else []
     else:
-        sentences += _by_name(record, item, motion)
+        sentences += _describe_named_votes(record, item, motion)
     tied = motion.state == "lost" and motion.ayes == motion.noes
     return [*sentences, build_message(words.TIED if tied else words.RESULT[motion.state])]
 
 
-def _by_name(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
+def _describe_named_votes(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences naming how each member voted and who was present but did not vote."""
     session_state = record.hall
     votes, sentences = session_state.votes.get(motion.id, []), []

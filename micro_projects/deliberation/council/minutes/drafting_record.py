@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from sqlalchemy import select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.paper.models import PaperRecord
@@ -67,39 +67,41 @@ def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Rec
         checks=queries.checks(session.id),
         speeches=speaking_queries.speeches(session.id),
         challenges=recusal_queries.challenges_in(session.id),
-        quorum=_quorum(session),
-        noted=_noted(session),
+        quorum=_load_quorum_changes(session),
+        noted=_load_recusals_entered_by_others(session),
         observers=sum(observer.seat is not None for observer in observers),
         paper=paper if paper and paper.confirmed else None,
     )
 
 
-def _acts(session: CouncilSession, acts: Collection[str]) -> list[tuple[JournalEntry, dict[str, Any]]]:
+def _load_audit_entries(
+    session: CouncilSession, acts: Collection[str]
+) -> list[tuple[AuditEntry, dict[str, Any]]]:
     """Return a session's audit trail entries for these actions, in order, each with its decoded facts."""
     query = (
-        select(JournalEntry)
+        select(AuditEntry)
         .where(
-            JournalEntry.subject_id == session.id,
-            JournalEntry.subject_kind == session.ref.kind,
-            JournalEntry.act.in_(acts),
+            AuditEntry.subject_id == session.id,
+            AuditEntry.subject_kind == session.ref.kind,
+            AuditEntry.act.in_(acts),
         )
-        .order_by(JournalEntry.id)
+        .order_by(AuditEntry.id)
     )
     return [(entry, json.loads(entry.facts)) for entry in db.session.scalars(query)]
 
 
-def _quorum(session: CouncilSession) -> list[QuorumChange]:
+def _load_quorum_changes(session: CouncilSession) -> list[QuorumChange]:
     """Return the moments at which the session lost or regained its quorum, from the audit trail."""
     return [
         QuorumChange(entry.at, QUORUM[entry.act], facts["present"], facts["needed"])
-        for entry, facts in _acts(session, QUORUM)
+        for entry, facts in _load_audit_entries(session, QUORUM)
     ]
 
 
-def _noted(session: CouncilSession) -> frozenset[tuple[int, int]]:
+def _load_recusals_entered_by_others(session: CouncilSession) -> frozenset[tuple[int, int]]:
     """Return (item number, person id) for each recusal that someone else entered on the member's behalf."""
     return frozenset(
         (facts["item"], facts["person"])
-        for entry, facts in _acts(session, ("session.recuse",))
+        for entry, facts in _load_audit_entries(session, ("session.recuse",))
         if entry.person_id != facts["person"]
     )

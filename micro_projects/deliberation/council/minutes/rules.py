@@ -12,7 +12,7 @@ from micro_projects.kernel.word_diff import Change, changes
 UNCHANGED = Refusal("minutes_unchanged", N_("这一段没有改动。"), N_("请直接在原文上改，再提出更正。"), 422)
 
 
-class Suggested(Protocol):
+class StoredCorrection(Protocol):
     """A stored correction, whose `text` is the entire paragraph as it should read."""
 
     number: int
@@ -23,14 +23,14 @@ class Suggested(Protocol):
     decided_at: datetime | None
 
 
-class Tracked(NamedTuple):
+class TrackedCorrection(NamedTuple):
     """A correction's number and its differences from the paragraph it was proposed for."""
 
     number: int
     changes: list[Change]
 
 
-def reads(draft: str, suggested: Iterable[Suggested], at: datetime | None = None) -> str:
+def paragraph_text_at(draft: str, suggested: Iterable[StoredCorrection], at: datetime | None = None) -> str:
     """Return a paragraph's text at the time `at` (default: now): the last correction accepted by then, or the
     draft.
     """
@@ -45,7 +45,9 @@ def reads(draft: str, suggested: Iterable[Suggested], at: datetime | None = None
     return last.text if last is not None else draft
 
 
-def tracked(drafts: Sequence[str], suggested: Sequence[Suggested]) -> dict[int, Tracked]:
+def diff_corrections(
+    drafts: Sequence[str], suggested: Sequence[StoredCorrection]
+) -> dict[int, TrackedCorrection]:
     """Return each correction's diff against its paragraph as it read when proposed, keyed by correction number."""
     diffs = {}
     for correction in suggested:
@@ -54,6 +56,6 @@ def tracked(drafts: Sequence[str], suggested: Sequence[Suggested]) -> dict[int, 
             for other in suggested
             if other.paragraph == correction.paragraph and other.number != correction.number
         ]
-        base = reads(drafts[correction.paragraph - 1], siblings, correction.at)
-        diffs[correction.number] = Tracked(correction.number, changes(base, correction.text))
+        base = paragraph_text_at(drafts[correction.paragraph - 1], siblings, correction.at)
+        diffs[correction.number] = TrackedCorrection(correction.number, changes(base, correction.text))
     return diffs

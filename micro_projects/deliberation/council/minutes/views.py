@@ -13,13 +13,18 @@ from micro_projects.deliberation.council.minutes import actions as minutes_actio
 from micro_projects.deliberation.council.minutes import rules as minutes_rules
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.sessions import queries, wording
-from micro_projects.deliberation.council.sessions.forms import DecideSuggestion, NameLot, Number, Suggest
+from micro_projects.deliberation.council.sessions.forms import (
+    AnnounceDrawForm,
+    DecideSuggestion,
+    DrawNumberForm,
+    Suggest,
+)
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none, now
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
-from micro_projects.web.forms import said_wrong
+from micro_projects.web.forms import format_errors
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create
@@ -29,10 +34,10 @@ from micro_projects.web.transactions import begin_create
 @allow("session.read")
 def minutes(code: str) -> Any:
     """Show a session's minutes, with the correction and signing forms that the user may use."""
-    return _page(code)
+    return _render_minutes_page(code)
 
 
-def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
+def _render_minutes_page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     """Render a session's minutes with their corrections, signatures and the forms the viewer may use."""
     session, place = queries.session_and_place(code)
     minutes_row = minutes_actions.minutes_of(session)
@@ -40,22 +45,22 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     lines = member_queries.signers(session, minutes_row.round)
     corrections = queries.suggestions(session.id)
     text_hash = minutes_actions.hash_of(minutes_actions.text_of(minutes_row, corrections))
-    record_version(_accepted(corrections))
+    record_version(_count_accepted(corrections))
     drafted = session.state == "minutes_drafted"
     drafts, suggestions = (
         minutes_actions.drafts_of(minutes_row),
         [correction.row for correction in corrections],
     )
     current = [
-        minutes_rules.reads(
+        minutes_rules.paragraph_text_at(
             draft, [suggestion for suggestion in suggestions if suggestion.paragraph == number]
         )
         for number, draft in enumerate(drafts, 1)
     ]
-    draw = queries.lot(minutes_row.lot_id) if drafted else None
+    draw = queries.find_draw(minutes_row.lot_id) if drafted else None
     context = {
-        "name_lot": NameLot(),
-        "number": Number(),
+        "name_lot": AnnounceDrawForm(),
+        "number": DrawNumberForm(),
         "suggest": Suggest(),
         "decide": DecideSuggestion(),
         **forms,
@@ -67,12 +72,12 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         minutes=minutes_row,
         paragraphs=wording.paragraphs_shown(minutes_row),
         corrections=corrections,
-        tracked=minutes_rules.tracked(drafts, suggestions),
+        tracked=minutes_rules.diff_corrections(drafts, suggestions),
         current=current,
-        editing=_editing(len(drafts), context["suggest"]),
+        editing=_read_edited_paragraph(len(drafts), context["suggest"]),
         lines=lines,
         text_hash=text_hash,
-        standing=wording.standing(minutes_row, drafted),
+        standing=wording.format_minutes_status(minutes_row, drafted),
         late=wording.is_late(minutes_row, drafted),
         lot=draw,
         drafted=drafted,
@@ -91,7 +96,7 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     )
 
 
-def _accepted(corrections: list[queries.Correction]) -> int:
+def _count_accepted(corrections: list[queries.Correction]) -> int:
     """Count the accepted corrections to the minutes.
 
     This serves as the signed text's version, since nothing else changes it.
@@ -99,7 +104,7 @@ def _accepted(corrections: list[queries.Correction]) -> int:
     return sum(correction.row.state == "accepted" for correction in corrections)
 
 
-def _editing(paragraphs: int, form: Suggest) -> int:
+def _read_edited_paragraph(paragraphs: int, form: Suggest) -> int:
     """Return the number of the minutes' paragraph being corrected, from the submitted form or the query string; 0
     if none or out of range.
     """
@@ -108,7 +113,7 @@ def _editing(paragraphs: int, form: Suggest) -> int:
     return number if 1 <= number <= paragraphs else 0
 
 
-def _done(code: str) -> Any:
+def _redirect_to_minutes(code: str) -> Any:
     """Redirect to the session's minutes."""
     return redirect(url_for("council.minutes", code=code), 303)
 
@@ -117,12 +122,14 @@ def _done(code: str) -> Any:
 @allow("minutes.name_lot")
 def name_lot(code: str) -> Any:
     """Announce the source and time of the public number that will seed the random draw of the minutes' signers."""
-    session, form = queries.session(code), NameLot()
+    session, form = queries.session(code), AnnounceDrawForm()
     return handle_form(
         form,
-        lambda at: minutes_actions.name_lot(get_actor(), session, form.source.data or "", form.when(), at),
-        lambda refused: _page(code, format_refusal_lines(refused), name_lot=form),
-        lambda _: _done(code),
+        lambda at: minutes_actions.announce_signer_draw(
+            get_actor(), session, form.source.data or "", form.when(), at
+        ),
+        lambda refused: _render_minutes_page(code, format_refusal_lines(refused), name_lot=form),
+        lambda _: _redirect_to_minutes(code),
     )
 
 
@@ -133,12 +140,12 @@ def enter_number(code: str) -> Any:
 
     A second person's matching entry runs the draw.
     """
-    session, form = queries.session(code), Number()
+    session, form = queries.session(code), DrawNumberForm()
     return handle_form(
         form,
         lambda at: minutes_actions.enter_number(get_actor(), session, form.number.data, at),
-        lambda refused: _page(code, format_refusal_lines(refused), number=form),
-        lambda _: _done(code),
+        lambda refused: _render_minutes_page(code, format_refusal_lines(refused), number=form),
+        lambda _: _redirect_to_minutes(code),
     )
 
 
@@ -150,8 +157,8 @@ def suggest(code: str) -> Any:
     return handle_form(
         form,
         lambda at: minutes_actions.suggest(get_actor(), session, form.paragraph.data, form.text.data, at),
-        lambda refused: _page(code, format_refusal_lines(refused), suggest=form),
-        lambda _: _done(code),
+        lambda refused: _render_minutes_page(code, format_refusal_lines(refused), suggest=form),
+        lambda _: _redirect_to_minutes(code),
         within=begin_create,
     )
 
@@ -168,8 +175,10 @@ def decide_suggestion(code: str, number: int) -> Any:
         lambda at: minutes_actions.decide_suggestion(
             get_actor(), session, number, choice == "accept", form.note.data or "", at
         ),
-        lambda refused: _page(code, format_refusal_lines(refused) or said_wrong(form), decide=form),
-        lambda _: _done(code),
+        lambda refused: _render_minutes_page(
+            code, format_refusal_lines(refused) or format_errors(form), decide=form
+        ),
+        lambda _: _redirect_to_minutes(code),
     )
 
 
@@ -181,13 +190,13 @@ def sign(code: str) -> Any:
 
     def sign_minutes(at: datetime) -> None:
         """Sign the minutes, unless the accepted corrections changed after the page was loaded."""
-        require_unchanged(_accepted(queries.suggestions(session.id)))
+        require_unchanged(_count_accepted(queries.suggestions(session.id)))
         minutes_actions.sign(get_actor(), session, at)
 
     return handle_form(
         None,
         sign_minutes,
-        lambda refused: _page(code, format_refusal_lines(refused)),
-        lambda _: _done(code),
+        lambda refused: _render_minutes_page(code, format_refusal_lines(refused)),
+        lambda _: _redirect_to_minutes(code),
         within=publish,
     )

@@ -101,11 +101,11 @@ def is_among(item: AgendaItem, waiting: Sequence[AgendaDue]) -> bool:
     """Return whether the due motions `waiting` include the item's subject with unchanged motion text and papers."""
     for due in waiting:
         if due.subject.id == item.subject_id:
-            return _says_the_same(item, due.text) and due.text_hash == item.paper_hash
+            return _has_same_text(item, due.text) and due.text_hash == item.paper_hash
     return False
 
 
-def _says_the_same(item: AgendaItem, text: Sentence) -> bool:
+def _has_same_text(item: AgendaItem, text: Sentence) -> bool:
     """Return whether `text` matches the item's motion text, ignoring redaction of its reason and known rewordings."""
     circulated_reason = json.loads(item.text_facts).get("reason")
     if circulated_reason is not None and WITHHELD in (circulated_reason, text.facts.get("reason")):
@@ -133,11 +133,11 @@ def move_motion(
     number of the motion to amend, by default the next one to be voted on.
     """
     permit(by, "motion.move", session.place_id, session.path)
-    session_state, mover = _speaking(by, session, item, mover_id)
+    session_state, mover = _require_participant(by, session, item, mover_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)
     amended = None
     if kind == "amendment":
-        amended = _to_amend(session_state, item, amends)
+        amended = _get_amendable_motion_id(session_state, item, amends)
     elif kind == "main":
         require(item.purpose == rules.FREE, refusals.NOT_THIS_KIND)
         require(session_state.main_motion(item) is None, refusals.HAS_MAIN)
@@ -160,7 +160,7 @@ def move_motion(
     return motion
 
 
-def _to_amend(session_state: SessionState, item: AgendaItem, number: int | None) -> int:
+def _get_amendable_motion_id(session_state: SessionState, item: AgendaItem, number: int | None) -> int:
     """Return the id of the motion to amend. Raises `Refused` unless it is a seconded main motion on a free topic."""
     require(item.purpose == rules.FREE, refusals.NO_AMENDMENT)
     target = session_state.main_motion(item)
@@ -179,7 +179,7 @@ def move_new_item(
     """Append a member's own topic to the open session's agenda, with `text` as its main motion; return the item."""
     permit(by, "motion.move", session.place_id, session.path)
     session_state = halls.load_session_state(session)
-    mover = _word_of(by, session_state, mover_id)
+    mover = _get_acting_member_id(by, session_state, mover_id)
     require(session.state == "open", refusals.NOT_OPEN)
     require(text, refusals.EMPTY_TEXT)
     item = actions.add_free_item(session, text, now)
@@ -242,18 +242,18 @@ def new_motion(
     return motion
 
 
-def _speaking(
+def _require_participant(
     by: Actor, session: CouncilSession, item: AgendaItem, on_behalf_of: int | None
 ) -> tuple[SessionState, int]:
     """Return the session state and the acting member's id. Raises `Refused` if that member is absent or recused."""
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = halls.load_session_state(session)
-    person = _word_of(by, session_state, on_behalf_of)
+    person = _get_acting_member_id(by, session_state, on_behalf_of)
     require(person not in session_state.recused(item), refusals.RECUSED)
     return session_state, person
 
 
-def _word_of(by: Actor, session_state: SessionState, on_behalf_of: int | None) -> int:
+def _get_acting_member_id(by: Actor, session_state: SessionState, on_behalf_of: int | None) -> int:
     """Return the acting member's id: `by`, or the member for whom the chair acts.
 
     Raises `Refused` if that member is absent. The chair cannot act for a member who attends online.
@@ -266,14 +266,14 @@ def _word_of(by: Actor, session_state: SessionState, on_behalf_of: int | None) -
     return person
 
 
-def _movers_word(by: Actor, session_state: SessionState, motion: Motion) -> None:
+def _require_mover(by: Actor, session_state: SessionState, motion: Motion) -> None:
     """Raise `Refused` unless `by` is the mover, or the chair acting for a mover who attends in person or by phone."""
     is_mover = motion.moved_by == by.id
     require(
         is_mover or (queries.chairs(by, session_state.session) and motion.moved_by is not None),
         refusals.NOT_MOVER,
     )
-    _word_of(by, session_state, motion.moved_by)
+    _get_acting_member_id(by, session_state, motion.moved_by)
 
 
 @in_session
@@ -282,7 +282,7 @@ def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: d
     permit(by, "motion.reword", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = halls.load_session_state(session)
-    _movers_word(by, session_state, motion)
+    _require_mover(by, session_state, motion)
     require(motion.state == "moved" and motion.text == AS_TYPED, vote_refusals.SECONDED_MEANWHILE)
     require(text, refusals.EMPTY_TEXT)
     motion.text_facts = facts_of(build_message(AS_TYPED, text=text))
@@ -298,7 +298,7 @@ def second(
     """Second a motion, as `by` or on behalf of `seconder_id`. The mover cannot second their own motion."""
     permit(by, "motion.second", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
-    _, person = _speaking(by, session, item, seconder_id)
+    _, person = _require_participant(by, session, item, seconder_id)
     require(motion.moved_by != person, refusals.SAME_PERSON)
     motion.seconded_by = person
     journal.apply_transition(
@@ -317,7 +317,7 @@ def withdraw(
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = halls.load_session_state(session)
-    require(motion.moved_by == _word_of(by, session_state, mover_id), refusals.NOT_MOVER)
+    require(motion.moved_by == _get_acting_member_id(by, session_state, mover_id), refusals.NOT_MOVER)
     open_vote_running = (
         session_state.voting is not None
         and session_state.voting.amends_id == motion.id
@@ -355,7 +355,7 @@ def divide(
     permit(by, "motion.divide", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     session_state = halls.load_session_state(session)
-    _movers_word(by, session_state, motion)
+    _require_mover(by, session_state, motion)
     item = session_state.item_of(motion)
     is_free_motion = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
     amended = any(other.amends_id == motion.id for other in session_state.pending(item))
@@ -391,7 +391,7 @@ def ask_secret(by: Actor, session: CouncilSession, motion: Motion, now: datetime
     """
     permit(by, "motion.ask_secret", session.place_id, session.path)
     item = db.session.get_one(AgendaItem, motion.item_id)
-    _speaking(by, session, item, None)
+    _require_participant(by, session, item, None)
     require(motion.state in ("moved", "seconded"), refusals.TOO_LATE_FOR_SECRET)
     require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
     motion.secret_asked_by = motion.secret_asked_by or by.id

@@ -11,7 +11,7 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.deliberation.council import refusals
-from micro_projects.deliberation.council.live.now import in_session, together
+from micro_projects.deliberation.council.live.now import batch_commands, in_session
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_actions, vote_refusals, vote_rules
 from micro_projects.deliberation.council.recusals import actions as recusal_actions
@@ -37,7 +37,7 @@ def call_joint_vote(by: Actor, session: CouncilSession, numbers: Collection[int]
     require(session.state == "open", refusals.NOT_OPEN)
     items = [item for item in load_session_state(session).items if item.number in numbers]
     require(len(items) > 1, TOO_FEW)
-    with together(by, session, now):
+    with batch_commands(by, session, now):
         uncontested = _find_uncontested(session, items, now)
         for item in items:
             with refusals.name_item(item.number):
@@ -76,7 +76,7 @@ def declare_results(by: Actor, session: CouncilSession, motion: Motion, now: dat
         silent = {member.person_id for member in session_state.voters(motion)} - session_state.voted(motion)
         until = motion.state_since + vote_rules.PATIENCE
         require(not silent or now >= until, vote_refusals.TOO_SOON, left=len(silent), until=until)
-    with together(by, session, now):
+    with batch_commands(by, session, now):
         outcome = vote_actions.declare(by, session, motion, now, ends=False)
         if joined and outcome == "carried" and not motion.noes:
             _apply_votes(by, session, motion, joined, now)

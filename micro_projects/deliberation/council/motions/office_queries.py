@@ -8,7 +8,7 @@ from functools import cache
 
 from sqlalchemy import ScalarSelect, case, select
 
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.people import queries as people
 from micro_projects.cycles import hookspecs as cycle_hooks
 from micro_projects.deliberation.council.motions.actions import is_among
@@ -25,17 +25,17 @@ Waiting = tuple[CouncilSession, AgendaItem, Motion, bool]
 """A motion referred to the sub-district, and whether it reviews the officer's own decision."""
 
 
-def reviewed() -> ScalarSelect[int | None]:
+def select_reviewed_officer() -> ScalarSelect[int | None]:
     """Build a subquery for the id of the officer whose decision, such as screening out a proposal, is under review
     in the enclosing query's agenda item.
     """
     act = case({purpose: act for purpose, (act, _) in REVIEWS.items()}, value=AgendaItem.purpose)
-    query = select(JournalEntry.person_id).where(
-        JournalEntry.subject_id == AgendaItem.subject_id,
-        JournalEntry.subject_kind == "proposal",
-        JournalEntry.act == act,
+    query = select(AuditEntry.person_id).where(
+        AuditEntry.subject_id == AgendaItem.subject_id,
+        AuditEntry.subject_kind == "proposal",
+        AuditEntry.act == act,
     )
-    return query.order_by(JournalEntry.id.desc()).limit(1).correlate(AgendaItem).scalar_subquery()
+    return query.order_by(AuditEntry.id.desc()).limit(1).correlate(AgendaItem).scalar_subquery()
 
 
 def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dict[int, str]:
@@ -45,7 +45,7 @@ def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dic
     The value is ``either`` for a conflict of interest. Otherwise it is the choice (``grant`` or ``deny``) that
     would confirm their own earlier decision, barred while another officer can decide.
     """
-    query = select(CouncilSession, AgendaItem, Motion, reviewed()).select_from(Motion)
+    query = select(CouncilSession, AgendaItem, Motion, select_reviewed_officer()).select_from(Motion)
     query = query.join(AgendaItem, AgendaItem.id == Motion.item_id)
     query = query.join(CouncilSession, CouncilSession.id == Motion.session_id)
     query = query.where(Motion.id.in_(motion_ids), Motion.state == "to_office")
@@ -54,11 +54,13 @@ def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dic
         is_own_decision = reviewed_id == by.id and motion.kind != "recuse"
         by_place.setdefault(session.place_id, []).append((session, item, motion, is_own_decision))
     return {
-        key: choice for referred in by_place.values() for key, choice in _barred(by, referred, now).items()
+        key: choice
+        for referred in by_place.values()
+        for key, choice in _find_barred_choices(by, referred, now).items()
     }
 
 
-def _barred(by: Actor, referred: Sequence[Waiting], now: datetime) -> dict[int, str]:
+def _find_barred_choices(by: Actor, referred: Sequence[Waiting], now: datetime) -> dict[int, str]:
     """Return, by motion id, the choice that the officer `by` may not make on one community's referred motions:
     ``either`` on a conflict of interest, or the one that would confirm their own earlier decision.
     """

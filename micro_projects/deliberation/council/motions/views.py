@@ -8,7 +8,14 @@ from flask import request, url_for
 
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.convening.pages import session_page
-from micro_projects.deliberation.council.live.views import again, back, chair_page, chosen, seat_page, ticked
+from micro_projects.deliberation.council.live.views import (
+    build_error_renderer,
+    chair_page,
+    read_choice,
+    read_selected_members,
+    redirect_to_session,
+    seat_page,
+)
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_effects, vote_rules
 from micro_projects.deliberation.council.sessions import hall as halls
@@ -28,9 +35,9 @@ from micro_projects.web.transactions import begin_write
 @allow("motion.move")
 def move(code: str, number: int) -> Any:
     """Submit a motion on an agenda item: a main motion, an amendment or a procedural motion."""
-    session, people = queries.session(code), ticked()
+    session, people = queries.session(code), read_selected_members()
     item = queries.item(session.id, number)
-    kind, form = chosen("kind", rules.MOTION_KINDS), Move()
+    kind, form = read_choice("kind", rules.MOTION_KINDS), Move()
     for_self = not people
     page = seat_page if for_self else chair_page
     if kind in ("main", "amendment") and not form.validate():
@@ -43,7 +50,7 @@ def move(code: str, number: int) -> Any:
             get_actor(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
         ),
         lambda refused: page(code, form, format_refusal_lines(refused)),
-        lambda _: back(code, for_self),
+        lambda _: redirect_to_session(code, for_self),
     )
 
 
@@ -54,15 +61,15 @@ def move_new(code: str) -> Any:
 
     The mover is the current user, or the member selected in the form when the chair acts on their behalf.
     """
-    session, people, form = queries.session(code), ticked(), Move()
+    session, people, form = queries.session(code), read_selected_members(), Move()
     for_self = not people
     return handle_form(
         form,
         lambda at: motion_actions.move_new_item(
             get_actor(), session, form.text.data, at, mover_id=people[0] if people else None
         ),
-        again(code, for_self, form),
-        lambda _: back(code, for_self),
+        build_error_renderer(code, for_self, form),
+        lambda _: redirect_to_session(code, for_self),
     )
 
 
@@ -70,12 +77,12 @@ def move_new(code: str) -> Any:
 @allow("motion.second")
 def second(code: str, number: int) -> Any:
     """Second a motion, as the current member or as the chair on a member's behalf."""
-    session, people = queries.session(code), ticked()
+    session, people = queries.session(code), read_selected_members()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         require_unchanged(motion.text_facts)
         motion_actions.second(get_actor(), session, motion, at, seconder_id=people[0] if people else None)
-    return back(code, not people)
+    return redirect_to_session(code, not people)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/reword")
@@ -87,8 +94,8 @@ def reword(code: str, number: int) -> Any:
     return handle_form(
         form,
         lambda at: motion_actions.reword(get_actor(), session, motion, form.text.data, at),
-        again(code, for_self, form),
-        lambda _: back(code, for_self),
+        build_error_renderer(code, for_self, form),
+        lambda _: redirect_to_session(code, for_self),
     )
 
 
@@ -96,11 +103,11 @@ def reword(code: str, number: int) -> Any:
 @allow("motion.withdraw")
 def withdraw(code: str, number: int) -> Any:
     """Withdraw a motion, as its mover or as the chair on the mover's behalf."""
-    session, people = queries.session(code), ticked()
+    session, people = queries.session(code), read_selected_members()
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         motion_actions.withdraw(get_actor(), session, motion, at, mover_id=people[0] if people else None)
-    return back(code, not people)
+    return redirect_to_session(code, not people)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/fall")
@@ -111,7 +118,7 @@ def let_fall(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         motion_actions.let_fall(get_actor(), session, motion, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/split")
@@ -129,7 +136,7 @@ def divide(code: str, number: int) -> Any:
     with begin_write() as at:
         parts = vote_rules.cut(halls.typed_text(motion), numbers)
         motion_actions.divide(get_actor(), session, motion, parts, at)
-    return back(code, for_self)
+    return redirect_to_session(code, for_self)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/ask-secret")
@@ -140,7 +147,7 @@ def ask_secret(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         motion_actions.ask_secret(get_actor(), session, motion, at)
-    return back(code, True)
+    return redirect_to_session(code, True)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/office")
@@ -148,7 +155,7 @@ def ask_secret(code: str, number: int) -> Any:
 def decide_in_office(code: str, number: int) -> Any:
     """Submit the sub-district's decision on a motion that the council referred to it."""
     session, form = queries.session(code), OfficeDecision()
-    motion, choice = queries.motion(session.id, number), chosen("choice", ("grant", "deny"))
+    motion, choice = queries.motion(session.id, number), read_choice("choice", ("grant", "deny"))
     return handle_form(
         form,
         lambda at: vote_effects.decide_in_office(

@@ -65,11 +65,11 @@ def call_vote(
         require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
         actions.end_without_quorum(by, session, session_state, now)
         return "adjourned"
-    if vote_effects.leave_overtaken(by, session_state, item, now):
+    if vote_effects.postpone_if_outdated(by, session_state, item, now):
         return "put_off"
     count = session_state.count(item, motion)
     if count.base < rules.SMALLEST_BASE:
-        return vote_effects.pass_on(by, session_state, item, motion, now)
+        return vote_effects.refer_item(by, session_state, item, motion, now)
     require(count.met, refusals.NO_QUORUM_FOR_ITEM, **count._asdict())
     if form == "secret":
         require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
@@ -88,7 +88,7 @@ def call_vote(
 def vote(by: Actor, session: CouncilSession, motion: Motion, choice: str, now: datetime) -> None:
     """Cast the member's own vote on a motion, or change it unless the vote is a roll call."""
     permit(by, "motion.vote", session.place_id, session.path)
-    _cast(by, halls.load_session_state(session), motion, by.id, choice, now)
+    _cast_vote(by, halls.load_session_state(session), motion, by.id, choice, now)
 
 
 @in_session
@@ -111,7 +111,7 @@ def record_votes(
             if cast_vote.person_id == person_id == cast_vote.entered_by
         ]
         require(not own_votes or motion.form == "roll_call", refusals.OWN_VOTE)
-        _cast(by, session_state, motion, person_id, choice, now)
+        _cast_vote(by, session_state, motion, person_id, choice, now)
 
 
 @in_session
@@ -129,7 +129,7 @@ def record_others(
             and session_state.here[person_id].channel != "online"
             and person_id not in voted
         ):
-            _cast(by, session_state, motion, person_id, "yes", now)
+            _cast_vote(by, session_state, motion, person_id, "yes", now)
 
 
 def take_recorded_vote(
@@ -139,12 +139,12 @@ def take_recorded_vote(
     if call_vote(by, session, motion, now, ends=False) == "voting":
         session_state = halls.load_session_state(session)
         for person_id, choice in choices.items():
-            _cast(by, session_state, motion, person_id, choice, now)
+            _cast_vote(by, session_state, motion, person_id, choice, now)
         db.session.flush()
         declare(by, session, motion, now, ends=False)
 
 
-def _cast(
+def _cast_vote(
     by: Actor, session_state: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
 ) -> None:
     """Record a member's vote.
@@ -161,7 +161,7 @@ def _cast(
     else:
         if motion.form == "roll_call":
             _require_turn(session_state, motion, person_id)
-        _by_name(by, session_state, motion, person_id, choice, now)
+        _store_named_vote(by, session_state, motion, person_id, choice, now)
     journal.write_audit_entry(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
 
 
@@ -172,7 +172,7 @@ def _require_turn(session_state: SessionState, motion: Motion, person_id: int) -
     require(called_member.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called_member.name)
 
 
-def _by_name(
+def _store_named_vote(
     by: Actor, session_state: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
 ) -> None:
     """Store a member's named vote, replacing their earlier vote on the motion."""
@@ -239,17 +239,17 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
         require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
         actions.end_without_quorum(by, session, session_state, now)
         return "adjourned"
-    if vote_effects.leave_overtaken(by, session_state, item, now):
+    if vote_effects.postpone_if_outdated(by, session_state, item, now):
         return "put_off"
     count, replaced = session_state.count(item, motion), committee_limits.was_replaced(session)
     if replaced:
         motion.reason = rules.REPLACED
     if replaced or not count.met or count.base < rules.SMALLEST_BASE:
-        actions.leave_item(by, session_state, item, now)
+        actions.postpone_item(by, session_state, item, now)
         return "put_off"
-    majority = _majority(session, item)
-    _require_heard(session_state, motion, majority, now)
-    cast = _counted(session_state, motion)
+    majority = _get_required_majority(session, item)
+    _require_voting_complete(session_state, motion, majority, now)
+    cast = _count_votes(session_state, motion)
     actions.note_count(session, "declaration", count, now, motion.id)
     motion.base, motion.quorum, motion.entitled = count.base, count.needed, count.present
     motion.needed = rules.yes_needed(count.present, majority)
@@ -263,13 +263,15 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     return "carried" if carried else "lost"
 
 
-def _majority(session: CouncilSession, item: AgendaItem) -> Fraction:
+def _get_required_majority(session: CouncilSession, item: AgendaItem) -> Fraction:
     """Return the majority required by the cycle of the item's subject, or by the session if there is no such cycle."""
     cycle = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
     return rules.share(cycle.pack.majority) if cycle else session.majority_share
 
 
-def _require_heard(session_state: SessionState, motion: Motion, majority: Fraction, now: datetime) -> None:
+def _require_voting_complete(
+    session_state: SessionState, motion: Motion, majority: Fraction, now: datetime
+) -> None:
     """Raise `Refused` if members have yet to vote, unless the waiting time is over or they cannot change the
     result.
 
@@ -289,7 +291,7 @@ def _require_heard(session_state: SessionState, motion: Motion, majority: Fracti
     require(settled, vote_refusals.TOO_SOON, left=len(silent), until=until)
 
 
-def _counted(session_state: SessionState, motion: Motion) -> Counter[str]:
+def _count_votes(session_state: SessionState, motion: Motion) -> Counter[str]:
     """Return the number of votes per choice on a motion.
 
     For a secret vote this irreversibly opens the ballots; an unfinished roll call raises `Refused`.

@@ -40,7 +40,7 @@ GRANTED = N_("会议%(session)s第%(item)d项，街道决定：同意。理由�
 DENIED = N_("会议%(session)s第%(item)d项，街道决定：不同意。理由：%(reason)s")
 
 
-def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now: datetime) -> str:
+def refer_item(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now: datetime) -> str:
     """Hand an item on because fewer than five members may decide it, and return where it went.
 
     A proposal advances without a vote (``to_residents``), other motions go to the sub-district (``to_office``), and
@@ -49,7 +49,7 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
     """
     session, base = hall.session, hall.count(item, called).base
     if session.form == "committee":
-        actions.leave_item(by, hall, item, now)
+        actions.postpone_item(by, hall, item, now)
         return "to_council"
     about_item = called.kind != "recuse"
     to_residents = about_item and item.purpose in rules.TO_RESIDENTS
@@ -67,9 +67,9 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
         text = (
             build_message(TO_OFFICE, **facts, until=until) if until else build_message(TO_RESIDENTS, **facts)
         )
-        _disclose(session, item, motion, f"motion.{act}", text, now)
+        _disclose_motion(session, item, motion, f"motion.{act}", text, now)
     if not about_item:
-        actions.leave_item(by, hall, item, now)
+        actions.postpone_item(by, hall, item, now)
         return act
     journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=act)
     lapse(by, hall.pending(item), now)
@@ -82,13 +82,13 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
     return act
 
 
-def leave_overtaken(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> bool:
+def postpone_if_outdated(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> bool:
     """Postpone an item if its subject has changed or ended since it was opened; return whether it was postponed."""
     if papers_fresh(item, hall.session.place_id, now):
         return False
     for motion in hall.pending(item):
         motion.reason = rules.OVERTAKEN
-    actions.leave_item(by, hall, item, now)
+    actions.postpone_item(by, hall, item, now)
     return True
 
 
@@ -102,9 +102,9 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
     if motion.kind == "recuse":
         _settle_challenges(by, motion, carried, now)
     elif motion.kind == "amendment" and carried:
-        _amend(by, hall, item, motion, now)
+        _apply_amendment(by, hall, item, motion, now)
     elif motion.kind == "table" and carried:
-        actions.leave_item(by, hall, item, now)
+        actions.postpone_item(by, hall, item, now)
     choice = halls.choice_of(motion)
     if choice is None or (hall.mains(item) and motion.kind == "main"):
         return  # the item continues with the underlying motion or the next part
@@ -124,7 +124,7 @@ def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) 
         recusal_actions.challenge_decided(challenge, carried, by, now)
 
 
-def _amend(
+def _apply_amendment(
     by: Actor, session_state: SessionState, item: AgendaItem, amendment: Motion, now: datetime
 ) -> None:
     """Apply a carried amendment: replace the amended motion by a new one with the amendment's text."""
@@ -173,7 +173,7 @@ def decide_in_office(
     )
     facts = {"session": session.code, "item": item.number, "reason": reason}
     text = build_message(GRANTED if grant else DENIED, **facts)
-    _disclose(session, item, motion, "motion.decided_in_office", text, now)
+    _disclose_motion(session, item, motion, "motion.decided_in_office", text, now)
     if decides and not overtaken:
         assert item.subject_id is not None
         cycle_hooks.apply_motion_decision(
@@ -183,7 +183,7 @@ def decide_in_office(
 
 def void(by: Actor, motions: list[Motion], now: datetime) -> None:
     """Void these motions' results after an upheld objection, so that their subjects await the council again."""
-    journal.move_each(motions, rules.MOTION, "void", by=by, at=now)
+    journal.transition_each(motions, rules.MOTION, "void", by=by, at=now)
 
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:
@@ -202,7 +202,7 @@ def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> Non
     void(by, [newest for newest, *_ in decided.values()], now)
 
 
-def _disclose(
+def _disclose_motion(
     session: CouncilSession, item: AgendaItem, motion: Motion, kind: str, sentence: Sentence, now: datetime
 ) -> None:
     """Append an entry about a motion and its agenda item to the public log."""

@@ -24,7 +24,7 @@ def take_back_vote(hall: SessionState, person_id: int) -> None:
     for table in (CouncilVote, RollPass):
         db.session.execute(delete(table).where(table.motion_id == motion.id, table.person_id == person_id))
     if motion.form == "secret":
-        secret_actions.take_away(motion, person_id)
+        secret_actions.remove_ballot(motion, person_id)
 
 
 def has_voted_now(hall: SessionState, person_id: int) -> bool:
@@ -38,4 +38,4 @@ def lapse(by: Actor, motions: Iterable[Motion], now: datetime) -> None:
     for motion in lapsing:
         if motion.state == "voting" and motion.form == "secret":
             secret_actions.drop(motion)
-    journal.move_each(lapsing, rules.MOTION, "lapse", by=by, at=now)
+    journal.transition_each(lapsing, rules.MOTION, "lapse", by=by, at=now)

@@ -17,7 +17,7 @@ CALLS = 2
 """Number of times a member who does not answer is called in a roll call."""
 PATIENCE = timedelta(minutes=2)
 """How long to wait for members who have not voted, unless their votes cannot change the result."""
-_FIRST = {"recuse": 0, "table": 1, "defer": 2, "refer": 2}
+_PROCEDURAL_PRIORITY = {"recuse": 0, "table": 1, "defer": 2, "refer": 2}
 
 
 def may_be_secret(kind: str, purpose: str) -> bool:
@@ -42,12 +42,14 @@ def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
     """Return a motion's sort key in voting order: recuse, table, defer or refer, then main motions, each after its
     amendments. `part` numbers the pieces of a divided motion, such as ``2.1``.
     """
-    if kind in _FIRST:
-        return _FIRST[kind], (), 0
+    if kind in _PROCEDURAL_PRIORITY:
+        return _PROCEDURAL_PRIORITY[kind], (), 0
     return 3, part_key(part), 0 if kind == "amendment" else 1
 
 
-def turn(order: Sequence[int], answered: Collection[int], passes: Mapping[int, int]) -> int | None:
+def next_in_roll_call(
+    order: Sequence[int], answered: Collection[int], passes: Mapping[int, int]
+) -> int | None:
     """Return the person id to call next in a roll call, or None if it is over.
 
     `passes` counts each member's unanswered calls; those members are called once more at the end.
@@ -61,7 +63,7 @@ def turn(order: Sequence[int], answered: Collection[int], passes: Mapping[int, i
 _BOUNDARY = re.compile(r"[。；;！!？?，,、\n]+\s*")
 
 
-def cuts(text: str) -> list[int]:
+def find_split_points(text: str) -> list[int]:
     """Return the offsets at which a motion's text may be divided: after each inner clause-ending punctuation mark."""
     inner = (match.end() for match in _BOUNDARY.finditer(text))
     return [offset for offset in inner if text[:offset].strip() and text[offset:].strip()]

@@ -8,7 +8,13 @@ from flask import request
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import back, chair_page, chosen, others, ticked
+from micro_projects.deliberation.council.live.views import (
+    chair_page,
+    read_choice,
+    read_selected_members,
+    read_unselected_members,
+    redirect_to_session,
+)
 from micro_projects.deliberation.council.motions import joint_actions, vote_actions, vote_rules
 from micro_projects.deliberation.council.sessions import queries, rules
 from micro_projects.deliberation.council.sessions.wording import format_item_refusal
@@ -23,22 +29,22 @@ from micro_projects.web.transactions import begin_write
 @allow("motion.call")
 def call_vote(code: str, number: int) -> Any:
     """Start the vote on a motion, as an open, roll-call or secret vote."""
-    session, form = queries.session(code), chosen("form", vote_rules.FORMS)
+    session, form = queries.session(code), read_choice("form", vote_rules.FORMS)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.call_vote(get_actor(), session, motion, at, form, ends=False)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/vote")
 @allow("motion.vote")
 def vote(code: str, number: int) -> Any:
     """Cast or change the current member's vote on a motion."""
-    session, choice = queries.session(code), chosen("choice", rules.VOTES)
+    session, choice = queries.session(code), read_choice("choice", rules.VOTES)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.vote(get_actor(), session, motion, choice, at)
-    return back(code, True)
+    return redirect_to_session(code, True)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/votes")
@@ -49,26 +55,26 @@ def record_votes(code: str, number: int) -> Any:
     if request.form.get("choice") == "others":
         motion = queries.motion(session.id, number)
         with begin_write() as at:
-            vote_actions.record_others(get_actor(), session, motion, others(), at)
-        return back(code, False)
-    people, choice = ticked(), chosen("choice", rules.VOTES)
+            vote_actions.record_others(get_actor(), session, motion, read_unselected_members(), at)
+        return redirect_to_session(code, False)
+    people, choice = read_selected_members(), read_choice("choice", rules.VOTES)
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.record_votes(get_actor(), session, motion, people, choice, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/pass-over")
 @allow("motion.pass_over")
 def pass_over(code: str, number: int) -> Any:
     """Skip the member who does not answer in a roll call."""
-    session, people = queries.session(code), ticked()
+    session, people = queries.session(code), read_selected_members()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.pass_over(get_actor(), session, motion, people[0], at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/call-off")
@@ -79,7 +85,7 @@ def call_off(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         vote_actions.call_off(get_actor(), session, motion, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/declare")
@@ -90,7 +96,7 @@ def declare(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         joint_actions.declare_results(get_actor(), session, motion, at)
-    return back(code, False)
+    return redirect_to_session(code, False)
 
 
 @bp.post("/sessions/<code>/joint-vote")
@@ -102,7 +108,7 @@ def call_joint_vote(code: str) -> Any:
         None,
         lambda at: joint_actions.call_joint_vote(get_actor(), session, numbers, at),
         lambda refused: chair_page(code, extra=format_item_refusal(refused)),
-        lambda _: back(code, False),
+        lambda _: redirect_to_session(code, False),
         within=begin_write,
     )
 
@@ -115,4 +121,4 @@ def request_separate_vote(code: str, number: int) -> Any:
     item = queries.item(session.id, number)
     with begin_write() as at:
         joint_actions.request_separate_vote(get_actor(), session, item, at)
-    return back(code, own="chair" not in request.form)
+    return redirect_to_session(code, own="chair" not in request.form)

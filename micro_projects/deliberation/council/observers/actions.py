@@ -31,7 +31,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     permit(by, "observer.sign_up", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     require(session.observers, refusals.NO_OBSERVER_SEATS)
-    person = _who(by, session, entry_code)
+    person = _get_observer_id(by, session, entry_code)
     members = {member.person_id for member in member_queries.members_of(session)}
     require(person not in members, refusals.MEMBER_IS_NO_OBSERVER)
     observers = observer_queries.observers(session)
@@ -54,7 +54,7 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     """
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
-    person = _who(by, session, entry_code)
+    person = _get_observer_id(by, session, entry_code)
     observers = observer_queries.observers(session)
     sign_up_entry = require_found(
         next((observer for observer in observers if observer.row.person_id == person), None),
@@ -70,12 +70,12 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
         inbox.send_notification([next_waiting.row.person_id], message, url(session), now, at_once=True)
 
 
-def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:
+def _get_observer_id(by: Actor, session: CouncilSession, entry_code: str) -> int:
     """Return the observer's person id: `by`, who must be on the roll, or the resident a worker names by
     `entry_code`.
     """
     if entry_code:
         require(by.holds(frozenset({"worker"}), session.path), refusals.COUNTER_ONLY)
-        return people.listed(entry_code.strip(), session.place_id).entry.person_id
+        return people.get_roll_listing(entry_code.strip(), session.place_id).entry.person_id
     require(by.roll_entry(session.place_id) is not None, NOT_ON_ROLL)
     return by.id

@@ -40,7 +40,7 @@ def observers(session: CouncilSession) -> list[Observer]:
     ]
 
 
-class Places(NamedTuple):
+class SeatAvailability(NamedTuple):
     """Public figures on observer seats, plus the current user's own position."""
 
     seats: int
@@ -52,7 +52,7 @@ class Places(NamedTuple):
     """Number of people ahead of the current user on the waiting list."""
 
 
-def places(session: CouncilSession, person_id: int | None) -> Places:
+def places(session: CouncilSession, person_id: int | None) -> SeatAvailability:
     """Return how many observer seats are taken and how many people wait, with the position of `person_id`."""
     query = select(SessionObserver.person_id).where(
         SessionObserver.session_id == session.id, SessionObserver.cancelled_at.is_(None)
@@ -62,4 +62,4 @@ def places(session: CouncilSession, person_id: int | None) -> Places:
     own_status = "" if rank is None else "seat" if rank < session.observers else "waiting"
     taken = min(len(people), session.observers)
     ahead = max(0, rank - session.observers) if rank is not None else 0
-    return Places(session.observers, taken, len(people) - taken, own_status, ahead)
+    return SeatAvailability(session.observers, taken, len(people) - taken, own_status, ahead)

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.convening.pages import session_page
 from micro_projects.deliberation.council.observers import actions as observer_actions
 from micro_projects.deliberation.council.observers import queries as observer_queries
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.forms import Counter
+from micro_projects.deliberation.council.sessions.forms import AssistedResidentForm
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.kernel.refusal import require
 from micro_projects.web.access import NOT_ALLOWED, allow, may
@@ -30,12 +30,12 @@ from micro_projects.web.transactions import begin_write
 @allow("observer.sign_up")
 def observe(code: str) -> Any:
     """Sign up the current user, or a resident assisted by a community worker, to observe a session."""
-    form = Counter()
+    form = AssistedResidentForm()
     return handle_form(
         None,
         lambda at: observer_actions.sign_up(get_actor(), queries.session(code), at, entry_code=form.whom()),
         lambda refused: session_page(code, observing=form, extra=format_refusal_lines(refused)),
-        lambda _: _back(code, form),
+        lambda _: _redirect_after_sign_up(code, form),
     )
 
 
@@ -43,13 +43,13 @@ def observe(code: str) -> Any:
 @allow("observer.cancel")
 def observe_no_more(code: str) -> Any:
     """Cancel a sign-up to observe a session."""
-    form = Counter()
+    form = AssistedResidentForm()
     with begin_write() as at:
         observer_actions.cancel(get_actor(), queries.session(code), at, entry_code=form.entry.data or "")
-    return _back(code, form)
+    return _redirect_after_sign_up(code, form)
 
 
-def _back(code: str, form: Counter) -> Any:
+def _redirect_after_sign_up(code: str, form: AssistedResidentForm) -> Any:
     """Redirect a resident to the session page, or an assisting community worker to the observer list."""
     endpoint = "council.observers" if form.entry.data else "council.session"
     return redirect(url_for(endpoint, code=code), 303)
@@ -59,7 +59,7 @@ def _back(code: str, form: Counter) -> Any:
 @allow("observer.see")
 def observers(code: str) -> Any:
     """Show a session's observer list to staff."""
-    session, place = _seen_by_me(code)
+    session, place = _get_permitted_session(code)
     return render_template(
         "deliberation/council/observers.html",
         session=session,
@@ -74,18 +74,18 @@ def observers(code: str) -> Any:
 @allow("observer.see")
 def observers_sheet(code: str) -> Any:
     """Return the observer list as a PDF, for signing at the door."""
-    _seen_by_me(code)
-    return documents.send_pdf(lambda: _sheet(code), f"{code}-observers")
+    _get_permitted_session(code)
+    return documents.send_pdf(lambda: _build_sign_in_sheet(code), f"{code}-observers")
 
 
-def _seen_by_me(code: str) -> tuple[CouncilSession, Place]:
+def _get_permitted_session(code: str) -> tuple[CouncilSession, Place]:
     """Return the session and its community; raises `Refused` unless the user may see its observers."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "observer.see", place.id, place.path), NOT_ALLOWED)
     return session, place
 
 
-def _sheet(code: str) -> Document:
+def _build_sign_in_sheet(code: str) -> Document:
     """Build the printable sign-in sheet for a session's observers."""
     session, place = queries.session_and_place(code)
     rows = [

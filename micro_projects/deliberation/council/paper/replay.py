@@ -11,7 +11,7 @@ from datetime import datetime
 from micro_projects.community.journal import actions as journal
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.committee import limits as committee_limits
-from micro_projects.deliberation.council.live.now import together
+from micro_projects.deliberation.council.live.now import batch_commands
 from micro_projects.deliberation.council.motions import actions as motion_actions
 from micro_projects.deliberation.council.motions import vote_actions
 from micro_projects.deliberation.council.paper import queries as paper_queries
@@ -43,11 +43,11 @@ def compute_results(chair: Actor, session: CouncilSession, record: PaperRecord, 
 
 def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
     """Hold and close the session as recorded, or adjourn it if it had no quorum; return the results as JSON."""
-    with together(chair, session, now):
+    with batch_commands(chair, session, now):
         session_state = _check_in(chair, session, record, now)
         count = session_state.count()
         if count.met:
-            _hold(chair, session_state, record, now)
+            _hold_session(chair, session_state, record, now)
         else:
             actions.end_without_quorum(chair, session, session_state, now)
         session.ended_at = record.ended_at
@@ -77,7 +77,7 @@ def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: d
     return load_session_state(session)
 
 
-def _hold(chair: Actor, session_state: SessionState, record: PaperRecord, now: datetime) -> None:
+def _hold_session(chair: Actor, session_state: SessionState, record: PaperRecord, now: datetime) -> None:
     """Open the session, take the recorded votes in agenda order and close it."""
     session, proceedings = session_state.session, record.proceedings
     actions.mark_opened(chair, session_state, record.started_at, now)
@@ -103,7 +103,9 @@ def _decide_item(
     paper_rules.check_vote(vote, proceedings.attendance, session_state.names)
     for person_id in sorted(set(vote.recused) - session_state.recused(item)):
         require(item.purpose not in rules.NO_RECUSAL, refusals.NOBODY_RECUSED)
-        recusal_actions.aside(chair, session_state, item, person_id, "declared", vote.recusal_reason, now)
+        recusal_actions.record_recusal(
+            chair, session_state, item, person_id, "declared", vote.recusal_reason, now
+        )
         journal.write_audit_entry(
             chair, "session.recuse", session.ref, now, item=item.number, person=person_id
         )

@@ -28,7 +28,7 @@ from micro_projects.web.context import get_actor
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import ZONE
-from micro_projects.web.forms import said_wrong
+from micro_projects.web.forms import format_errors
 from micro_projects.web.i18n.locale import force_chinese
 from micro_projects.web.optimistic_lock import record_version, require_unchanged
 from micro_projects.web.preview import publish
@@ -55,7 +55,7 @@ def enter_record(code: str) -> Any:
         """Render the form, naming the item of each error."""
         errors = wording.format_item_refusal(refused)
         for vote in form.votes:
-            errors += [wording.format_item_error(vote.item.number, line) for line in said_wrong(vote)]
+            errors += [wording.format_item_error(vote.item.number, line) for line in format_errors(vote)]
         return render_template(
             "deliberation/council/paper/enter.html",
             session=session,

@@ -64,7 +64,7 @@ def recuse(
         require(attendance is not None and attendance.channel != "online", refusals.WORD_ONLY_IN_ROOM)
         is_being_voted = session_state.voting is not None and session_state.voting.item_id == item.id
         require(not (is_being_voted and has_voted_now(session_state, person_id)), vote_refusals.VOTED_NOW)
-    aside(by, session_state, item, person_id, "declared", reason, now)
+    record_recusal(by, session_state, item, person_id, "declared", reason, now)
     journal.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
 
 
@@ -78,22 +78,22 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
 
     Also recuses members whom the sub-district earlier ordered to be recused from the same subject.
     """
-    subjects = _asked(session, items)
+    subjects = _build_conflict_subjects(session, items)
     members = {member.person_id for member in member_queries.members_of(session)} if subjects else set()
     grounds_per_item = recusal_finding.grounds_of(list(subjects.values()), members, queries.day_of(session))
-    ordered = recusal_queries.by_the_office([item.id for item in subjects]) if subjects else []
+    ordered = recusal_queries.list_ordered_recusals([item.id for item in subjects]) if subjects else []
     if not (any(grounds_per_item) or ordered):
         return
     session_state = halls.load_session_state(session)
     for item, grounds in zip(subjects, grounds_per_item, strict=True):
         ordered_ids = {person_id for item_id, person_id in ordered if item_id == item.id} & members
         for person_id in sorted(ordered_ids - grounds.keys() - session_state.recused(item)):
-            aside(None, session_state, item, person_id, "challenged", recusal_rules.GRANTED, now)
+            record_recusal(None, session_state, item, person_id, "challenged", recusal_rules.GRANTED, now)
             for challenge in recusal_queries.still_open(item.id, person_id):
-                _end(challenge, "settle", None, now)
+                _close_challenge(challenge, "settle", None, now)
         for person_id in sorted(grounds.keys() - session_state.recused(item)):
             ground = grounds[person_id]
-            aside(
+            record_recusal(
                 None,
                 session_state,
                 item,
@@ -109,11 +109,13 @@ def interests_in_each(
     session: CouncilSession, items: Sequence[AgendaItem], people: Collection[int], on: date
 ) -> dict[AgendaItem, dict[int, str]]:
     """Return, for each item subject to recusal, which of `people` have a conflict of interest: {person id: ground}."""
-    subjects = _asked(session, items)
+    subjects = _build_conflict_subjects(session, items)
     return dict(zip(subjects, recusal_finding.grounds_of(list(subjects.values()), people, on), strict=True))
 
 
-def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaItem, recusal_finding.Asked]:
+def _build_conflict_subjects(
+    session: CouncilSession, items: Sequence[AgendaItem]
+) -> dict[AgendaItem, recusal_finding.ConflictSubject]:
     """Return the conflict-of-interest search parameters for each of `items` that is subject to recusal."""
     subject_by_item = {
         item: (item.subject_kind, item.subject_id)
@@ -124,7 +126,7 @@ def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaI
     }
     metres = distances(session, [subject_id for _, subject_id in subject_by_item.values()])
     return {
-        item: recusal_finding.Asked(kind, subject_id, session.place_id, metres[subject_id])
+        item: recusal_finding.ConflictSubject(kind, subject_id, session.place_id, metres[subject_id])
         for item, (kind, subject_id) in subject_by_item.items()
     }
 
@@ -137,10 +139,12 @@ def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, 
         subject_id: cycle.pack.recusal_metres for subject_id, cycle in cycles.of_subjects(subject_ids).items()
     }
     others = set(subject_ids) - metres.keys()
-    return metres | (dict.fromkeys(others, cycles.pack_of(session.place_id).recusal_metres) if others else {})
+    return metres | (
+        dict.fromkeys(others, cycles.ruleset_of(session.place_id).recusal_metres) if others else {}
+    )
 
 
-def aside(
+def record_recusal(
     by: Actor | None,
     hall: SessionState,
     item: AgendaItem,
@@ -163,7 +167,7 @@ def aside(
     db.session.flush()
     if source != "challenged":
         for challenge in recusal_queries.still_open(item.id, person_id):
-            _end(challenge, "settle", by, now)
+            _close_challenge(challenge, "settle", by, now)
 
 
 @in_session
@@ -201,7 +205,7 @@ def challenge(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
     message = build_message(CHALLENGED, session=session.code, item=item.number)
-    inbox.press([person_id], message, f"/sessions/{session.code}/recusals", now)
+    inbox.send_urgent_throttled([person_id], message, f"/sessions/{session.code}/recusals", now)
     return row
 
 
@@ -213,11 +217,11 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
     """
     item = db.session.get_one(AgendaItem, challenge.item_id)
     open_challenges = recusal_queries.still_open(challenge.item_id, challenge.person_id)
-    if carried and not recusal_queries.stands_aside(item.id, challenge.person_id):
+    if carried and not recusal_queries.is_recused(item.id, challenge.person_id):
         session_state = halls.load_session_state(db.session.get_one(CouncilSession, item.session_id))
-        aside(by, session_state, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
+        record_recusal(by, session_state, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
     for open_challenge in open_challenges:
-        _end(open_challenge, "carry" if carried else "lose", by, now)
+        _close_challenge(open_challenge, "carry" if carried else "lose", by, now)
 
 
 def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
@@ -226,10 +230,10 @@ def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
     """
     session = db.session.get_one(CouncilSession, db.session.get_one(AgendaItem, challenge.item_id).session_id)
     permit(by, "session.settle_challenge", session.place_id, session.path)
-    _end(challenge, "settle", by, now)
+    _close_challenge(challenge, "settle", by, now)
 
 
-def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
+def _close_challenge(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> None:
     """Close a request for a member's recusal with the transition `act` (``carry``, ``lose`` or ``settle``) and
     notify the person who filed it.
     """

@@ -13,7 +13,7 @@ from micro_projects.deliberation.council.recusals import finding as recusal_find
 from micro_projects.deliberation.council.recusals import interest_queries, interest_rules
 from micro_projects.deliberation.council.recusals.interest_models import Interest
 from micro_projects.deliberation.council.recusals.interest_rules import KINDS
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log.disclosing import disclose, has_log
@@ -75,37 +75,37 @@ def declare(
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
-    _disclose(by, place, now)
+    _disclose_interests(by, place, now)
     return row
 
 
 def end(by: Actor, place: Place, interest_id: int, now: datetime) -> None:
     """End one of the member's own declarations of interest as of today, and publish the change."""
     permit(by, "council.declare_interests", place.id, place.path)
-    row = interest_queries.own(place.id, by.id, interest_id)
+    row = interest_queries.get_own_interest(place.id, by.id, interest_id)
     row.until_on = max(now.astimezone(ZONE).date(), row.since_on)
     db.session.flush()
     journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
-    _disclose(by, place, now)
+    _disclose_interests(by, place, now)
 
 
-def put_on_map(by: Actor, place: Place, interest_id: int, at: At, now: datetime) -> None:
+def put_on_map(by: Actor, place: Place, interest_id: int, at: Location, now: datetime) -> None:
     """Store the location of a member's declared property, encrypted with their key and used only to measure
     distances.
     """
     permit(by, "council.declare_interests", place.id, place.path)
-    row = interest_queries.own(place.id, by.id, interest_id)
+    row = interest_queries.get_own_interest(place.id, by.id, interest_id)
     require(row.kind == "property", interest_rules.NO_INTEREST)
     require(row.point is None, interest_rules.HAS_POINT)
     map_ = require_found(map_queries.in_force(place.id), interest_rules.NO_MAP)
     require(map_.map.extent.holds(at.lon, at.lat), interest_rules.OFF_THE_MAP)
     wrapped = require_found(people.key_of(by.id), interest_rules.NO_INTEREST)
-    row.point = recusal_finding.sealed(wrapped, at)
+    row.point = recusal_finding.encrypt_location(wrapped, at)
     db.session.flush()
     journal.write_audit_entry(by, "council.declare_interests", None, now, place=place.id, interest=row.id)
 
 
-def _disclose(by: Actor, place: Place, now: datetime) -> None:
+def _disclose_interests(by: Actor, place: Place, now: datetime) -> None:
     """Publish the member's current declarations of interest in the public log."""
     if not has_log():
         return

@@ -19,7 +19,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 
-class Declared(NamedTuple):
+class DeclaredInterest(NamedTuple):
     """The public fields of a declaration of interest."""
 
     id: int
@@ -35,7 +35,7 @@ class Declared(NamedTuple):
     """Whether a location was recorded. The location itself stays encrypted."""
 
 
-def _asked() -> tuple[Any, ...]:
+def _list_register_columns() -> tuple[Any, ...]:
     """Return the columns selected for the register of interests; a location shows only as present or not."""
     return (
         Interest.id,
@@ -51,18 +51,18 @@ def _asked() -> tuple[Any, ...]:
     )
 
 
-def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[Declared]]:
+def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[DeclaredInterest]]:
     """Return a community's declarations of interest not ended by `on`, keyed by person id; `ended` includes all."""
-    query = select(*_asked()).where(Interest.place_id == place_id)
+    query = select(*_list_register_columns()).where(Interest.place_id == place_id)
     if not ended:
         query = query.where(or_(Interest.until_on.is_(None), Interest.until_on > on))
-    by_person: dict[int, list[Declared]] = defaultdict(list)
+    by_person: dict[int, list[DeclaredInterest]] = defaultdict(list)
     for row in db.session.execute(query.order_by(Interest.id)):
-        by_person[row[1]].append(Declared(*row))
+        by_person[row[1]].append(DeclaredInterest(*row))
     return by_person
 
 
-def own(place_id: int, person_id: int, interest_id: int) -> Interest:
+def get_own_interest(place_id: int, person_id: int, interest_id: int) -> Interest:
     """Return a member's own declaration that has not been ended. Raises `Refused` (404) if there is none."""
     row = db.session.get(Interest, interest_id)
     own_row = (
@@ -81,11 +81,11 @@ def running(place_id: int, person_id: int) -> Sequence[Interest]:
 
 def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
     """Return the codes of those communities in `place_ids` where the person has no current declaration of interest."""
-    return list(db.session.scalars(*_undeclared(person_id, place_ids)))
+    return list(db.session.scalars(*_select_undeclared(person_id, place_ids)))
 
 
 @built_once
-def _undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
+def _select_undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
     """Build the query for the codes of the given communities in which the person has no current declaration."""
     declarations = select(Interest.id).where(
         Interest.place_id == Place.id, Interest.person_id == person_id, Interest.until_on.is_(None)

@@ -12,14 +12,14 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.blueprint import bp
 from micro_projects.deliberation.council.recusals import interest_actions, interest_queries, interest_rules
 from micro_projects.deliberation.council.recusals.interest_models import Interest
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.council.seats.forms import DeclareInterest
 from micro_projects.deliberation.council.seats.member_views import today
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor
-from micro_projects.web.converters import within_reach
+from micro_projects.web.converters import discard_if_too_large
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.preview import publish
@@ -73,13 +73,13 @@ def interests(place: str) -> Any:
             relation=form.relation.data or "",
             kin=(form.kin_code.data or "", form.kin_name.data or ""),
         ),
-        lambda refused: _own_page(community, form, format_refusal_lines(refused)),
+        lambda refused: _render_own_interests(community, form, format_refusal_lines(refused)),
         build_next_url,
         within=publish,
     )
 
 
-def _own_page(place: Place, form: DeclareInterest, extra: Any = None) -> str:
+def _render_own_interests(place: Place, form: DeclareInterest, extra: Any = None) -> str:
     """Render the signed-in member's declared interests and the declaration form."""
     return render_template(
         "deliberation/council/recusals/interests.html",
@@ -107,14 +107,14 @@ def interest_point(place: str, interest: int) -> Any:
     """Show a map on which a member marks a declared property, or store the clicked location, which stays private."""
     community = places.community(place)
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
-    row = interest_queries.own(community.id, get_actor().id, interest)
+    row = interest_queries.get_own_interest(community.id, get_actor().id, interest)
     map_ = require_found(map_queries.in_force(community.id), interest_rules.NO_MAP)
-    x, y = (within_reach(request.form.get(name, type=int)) for name in "xy")
+    x, y = (discard_if_too_large(request.form.get(name, type=int)) for name in "xy")
     if x is not None and y is not None:
         projection = map_.drawing.to
         width = request.form.get("width", type=int)
         per_pixel = projection.width / (width if width in SIZES else SIZES[0])
-        location = At(*projection.position((x + 0.5) * per_pixel, (y + 0.5) * per_pixel))
+        location = Location(*projection.position((x + 0.5) * per_pixel, (y + 0.5) * per_pixel))
         with begin_write() as at:
             interest_actions.put_on_map(get_actor(), community, row.id, location, at)
         return redirect(url_for("council.interests", place=place), 303)

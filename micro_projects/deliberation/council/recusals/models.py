@@ -65,14 +65,14 @@ add_check_trigger(
         "OR NEW.reason <> OLD.reason OR NEW.at <> OLD.at"
     ),
 )
-_NOBODY = ", ".join(f"'{purpose}'" for purpose in sorted(NO_RECUSAL))
+_EXEMPT_PURPOSES = ", ".join(f"'{purpose}'" for purpose in sorted(NO_RECUSAL))
 add_check_trigger(
     "recusal_challenge_before_decision",
     "recusal_challenge",
     when="INSERT",
     sqlite_if=(
         "NOT EXISTS (SELECT 1 FROM agenda_item i WHERE i.id = NEW.item_id "  # noqa: S608 # nosec B608 - our own words
-        f"AND i.state IN ('waiting', 'open') AND i.purpose NOT IN ({_NOBODY}))"
+        f"AND i.state IN ('waiting', 'open') AND i.purpose NOT IN ({_EXEMPT_PURPOSES}))"
     ),
 )
 # A challenge can be marked carried only if the recusal exists.
@@ -92,6 +92,6 @@ add_check_trigger(
     when="INSERT",
     sqlite_if=(
         "EXISTS (SELECT 1 FROM agenda_item i WHERE i.id = NEW.item_id "  # noqa: S608 # nosec B608 - our own words
-        f"AND i.purpose IN ({_NOBODY}))"
+        f"AND i.purpose IN ({_EXEMPT_PURPOSES}))"
     ),
 )

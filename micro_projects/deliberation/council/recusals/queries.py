@@ -38,7 +38,7 @@ class OpenChallenge(NamedTuple):
 
 
 @cache
-def _challenges() -> Select[*tuple[Any, ...]]:
+def _select_challenges() -> Select[*tuple[Any, ...]]:
     """Build the base query for recusal challenges, with the item number and both people's names."""
     target, challenger = aliased(Person), aliased(Person)
     return (
@@ -67,25 +67,25 @@ def open_challenges(item_id: int) -> list[OpenChallenge]:
     These are voted on when the item opens.
     """
     first_by_member: dict[int, OpenChallenge] = {}
-    for row in db.session.execute(*_open_challenges(item_id)):
+    for row in db.session.execute(*_select_open_challenges(item_id)):
         first_by_member.setdefault(row[3], OpenChallenge(*row))
     return list(first_by_member.values())
 
 
 @built_once
-def _open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
+def _select_open_challenges(item_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for an agenda item's open recusal challenges."""
-    return _challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
+    return _select_challenges().where(Challenge.item_id == item_id, Challenge.state == "open")
 
 
 def challenges_in(session_id: int) -> list[OpenChallenge]:
     """Return all recusal challenges in a session, in agenda order."""
-    rows = db.session.execute(_challenges().where(AgendaItem.session_id == session_id))
+    rows = db.session.execute(_select_challenges().where(AgendaItem.session_id == session_id))
     return [OpenChallenge(*row) for row in rows]
 
 
 @unpacks_until("reason")
-class Stood(NamedTuple):
+class RecusedMember(NamedTuple):
     """Display data for one recused member."""
 
     name: str
@@ -94,7 +94,7 @@ class Stood(NamedTuple):
     person_id: int = 0
 
 
-def aside_in(session_id: int) -> dict[int, list[Stood]]:
+def list_recused_by_item(session_id: int) -> dict[int, list[RecusedMember]]:
     """Return a session's recused members, keyed by agenda item id."""
     query = (
         select(Recusal.item_id, Person.public_name, Recusal.source, Recusal.reason, Person.id)
@@ -102,9 +102,9 @@ def aside_in(session_id: int) -> dict[int, list[Stood]]:
         .join(Person, Person.id == Recusal.person_id)
         .where(AgendaItem.session_id == session_id)
     )
-    by_item: dict[int, list[Stood]] = {}
+    by_item: dict[int, list[RecusedMember]] = {}
     for row in db.session.execute(query.order_by(Recusal.id)):
-        by_item.setdefault(row[0], []).append(Stood(*row[1:]))
+        by_item.setdefault(row[0], []).append(RecusedMember(*row[1:]))
     return by_item
 
 
@@ -137,7 +137,7 @@ def has_challenged(item_id: int, person_id: int, by_id: int) -> bool:
     return db.session.scalar(query) is not None
 
 
-def stands_aside(item_id: int, person_id: int) -> bool:
+def is_recused(item_id: int, person_id: int) -> bool:
     """Return whether a member is recused from an agenda item."""
     query = select(Recusal.id).where(Recusal.item_id == item_id, Recusal.person_id == person_id)
     return db.session.scalar(query) is not None
@@ -162,15 +162,15 @@ def left_open() -> list[tuple[int, datetime]]:
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Challenge.id))]
 
 
-def by_the_office(item_ids: Sequence[int]) -> list[tuple[int, int]]:
+def list_ordered_recusals(item_ids: Sequence[int]) -> list[tuple[int, int]]:
     """Return (agenda item id, person id) for members whom the sub-district ordered to be recused when the same
     matter was on an earlier agenda.
     """
-    return [(row[0], row[1]) for row in db.session.execute(*_by_the_office(item_ids))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_ordered_recusals(item_ids))]
 
 
 @built_once
-def _by_the_office(item_ids: Sequence[int]) -> Select[int, int]:
+def _select_ordered_recusals(item_ids: Sequence[int]) -> Select[int, int]:
     """Build the query for (agenda item id, person id) of members whom the sub-district ordered to be recused when
     the same matter was on an earlier agenda.
     """

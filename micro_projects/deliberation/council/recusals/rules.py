@@ -68,14 +68,14 @@ NO_REASON = Refusal(
 )
 
 
-class At(NamedTuple):
+class Location(NamedTuple):
     """A WGS-84 location in millionths of a degree."""
 
     lon: int
     lat: int
 
 
-def metres(a: At, b: At) -> float:
+def metres(a: Location, b: Location) -> float:
     """Return the great-circle (haversine) distance between two locations, in metres."""
     lat_a, lat_b = radians(a.lat / 1e6), radians(b.lat / 1e6)
     lon = radians((b.lon - a.lon) / 1e6)
@@ -83,7 +83,7 @@ def metres(a: At, b: At) -> float:
     return 2 * EARTH_METRES * asin(min(1.0, sqrt(h)))
 
 
-def is_near(a: At | None, b: At | None, within: int) -> bool:
+def is_near(a: Location | None, b: Location | None, within: int) -> bool:
     """Return whether two locations are at most `within` metres apart; False if either is unknown."""
     return a is not None and b is not None and metres(a, b) <= within
 

@@ -31,10 +31,12 @@ from micro_projects.web.form_handling import handle_form
 def recusals(code: str) -> Any:
     """Show each agenda item's recusals, their reasons and any challenges."""
     session, place = queries.session_and_place(code)
-    return _page(session, place, ChallengeForm(None))
+    return _render_recusals_page(session, place, ChallengeForm(None))
 
 
-def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
+def _render_recusals_page(
+    session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None
+) -> str:
     """Render a session's recusals and challenges, with the form for challenging a member."""
     actor, items = get_actor_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
@@ -77,7 +79,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         place=place,
         items=items,
         names={council_member.person_id: council_member.name for council_member in members},
-        stood=recusal_queries.aside_in(session.id),
+        stood=recusal_queries.list_recused_by_item(session.id),
         form=form,
         extra=extra,
         challenges=recusal_queries.challenges_in(session.id),
@@ -87,7 +89,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         shown=wording.format_stored_message,
         inside=is_participant,
         own=actor.person_id if actor else None,
-        metres=sorted(distances) or [cycles.pack_of(session.place_id).recusal_metres],
+        metres=sorted(distances) or [cycles.ruleset_of(session.place_id).recusal_metres],
         may_challenge=session.state in queries.LIVE
         and bool(open_items)
         and may(actor, "session.challenge", session.place_id, session.path),
@@ -122,6 +124,6 @@ def challenge(code: str) -> Any:
     return handle_form(
         form,
         submit_challenge,
-        lambda refused: _page(session, place, form, format_refusal_lines(refused)),
+        lambda refused: _render_recusals_page(session, place, form, format_refusal_lines(refused)),
         url_for("council.recusals", code=code),
     )

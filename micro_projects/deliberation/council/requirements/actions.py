@@ -12,7 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.council import notifications, refusals
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
-from micro_projects.deliberation.council.requirements.models import Requirement, RequirementSignature
+from micro_projects.deliberation.council.requirements.models import Petition, PetitionSignature
 from micro_projects.deliberation.council.requirements.rules import MEMBERS, RESIDENTS
 from micro_projects.deliberation.council.sessions import queries, requirement_queries, rules
 from micro_projects.disclosure.facts.own_parts import mark_user_text
@@ -38,7 +38,7 @@ OVERDUE = {
 
 def start(
     by: Actor, place: Place, topic: str, now: datetime, *, who: str = MEMBERS, entry_code: str = ""
-) -> Requirement:
+) -> Petition:
     """Start and return a petition to convene a session on `topic`, adding the first signature.
 
     `who` is ``members`` or ``residents``. Raises `Refused` if that group already has an open petition.
@@ -48,9 +48,9 @@ def start(
     require(topic, refusals.EMPTY_TEXT)
     existing = requirement_queries.requirement(place.id, who)
     require(existing is None or existing[0].state != "open", refusals.ONE_AT_A_TIME)
-    ruleset = cycles.pack_of(place.id)
+    ruleset = cycles.ruleset_of(place.id)
     members = len(queries.members(place.id, now.astimezone(ZONE).date()))
-    petition = Requirement(
+    petition = Petition(
         place_id=place.id,
         path=place.path,
         by=who,
@@ -70,17 +70,17 @@ def start(
     return petition
 
 
-def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str = "") -> None:
+def sign(by: Actor, requirement: Petition, now: datetime, *, entry_code: str = "") -> None:
     """Sign an open petition, once per person. A community worker passes `entry_code` to sign for a resident.
 
     The signature that reaches the threshold publishes the petition and starts the moderator's deadline to convene.
     """
     permit(by, "requirement.sign", requirement.place_id, requirement.path)
     require(requirement.state == "open", refusals.NO_REQUIREMENT)
-    person = _signer(by, requirement, entry_code)
+    person = _get_signer_id(by, requirement, entry_code)
     require(not requirement_queries.has_signed(requirement.id, person), refusals.ALREADY_SIGNED)
     db.session.add(
-        RequirementSignature(requirement_id=requirement.id, person_id=person, at=now, entered_by=by.id)
+        PetitionSignature(requirement_id=requirement.id, person_id=person, at=now, entered_by=by.id)
     )
     db.session.flush()
     behalf = person if person != by.id else None
@@ -90,10 +90,10 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
     )
     signed = requirement_queries.signatures(requirement.id)
     if signed >= requirement.needed:
-        _reach(by, requirement, signed, now)
+        _mark_threshold_reached(by, requirement, signed, now)
 
 
-def _signer(by: Actor, petition: Requirement, entry_code: str) -> int:
+def _get_signer_id(by: Actor, petition: Petition, entry_code: str) -> int:
     """Return the signer's person id: `by`, or the resident whom a community worker names by roll code.
 
     Raises `Refused` if that person is not entitled to sign this kind of petition.
@@ -103,14 +103,14 @@ def _signer(by: Actor, petition: Requirement, entry_code: str) -> int:
         return by.id
     if entry_code:
         require(by.holds(frozenset({"worker"}), petition.path), refusals.COUNTER_ONLY)
-        entry = people.listed(entry_code.strip(), petition.place_id).entry
+        entry = people.get_roll_listing(entry_code.strip(), petition.place_id).entry
         require(entry.removed_at is None, NOT_ON_ROLL)
         return entry.person_id
     require(by.roll_entry(petition.place_id) is not None, NOT_ON_ROLL)
     return by.id
 
 
-def _reach(by: Actor, petition: Requirement, signed: int, now: datetime) -> None:
+def _mark_threshold_reached(by: Actor, petition: Petition, signed: int, now: datetime) -> None:
     """Mark a petition as having enough signatures, set the deadline to convene, notify moderators and publish it."""
     until = places.due_after(now, petition.days)
     petition.due_at = until
@@ -124,7 +124,7 @@ def _reach(by: Actor, petition: Requirement, signed: int, now: datetime) -> None
         f"/c/{place.code}/sessions/new",
         now,
     )
-    _disclose(
+    _disclose_petition(
         petition,
         "session.required",
         build_message(REACHED[petition.by], signed=signed, topic=petition.topic, until=until),
@@ -133,7 +133,7 @@ def _reach(by: Actor, petition: Requirement, signed: int, now: datetime) -> None
     )
 
 
-def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
+def overdue(by: Actor, requirement: Petition, now: datetime) -> None:
     """Publish that a petitioned session was not convened in time, which lets an officer convene it; run by the
     scheduler.
     """
@@ -144,7 +144,7 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
         by, "requirement.overdue", None, now, place=requirement.place_id, requirement=requirement.id
     )
     message = build_message(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
-    _disclose(
+    _disclose_petition(
         requirement,
         "session.requirement_overdue",
         message,
@@ -153,13 +153,13 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
     )
 
 
-def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:
+def lapse(by: Actor, requirement: Petition, now: datetime) -> None:
     """Mark a petition as lapsed because too few signed within 30 days; run by the scheduler."""
     permit(by, "requirement.lapse", requirement.place_id, requirement.path)
     journal.apply_transition(requirement, rules.REQUIREMENT, "lapse", by=by, at=now)
 
 
-def _disclose(petition: Requirement, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
+def _disclose_petition(petition: Petition, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
     """Append an entry about a session petition to the public log."""
     disclose(
         kind,

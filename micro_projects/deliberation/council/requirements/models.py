@@ -13,7 +13,7 @@ from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
 
-class Requirement(HasState, Base):
+class Petition(HasState, Base):
     """A petition (开会要求) by members or residents to convene a session on a topic."""
 
     __tablename__ = "requirement"
@@ -53,7 +53,7 @@ class Requirement(HasState, Base):
     )
 
 
-class RequirementSignature(Base):
+class PetitionSignature(Base):
     """One signature on a petition. Signers' identities are never shown."""
 
     __tablename__ = "requirement_signature"

@@ -14,7 +14,7 @@ from micro_projects.deliberation.council.convening.pages import sessions_page
 from micro_projects.deliberation.council.requirements import actions as requirement_actions
 from micro_projects.deliberation.council.requirements import rules as requirement_rules
 from micro_projects.deliberation.council.sessions import requirement_queries
-from micro_projects.deliberation.council.sessions.forms import Counter, Topic
+from micro_projects.deliberation.council.sessions.forms import AssistedResidentForm, PetitionForm
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor
@@ -28,7 +28,7 @@ from micro_projects.web.preview import publish
 @allow("requirement.start")
 def start_requirement(place: str) -> Any:
     """Start a petition to convene a session, adding the first signature."""
-    community, form = places.community(place), Topic()
+    community, form = places.community(place), PetitionForm()
     petitioners, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
     return handle_form(
         form,
@@ -45,7 +45,7 @@ def start_requirement(place: str) -> Any:
 @allow("requirement.sign")
 def sign_requirement(place: str) -> Any:
     """Sign the open petition to convene a session, provided that it is still the one the page showed."""
-    community, form = places.community(place), Counter()
+    community, form = places.community(place), AssistedResidentForm()
     by = form.by.data or requirement_rules.MEMBERS
 
     def sign_petition(at: datetime) -> None:

@@ -12,7 +12,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
-from micro_projects.deliberation.council.seats.writing import note_vacancy, of_seat
+from micro_projects.deliberation.council.seats.writing import disclose_about_seat, note_vacancy
 from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -73,7 +73,7 @@ def make_seat(
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(by, "council.add_seat", None, now, seat=number, place=place.id)
-    of_seat(
+    disclose_about_seat(
         "seat.made",
         build_message(MADE, number=number, seat=name),
         place,
@@ -111,7 +111,7 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
     holders = people.holders(place.path, now, ("affairs",) if counted else HOLDS)
     days = {"since": {"day": vacancy.since_on.isoformat()}, "due": {"day": vacancy.due_on.isoformat()}}
     message = build_message(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
-    of_seat(
+    disclose_about_seat(
         "seat.vacant_overdue",
         message,
         place,

@@ -48,7 +48,7 @@ def one_on_a_seat() -> Iterator[Finding]:
 def vacancies() -> Iterator[Finding]:
     """Yield a finding for each seat empty for over a day without a vacancy record, or occupied with one still open."""
     today = now().astimezone(ZONE).date()
-    for empty in seat_queries.unnoted(today - timedelta(days=1)):
+    for empty in seat_queries.list_unrecorded_vacancies(today - timedelta(days=1)):
         yield Finding(SEATS, f"seat {empty.seat_id} is empty since {empty.since_on}, and no vacancy says so")
     sits = exists().where(
         CouncilMember.seat_id == Vacancy.seat_id,

@@ -18,9 +18,9 @@ from micro_projects.deliberation.council.seats import member_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import ByElection, Candidate, CouncilSeat
-from micro_projects.deliberation.council.seats.queries import Standing
+from micro_projects.deliberation.council.seats.queries import NamedCandidate
 from micro_projects.deliberation.council.seats.rules import BY_ELECTION
-from micro_projects.deliberation.council.seats.writing import of_seat
+from micro_projects.deliberation.council.seats.writing import disclose_about_seat
 from micro_projects.deliberation.council.sessions import rules
 from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.disclosure.log import disclosing
@@ -66,7 +66,7 @@ def announce(
     require(how in rules.CHOSEN, refusals.WRONG_CHOICE)
     require(held_on > today, seat_rules.HELD_IN_PAST)
     require(until_on > held_on, TERM_OF_NO_DAY)
-    candidates = _eligible(place, seat, logins, today)
+    candidates = _validate_candidates(place, seat, logins, today)
     row = ByElection(
         place_id=place.id,
         seat_id=seat.id,
@@ -90,7 +90,7 @@ def announce(
     nominees = seat_queries.candidates(row.id)
     on = {"day": held_on.isoformat()}
     msgid = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
-    of_seat(
+    disclose_about_seat(
         "seat.by_election",
         build_message(msgid, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(nominees)),
         place,
@@ -115,7 +115,7 @@ def announce(
     return row
 
 
-def _eligible(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:
+def _validate_candidates(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) -> list[int]:
     """Return the candidates' person ids in order.
 
     Raises `Refused` if one is outside the seat's constituency, listed twice, or a current or incoming member.
@@ -175,7 +175,7 @@ def count(
     row.winner_id = winner
     db.session.flush()
     if winner is None:
-        _void(by, place, row, TIED, now)
+        _void_election(by, place, row, TIED, now)
         return False
     journal.apply_transition(row, BY_ELECTION, "count", by=by, at=now, place=place.id)
     return True
@@ -196,13 +196,13 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     nominees = seat_queries.candidates(row.id)
     name = next(nominee.name for nominee in nominees if nominee.row.person_id == row.winner_id)
-    of_seat(
+    disclose_about_seat(
         "seat.result",
         build_message(CERTIFIED, number=seat.number, seat=seat.name, name=name),
         place,
         seat,
         now,
-        **_counts(row, nominees),
+        **_build_result_facts(row, nominees),
         certified_by=mark_person_name(by.name),
         winner=mark_person_name(name),
     )
@@ -221,10 +221,10 @@ def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -
         permit(by, "seat.certify", place.id, place.path)
         require(by.id != row.counted_by, seat_rules.SAME_CERTIFIER)
     require(reason, refusals.EMPTY_REASON)
-    _void(by, place, row, reason, now)
+    _void_election(by, place, row, reason, now)
 
 
-def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
+def _void_election(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
     """Void a by-election and publish the reason; raises `Refused` if `by` is a candidate in it."""
     nominees = seat_queries.candidates(row.id)
     refusal = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
@@ -232,18 +232,18 @@ def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) 
     row.reason = reason
     journal.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
-    of_seat(
+    disclose_about_seat(
         "seat.by_election_void",
         build_message(VOID, number=seat.number, seat=seat.name, reason=reason),
         place,
         seat,
         now,
-        **_counts(row, nominees),
+        **_build_result_facts(row, nominees),
         reason=mark_user_text(reason),
     )
 
 
-def _counts(row: ByElection, nominees: Sequence[Standing]) -> dict[str, object]:
+def _build_result_facts(row: ByElection, nominees: Sequence[NamedCandidate]) -> dict[str, object]:
     """Return the public log facts for a by-election: method, turnout and votes per candidate."""
     return {
         "chosen": row.how,

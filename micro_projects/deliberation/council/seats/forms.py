@@ -25,12 +25,12 @@ from micro_projects.kernel.text import adds_nothing
 from micro_projects.web.forms import Form, ValidationError, at_most, required, to_half_width
 
 
-def _named(typed: str | None) -> str | None:
+def _blank_if_placeholder(typed: str | None) -> str | None:
     """Return the input, or "" if it is only a placeholder with no content."""
     return "" if adds_nothing(typed) else typed
 
 
-class Ticks(SelectMultipleField):  # type: ignore[misc]
+class CheckboxListField(SelectMultipleField):  # type: ignore[misc]
     """Multiple-choice field rendered as a list of checkboxes."""
 
     widget = ListWidget(prefix_label=False)
@@ -139,12 +139,14 @@ class DeclareInterest(Form):
         ),
         render_kw={"rows": 2},
     )
-    organisation = StringField(_l("单位名称（会公开）"), [Optional(), at_most(80)], filters=[_named])
+    organisation = StringField(
+        _l("单位名称（会公开）"), [Optional(), at_most(80)], filters=[_blank_if_placeholder]
+    )
     credit_code = StringField(
         _l("单位的统一社会信用代码"),
         [Optional(), at_most(18)],
         description=_l("填了以后，这家单位承接的项目由程序提醒您回避。"),
-        filters=[to_half_width, _named],
+        filters=[to_half_width, _blank_if_placeholder],
     )
     relation = StringField(
         _l("亲属关系（会公开）"), [Optional(), at_most(20)], description=_l("例如：父亲、妹妹、女婿。")
@@ -189,8 +191,8 @@ class ChallengeForm(Form):
 class DraftCommittee(Form):
     """Form for drafting a standing committee: members, purposes, amount limit and end date."""
 
-    members = Ticks(_l("成员（五至九位）"))
-    purposes = Ticks(
+    members = CheckboxListField(_l("成员（五至九位）"))
+    purposes = CheckboxListField(
         _l("授权事项"),
         choices=[SelectChoice(code, _l(label)) for code, label in committee_rules.MAY.items()],
     )

@@ -13,41 +13,41 @@ from micro_projects.deliberation.council.seats import actions as seat_actions
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilSeat, Vacancy
-from micro_projects.disclosure.log.queries import disclosed
+from micro_projects.disclosure.log.queries import last_entry_position
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import CLOCK_ACTOR
 from micro_projects.kernel.jobs import Due, Job, require_due
 from micro_projects.web.formatting import ZONE
 
 
-def _day(now: datetime) -> date:
+def _to_local_date(now: datetime) -> date:
     """Return the local date of `now`."""
     return now.astimezone(ZONE).date()
 
 
-def _start(on: date) -> datetime:
+def _to_local_midnight(on: date) -> datetime:
     """Return local midnight at the start of the date."""
     return datetime.combine(on, time(), ZONE)
 
 
 def empty(now: datetime) -> Iterator[Due]:
     """Yield a job for each empty council seat that has no vacancy record."""
-    for seat in seat_queries.unnoted(_day(now)):
-        yield Due(f"{seat.seat_id}:{seat.since_on}", _start(seat.since_on))
+    for seat in seat_queries.list_unrecorded_vacancies(_to_local_date(now)):
+        yield Due(f"{seat.seat_id}:{seat.since_on}", _to_local_midnight(seat.since_on))
 
 
-def note(due: Due, now: datetime) -> None:
+def record_vacancy(due: Due, now: datetime) -> None:
     """Record the vacancy of the council seat named by `due`, with its by-election deadline."""
     seat_id, since = due.key.split(":")
-    unnoted = seat_queries.select_unnoted(_day(now)).where(CouncilSeat.id == int(seat_id))
+    unnoted = seat_queries.select_unnoted(_to_local_date(now)).where(CouncilSeat.id == int(seat_id))
     require_due(db.session.execute(unnoted).first())
     seat_actions.vacant(CLOCK_ACTOR, int(seat_id), date.fromisoformat(since), now)
 
 
 def late(now: datetime) -> Iterator[Due]:
     """Yield a job for each vacant council seat that was not filled by its deadline."""
-    for vacancy in seat_queries.overdue(_day(now)):
-        yield Due(str(vacancy.id), _start(vacancy.due_on + timedelta(days=1)))
+    for vacancy in seat_queries.overdue(_to_local_date(now)):
+        yield Due(str(vacancy.id), _to_local_midnight(vacancy.due_on + timedelta(days=1)))
 
 
 def disclose_late(due: Due, now: datetime) -> None:
@@ -59,11 +59,13 @@ def disclose_late(due: Due, now: datetime) -> None:
 
 def ending(now: datetime) -> Iterator[Due]:
     """Yield a job for each council term that ends within 30 days."""
-    today = _day(now)
+    today = _to_local_date(now)
     for holding_id, person_id, until, place in seat_queries.terms_ending(
         today, today + seat_rules.TERM_ENDING
     ):
-        yield Due(f"{holding_id}:{person_id}:{until}:{place}", _start(until - seat_rules.TERM_ENDING))
+        yield Due(
+            f"{holding_id}:{person_id}:{until}:{place}", _to_local_midnight(until - seat_rules.TERM_ENDING)
+        )
 
 
 def remind(due: Due, now: datetime) -> None:
@@ -84,7 +86,9 @@ def settle(due: Due, now: datetime) -> None:
 
 
 JOBS = (
-    Job("seat.vacant", empty, note, among=CouncilSeat.from_on <= TODAY, turns_on=disclosed),
+    Job(
+        "seat.vacant", empty, record_vacancy, among=CouncilSeat.from_on <= TODAY, turns_on=last_entry_position
+    ),
     Job("seat.overdue", late, disclose_late, among=Vacancy.filled_at.is_(None)),
     Job(
         "seat.remind",

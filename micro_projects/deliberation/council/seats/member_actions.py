@@ -19,7 +19,7 @@ from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.seats import queries as seat_queries
 from micro_projects.deliberation.council.seats import rules as seat_rules
 from micro_projects.deliberation.council.seats.models import CouncilMember, CouncilSeat
-from micro_projects.deliberation.council.seats.writing import filled, note_vacancy, of_seat
+from micro_projects.deliberation.council.seats.writing import close_vacancy, disclose_about_seat, note_vacancy
 from micro_projects.deliberation.council.sessions import queries
 from micro_projects.disclosure.facts.own_parts import mark_person_name
 from micro_projects.extensions import db
@@ -75,7 +75,7 @@ def seat_member(
     """
     require(until_on is None or until_on > from_on, TERM_OF_NO_DAY)
     require(person_id not in seat_queries.in_office(place.id, from_on, until_on), refusals.ALREADY_MEMBER)
-    require(not seat_queries.sits(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
+    require(not seat_queries.is_occupied(seat.id, from_on, until_on), seat_rules.SEAT_TAKEN)
     holding = people_actions.add_role_holding(
         by, place.id, person_id, "council_member", from_on, until_on, now
     )
@@ -88,9 +88,9 @@ def seat_member(
     journal.write_audit_entry(
         by, "council.add_member", None, now, person=person_id, place=place.id, seat=seat.number
     )
-    filled(seat, from_on, now)
-    name = people_actions.name_in_full(person_id)
-    of_seat(
+    close_vacancy(seat, from_on, now)
+    name = people_actions.unmask_name(person_id)
+    disclose_about_seat(
         "member.seated",
         build_message(
             SEATED, name=name, number=seat.number, seat=seat.name, since={"day": from_on.isoformat()}
@@ -115,17 +115,17 @@ def end_member(
     if why == "off_roll":
         entry = people_queries.entry_of(person_id)
         require(entry is None or entry.place_id != place.id, seat_rules.NOT_OFF_ROLL)
-    _leave(by, place, person_id, on, why, now)
+    _end_term(by, place, person_id, on, why, now)
 
 
 def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
     """Resign `by`'s own council seat as of `on`, which must not be in the past."""
     permit(by, "council.resign", place.id, place.path)
     require(on >= now.astimezone(ZONE).date(), seat_rules.RESIGNED_IN_PAST)
-    _leave(by, place, by.id, on, "resigned", now)
+    _end_term(by, place, by.id, on, "resigned", now)
 
 
-def _leave(by: Actor, place: Place, person_id: int, on: date, reason: str, now: datetime) -> None:
+def _end_term(by: Actor, place: Place, person_id: int, on: date, reason: str, now: datetime) -> None:
     """End a member's term on `on`, cancel its renewals, publish the departure and record any vacancy."""
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
@@ -148,7 +148,7 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, reason: str, now: 
     db.session.flush()
     seat = db.session.get_one(CouncilSeat, row.seat_id)
     name = people_queries.names([person_id])[person_id]
-    of_seat(
+    disclose_about_seat(
         "member.left",
         build_message(LEFT[reason], name=name, number=seat.number, seat=seat.name),
         place,
@@ -158,8 +158,8 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, reason: str, now: 
         person=mark_person_name(name),
         why=reason,
     )
-    has_successor = seat_queries.sits(seat.id, on, None)
+    has_successor = seat_queries.is_occupied(seat.id, on, None)
     if (had_left or has_successor) and seat_queries.open_vacancy(seat.id) is None:
         return  # a successor has already been chosen
-    filled(seat, on, now)  # supersede any vacancy recorded for a later date
+    close_vacancy(seat, on, now)  # supersede any vacancy recorded for a later date
     note_vacancy(by, place, seat, on, now, early=True)

@@ -52,7 +52,7 @@ def last_attended(place_id: int, person_id: int) -> CouncilSession | None:
     return db.session.scalar(query.order_by(CouncilSession.starts_at.desc()).limit(1))
 
 
-class Aside(NamedTuple):
+class UpcomingRecusal(NamedTuple):
     """A member's recusal from one item of an upcoming session."""
 
     session: str
@@ -64,13 +64,17 @@ class Aside(NamedTuple):
     reason: str
 
 
-def next_aside(place_id: int, person_id: int) -> list[Aside]:
+def list_upcoming_recusals(place_id: int, person_id: int) -> list[UpcomingRecusal]:
     """Return a person's recusals in a community's upcoming and running sessions, in chronological order."""
-    return [Aside(*row) for row in db.session.execute(*_select_next_aside(place_id, person_id))]
+    return [
+        UpcomingRecusal(*row) for row in db.session.execute(*_select_upcoming_recusals(place_id, person_id))
+    ]
 
 
 @built_once
-def _select_next_aside(place_id: int, person_id: int) -> Select[str, datetime, int, str, str, str, str]:
+def _select_upcoming_recusals(
+    place_id: int, person_id: int
+) -> Select[str, datetime, int, str, str, str, str]:
     """Build the query for a person's recusals in a community's upcoming or running sessions."""
     return (
         select(
@@ -96,11 +100,11 @@ def _select_next_aside(place_id: int, person_id: int) -> Select[str, datetime, i
 
 def challenged(person_id: int) -> list[tuple[str, int, datetime]]:
     """Return (session code, item number, start time) for each open recusal challenge against a person."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_challenged(person_id))]
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_open_challenges(person_id))]
 
 
 @built_once
-def _challenged(person_id: int) -> Executable:
+def _select_open_challenges(person_id: int) -> Executable:
     """Build the query for (session code, item number, start time) of agenda items in upcoming or running sessions
     where the person's recusal has been requested and not decided.
     """

@@ -58,17 +58,17 @@ def members(place: str) -> Any:
         seated=actor
         if actor and any(sitting_member.person_id == actor.person_id for sitting_member in sitting)
         else None,
-        aside=member_queries.next_aside(community.id, actor.id) if actor else [],
+        aside=member_queries.list_upcoming_recusals(community.id, actor.id) if actor else [],
         words=interest_rules.KINDS,
     )
 
 
-def _require(act_name: str, place: Place) -> None:
+def _require_permission(act_name: str, place: Place) -> None:
     """Raise `Refused` unless the user has the permission `act_name` in this area."""
     require(may(get_actor(), act_name, place.id, place.path), NOT_ALLOWED)
 
 
-def _add_form(place: Place) -> AddMember:
+def _build_add_form(place: Place) -> AddMember:
     """Build the form for adding a member, offering the seats that are vacant or whose term ends soon."""
     form = AddMember()
     soon = today() + seat_rules.TERM_ENDING
@@ -90,8 +90,8 @@ def _add_form(place: Place) -> AddMember:
 def add_member(place: str) -> Any:
     """Show the form for registering a member chosen in a regular election."""
     community = places.community(place)
-    _require("council.add_member", community)
-    return _page("add_member", community, _add_form(community))
+    _require_permission("council.add_member", community)
+    return _render_form_page("add_member", community, _build_add_form(community))
 
 
 @bp.post("/c/<place>/council/new")
@@ -99,8 +99,8 @@ def add_member(place: str) -> Any:
 def add_member_post(place: str) -> Any:
     """Register a member chosen in a regular election."""
     community = places.community(place)
-    _require("council.add_member", community)
-    form = _add_form(community)
+    _require_permission("council.add_member", community)
+    form = _build_add_form(community)
 
     def register_member(at: datetime) -> Any:
         """Add the account named in the form as a council member."""
@@ -119,13 +119,15 @@ def add_member_post(place: str) -> Any:
     return handle_form(
         form,
         register_member,
-        lambda refused: _page("add_member", community, form, refused),
+        lambda refused: _render_form_page("add_member", community, form, refused),
         url_for("council.members", place=place),
         within=publish,
     )
 
 
-def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **context: Any) -> str:
+def _render_form_page(
+    template: str, place: Place, form: Any, refused: Refused | None = None, **context: Any
+) -> str:
     """Render the named form page about council membership, with the error message if there is one."""
     extra = format_refusal_lines(refused) if refused else None
     return render_template(
@@ -138,7 +140,7 @@ def _page(template: str, place: Place, form: Any, refused: Refused | None = None
 def end_member(place: str, token: str) -> Any:
     """Show or submit the form that ends a member's term early."""
     community, form = places.community(place), EndMember()
-    _require("council.end_member", community)
+    _require_permission("council.end_member", community)
     sitting = queries.members(community.id, today())
     member = require_found(
         next((sitting_member for sitting_member in sitting if sitting_member.token == token), None),
@@ -149,7 +151,7 @@ def end_member(place: str, token: str) -> Any:
         lambda at: member_actions.end_member(
             get_actor(), community, member.person_id, form.on.data, at, why=form.why.data
         ),
-        lambda refused: _page("end_member", community, form, refused, member=member),
+        lambda refused: _render_form_page("end_member", community, form, refused, member=member),
         url_for("council.members", place=place),
         within=publish,
     )
@@ -160,11 +162,11 @@ def end_member(place: str, token: str) -> Any:
 def resign(place: str) -> Any:
     """Show or submit the form with which the current member resigns."""
     community, form = places.community(place), Resign()
-    _require("council.resign", community)
+    _require_permission("council.resign", community)
     return handle_form(
         form,
         lambda at: member_actions.resign(get_actor(), community, form.on.data, at),
-        lambda refused: _page("resign", community, form, refused),
+        lambda refused: _render_form_page("resign", community, form, refused),
         url_for("council.members", place=place),
         within=publish,
     )

@@ -50,21 +50,21 @@ def seat(place_id: int, number: int) -> CouncilSeat:
 
 def number_taken(place_id: int, number: int) -> bool:
     """Return whether the community's council has ever had a seat with this number."""
-    return db.session.scalar(*_number_taken(place_id, number)) is not None
+    return db.session.scalar(*_select_by_number(place_id, number)) is not None
 
 
 @built_once
-def _number_taken(place_id: int, number: int) -> Select[int]:
+def _select_by_number(place_id: int, number: int) -> Select[int]:
     """Build the query for the ids of a community's seats with this number."""
     return select(CouncilSeat.id).where(CouncilSeat.place_id == place_id, CouncilSeat.number == number)
 
 
-def sits(seat_id: int, from_on: date, until_on: date | None) -> bool:
+def is_occupied(seat_id: int, from_on: date, until_on: date | None) -> bool:
     """Return whether the seat is occupied at any time from `from_on` until `until_on` (None: indefinitely)."""
     query = (
         select(CouncilMember.holding_id)
         .join(RoleHolding, RoleHolding.id == CouncilMember.holding_id)
-        .where(CouncilMember.seat_id == seat_id, _during(from_on, until_on))
+        .where(CouncilMember.seat_id == seat_id, _overlaps_period(from_on, until_on))
     )
     return db.session.scalar(query.limit(1)) is not None
 
@@ -79,12 +79,14 @@ def renewals(seat_id: int, person_id: int, on: date) -> Sequence[RoleHolding]:
 def in_office(place_id: int, from_on: date, until_on: date | None) -> set[int]:
     """Return the ids of everyone on a community's council at any time from `from_on` until `until_on`."""
     query = select(RoleHolding.person_id).where(
-        RoleHolding.place_id == place_id, RoleHolding.role == "council_member", _during(from_on, until_on)
+        RoleHolding.place_id == place_id,
+        RoleHolding.role == "council_member",
+        _overlaps_period(from_on, until_on),
     )
     return set(db.session.scalars(query))
 
 
-def _during(from_on: date, until_on: date | None) -> ColumnElement[bool]:
+def _overlaps_period(from_on: date, until_on: date | None) -> ColumnElement[bool]:
     """Return the SQL condition for role holdings that overlap the period; None means no end date."""
     lasts = and_(RoleHolding.until_on > from_on, RoleHolding.until_on > RoleHolding.from_on)
     return and_(RoleHolding.from_on < (until_on or LATEST), or_(RoleHolding.until_on.is_(None), lasts))
@@ -123,11 +125,11 @@ def terms(seat_id: int) -> list[Term]:
 
 def open_vacancy(seat_id: int) -> Vacancy | None:
     """Return the seat's unfilled vacancy, or None."""
-    return db.session.scalars(*_open_vacancy(seat_id)).first()
+    return db.session.scalars(*_select_open_vacancy(seat_id)).first()
 
 
 @built_once
-def _open_vacancy(seat_id: int) -> Select[Vacancy]:
+def _select_open_vacancy(seat_id: int) -> Select[Vacancy]:
     """Build the query for a seat's unfilled vacancy."""
     return select(Vacancy).where(Vacancy.seat_id == seat_id, Vacancy.filled_at.is_(None))
 
@@ -139,20 +141,20 @@ def vacancies(place_id: int) -> dict[int, Vacancy]:
     return {row.seat_id: row for row in db.session.scalars(query)}
 
 
-class Empty(NamedTuple):
+class EmptySeat(NamedTuple):
     """An empty seat and the date since which it has been empty."""
 
     seat_id: int
     since_on: date
 
 
-def unnoted(on: date) -> list[Empty]:
+def list_unrecorded_vacancies(on: date) -> list[EmptySeat]:
     """Return the seats, in all communities, with no current or incoming member on `on` and no open vacancy record."""
-    return [Empty(*row) for row in db.session.execute(*_unnoted(on))]
+    return [EmptySeat(*row) for row in db.session.execute(*_select_unrecorded_vacancies(on))]
 
 
 @built_once
-def _unnoted(on: date) -> Select[int, date]:
+def _select_unrecorded_vacancies(on: date) -> Select[int, date]:
     """Build the query for seats that are vacant on a date but have no vacancy recorded."""
     return select_unnoted(on)
 
@@ -268,7 +270,7 @@ def by_elections(place_id: int, seat_id: int | None = None) -> Sequence[ByElecti
     return db.session.scalars(query.order_by(ByElection.id.desc()).limit(50)).all()
 
 
-class Standing(NamedTuple):
+class NamedCandidate(NamedTuple):
     """A by-election candidate with their name and person token."""
 
     row: Candidate
@@ -276,7 +278,7 @@ class Standing(NamedTuple):
     token: str
 
 
-def candidates(by_election_id: int) -> list[Standing]:
+def candidates(by_election_id: int) -> list[NamedCandidate]:
     """Return a by-election's candidates in announced order, with full, unmasked names so that voters can identify
     them.
     """  # zh only
@@ -285,7 +287,7 @@ def candidates(by_election_id: int) -> list[Standing]:
         .join(Person, Person.id == Candidate.person_id)
         .where(Candidate.by_election_id == by_election_id)
     )
-    rows = [Standing(*row) for row in db.session.execute(query.order_by(Candidate.number))]
+    rows = [NamedCandidate(*row) for row in db.session.execute(query.order_by(Candidate.number))]
     full_names = secrets([candidate.row.person_id for candidate in rows], "name")
     return [
         candidate._replace(name=full_names.get(candidate.row.person_id, candidate.name)) for candidate in rows
@@ -296,11 +298,15 @@ def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
     """Return (community, by-election, seat number) for by-elections under `paths` awaiting a count or
     certification.
     """
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_waiting(paths))] if paths else []
+    return (
+        [(row[0], row[1], row[2]) for row in db.session.execute(*_select_pending_by_elections(paths))]
+        if paths
+        else []
+    )
 
 
 @built_once
-def _waiting(below: Sequence[str]) -> Executable:
+def _select_pending_by_elections(below: Sequence[str]) -> Executable:
     """Build the query for announced or counted by-elections in or below the given area paths."""
     return (
         select(Place, ByElection, CouncilSeat.number)
@@ -312,11 +318,13 @@ def _waiting(below: Sequence[str]) -> Executable:
 
 def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy]]:
     """Return (community, seat, vacancy) for open vacancies under `paths` that have no by-election running."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_vacancies(paths))] if paths else []
+    return (
+        [(row[0], row[1], row[2]) for row in db.session.execute(*_select_vacancies(paths))] if paths else []
+    )
 
 
 @built_once
-def _vacancies(below: Sequence[str]) -> Executable:
+def _select_vacancies(below: Sequence[str]) -> Executable:
     """Build the query for unfilled vacancies with no by-election under way, in or below the given area paths."""
     started = select(ByElection.id).where(
         ByElection.seat_id == Vacancy.seat_id, ByElection.state.in_(("announced", "counted"))

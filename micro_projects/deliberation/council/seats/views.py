@@ -22,7 +22,7 @@ from micro_projects.deliberation.council.sessions import rules
 from micro_projects.kernel.refusal import Refused, require, require_found
 from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor, get_actor_or_none
-from micro_projects.web.converters import as_typed, parse_integer
+from micro_projects.web.converters import parse_integer, parse_typed_integer
 from micro_projects.web.errors import format_refusal_lines
 from micro_projects.web.form_handling import handle_form
 from micro_projects.web.formatting import get_place_name
@@ -34,10 +34,10 @@ from micro_projects.web.preview import publish
 @allow("council.read")
 def council_seat(place: str, number: int) -> Any:
     """Show one council seat with its past and present members, vacancy and by-elections."""
-    return _seat_page(places.community(place), number)
+    return _render_seat_page(places.community(place), number)
 
 
-def _seat_page(place: Place, number: int, **overrides: Any) -> str:
+def _render_seat_page(place: Place, number: int, **overrides: Any) -> str:
     """Render a council seat with its terms, vacancy and by-elections."""
     seat, actor = seat_queries.seat(place.id, number), get_actor_or_none()
     elections = seat_queries.by_elections(place.id, seat.id)
@@ -116,16 +116,16 @@ def announce(place: str, number: int) -> Any:
         )
 
     return handle_form(
-        form, announce_election, render_page, lambda _done: _back(place, number), within=publish
+        form, announce_election, render_page, lambda _done: _redirect_to_seat(place, number), within=publish
     )
 
 
-def _back(place: str, number: int) -> Any:
+def _redirect_to_seat(place: str, number: int) -> Any:
     """Redirect to the council seat's page."""
     return redirect(url_for("council.council_seat", place=place, number=number), 303)
 
 
-def _latest(place: Place, number: int) -> ByElection:
+def _get_latest_by_election(place: Place, number: int) -> ByElection:
     """Return the seat's latest by-election.
 
     Raises `Refused` if there is none or it is not the one the page showed.
@@ -137,13 +137,13 @@ def _latest(place: Place, number: int) -> ByElection:
     return row
 
 
-def _votes() -> dict[int, int]:
+def _read_votes() -> dict[int, int]:
     """Parse the submitted votes, keyed by candidate number.
 
     An unreadable value raises `Refused` (422): treating it as zero could elect the wrong candidate.
     """
     return {
-        candidate: require_found(as_typed(value), seat_rules.VOTES_UNREAD, number=candidate)
+        candidate: require_found(parse_typed_integer(value), seat_rules.VOTES_UNREAD, number=candidate)
         for name, value in request.form.items()
         if name.startswith("votes-") and (candidate := parse_integer(name[6:])) is not None
     }
@@ -159,15 +159,15 @@ def count(place: str, number: int) -> Any:
         lambda at: seat_election_actions.count(
             get_actor(),
             community,
-            _latest(community, number),
+            _get_latest_by_election(community, number),
             form.entitled.data or 0,
             form.took_part.data or 0,
-            _votes(),
+            _read_votes(),
             form.lot_number.data or "",
             at,
         ),
-        lambda refused: _seat_page(community, number, count=form, extra=format_refusal_lines(refused)),
-        lambda _: _back(place, number),
+        lambda refused: _render_seat_page(community, number, count=form, extra=format_refusal_lines(refused)),
+        lambda _: _redirect_to_seat(place, number),
         within=publish,
     )
 
@@ -179,9 +179,11 @@ def certify(place: str, number: int) -> Any:
     community = places.community(place)
     return handle_form(
         None,
-        lambda at: seat_election_actions.certify(get_actor(), community, _latest(community, number), at),
-        lambda refused: _seat_page(community, number, extra=format_refusal_lines(refused)),
-        lambda _: _back(place, number),
+        lambda at: seat_election_actions.certify(
+            get_actor(), community, _get_latest_by_election(community, number), at
+        ),
+        lambda refused: _render_seat_page(community, number, extra=format_refusal_lines(refused)),
+        lambda _: _redirect_to_seat(place, number),
         within=publish,
     )
 
@@ -190,29 +192,29 @@ def certify(place: str, number: int) -> Any:
 @allow("seat.count")
 def void_before(place: str, number: int) -> Any:
     """Void an announced by-election that could not be held."""
-    return _void(place, number)
+    return _handle_void_form(place, number)
 
 
 @bp.post("/c/<place>/council/seats/<int:number>/not-certified")
 @allow("seat.certify")
 def not_certified(place: str, number: int) -> Any:
     """Void a counted by-election that the supervisors decline to certify."""
-    return _void(place, number)
+    return _handle_void_form(place, number)
 
 
-def _void(place: str, number: int) -> Any:
+def _handle_void_form(place: str, number: int) -> Any:
     """Handle the form that voids a seat's latest by-election."""
     community, form = places.community(place), Void()
 
     def void_election(at: datetime) -> Any:
         """Void the seat's latest by-election with the submitted reason."""
-        row = _latest(community, number)
+        row = _get_latest_by_election(community, number)
         seat_election_actions.void(get_actor(), community, row, form.reason.data, at)
 
     return handle_form(
         form,
         void_election,
-        lambda refused: _seat_page(community, number, void=form, extra=format_refusal_lines(refused)),
-        lambda _: _back(place, number),
+        lambda refused: _render_seat_page(community, number, void=form, extra=format_refusal_lines(refused)),
+        lambda _: _redirect_to_seat(place, number),
         within=publish,
     )

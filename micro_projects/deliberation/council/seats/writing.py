@@ -20,7 +20,7 @@ from micro_projects.web.i18n.messages import Sentence, build_message
 VACANT = N_("居民议事会第%(number)d席（%(seat)s）从%(since)s起空缺，补选应在%(due)s前完成。")
 
 
-def of_seat(
+def disclose_about_seat(
     kind: str, sentence: Sentence, place: Place, seat: CouncilSeat, now: datetime, **facts: Any
 ) -> None:
     """Publish a log entry about a seat. Does nothing if the district's public log has not been started."""
@@ -34,13 +34,13 @@ def note_vacancy(
     by: Actor, place: Place, seat: CouncilSeat, since: date, now: datetime, *, early: bool
 ) -> Vacancy:
     """Record, publish and return a seat's vacancy from `since`, with the deadline set by the cycle rules."""
-    until = seat_rules.due(since, cycles.pack_of(place.id).vacancy_days)
+    until = seat_rules.due(since, cycles.ruleset_of(place.id).vacancy_days)
     row = Vacancy(seat_id=seat.id, since_on=since, due_on=until, early=early, noted_at=now)
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(by, "seat.vacant", None, now, seat=seat.number, place=place.id)
     days = {"since": {"day": since.isoformat()}, "due": {"day": until.isoformat()}}
-    of_seat(
+    disclose_about_seat(
         "seat.vacant",
         build_message(VACANT, number=seat.number, seat=seat.name, **days),
         place,
@@ -52,7 +52,7 @@ def note_vacancy(
     return row
 
 
-def filled(seat: CouncilSeat, from_on: date, now: datetime) -> None:
+def close_vacancy(seat: CouncilSeat, from_on: date, now: datetime) -> None:
     """Close the seat's open vacancy, if any, because a member was seated or an earlier vacancy replaces it."""
     vacancy = seat_queries.open_vacancy(seat.id)
     if vacancy is not None:

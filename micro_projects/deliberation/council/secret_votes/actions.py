@@ -62,7 +62,7 @@ def cast(hall: SessionState, motion: Motion, person_id: int, choice: str) -> Non
     db.session.execute(insert(SecretSealed).values(**row, sealed=sealed))
 
 
-def take_away(motion: Motion, person_id: int) -> None:
+def remove_ballot(motion: Motion, person_id: int) -> None:
     """Delete a member's encrypted ballot, has-voted mark and one-time code in a secret vote, because they left or
     were recused.
     """
@@ -89,7 +89,7 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
         for number, choice in zip(numbers, choices, strict=True)
     ]
     db.session.execute(insert(SecretBallot), rows)
-    _end(motion)
+    _destroy_vote_secrets(motion)
     return Counter(choices)
 
 
@@ -97,10 +97,10 @@ def drop(motion: Motion) -> None:
     """End a secret vote without a result, deleting its sealed ballots, voter register and key."""
     db.session.execute(delete(SecretSealed).where(SecretSealed.motion_id == motion.id))
     db.session.execute(delete(SecretMark).where(SecretMark.motion_id == motion.id))
-    _end(motion)
+    _destroy_vote_secrets(motion)
 
 
-def _end(motion: Motion) -> None:
+def _destroy_vote_secrets(motion: Motion) -> None:
     """Delete a secret vote's sealed ballots, one-time codes and record, and destroy its key after the commit."""
     secret_keys.destroy_after_commit(db.session.get_one(SecretVote, motion.id).public_key)
     for table in (SecretSealed, SecretSlip, SecretVote):

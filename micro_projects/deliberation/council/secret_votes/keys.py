@@ -11,7 +11,7 @@ from pathlib import Path
 
 from flask import current_app
 
-from micro_projects.db.transactions import once_written
+from micro_projects.db.transactions import after_commit
 from micro_projects.kernel import atomic_file
 from micro_projects.kernel.key_pairs import KeyPairs
 from micro_projects.kernel.sealing import PrivateKey
@@ -37,4 +37,4 @@ def slip_mac(key: PrivateKey, code: str) -> bytes:
 def destroy_after_commit(public_key: bytes) -> None:
     """Shred the matching private key file once the current transaction is durably committed, but not on rollback."""
     file = pairs().path(public_key)
-    once_written(lambda: atomic_file.shred(file))
+    after_commit(lambda: atomic_file.shred(file))

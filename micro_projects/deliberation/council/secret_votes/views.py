@@ -8,7 +8,7 @@ from flask import Response, redirect, render_template, request, url_for
 
 from micro_projects.deliberation.council import refusals
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import chosen, ticked
+from micro_projects.deliberation.council.live.views import read_choice, read_selected_members
 from micro_projects.deliberation.council.motions import vote_refusals
 from micro_projects.deliberation.council.seats import member_queries
 from micro_projects.deliberation.council.secret_votes import actions as secret_actions
@@ -27,7 +27,7 @@ from micro_projects.web.transactions import begin_attempt, begin_write
 @allow("motion.give_slip")
 def give_slip(code: str, number: int) -> Any:
     """Issue a one-time voting code for each selected member and redirect to the page that displays them."""
-    session, people = queries.session(code), ticked()
+    session, people = queries.session(code), read_selected_members()
     require(people, refusals.NOBODY_CHOSEN)
     motion = queries.motion(session.id, number)
     with begin_write() as at:
@@ -38,7 +38,7 @@ def give_slip(code: str, number: int) -> Any:
         ]
     slips_url = url_for("council.slips", code=code, number=number)
     store_secret(slips_url, issued, at)
-    return _unkept(redirect(slips_url, 303) if by_browser() else slips(code, number))
+    return _prevent_caching(redirect(slips_url, 303) if by_browser() else slips(code, number))
 
 
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
@@ -60,17 +60,17 @@ def slips(code: str, number: int) -> Any:
         slips=issued,
         shown=wording.format_stored_message,
     )
-    return _unkept(Response(page))
+    return _prevent_caching(Response(page))
 
 
 @bp.get("/sessions/<code>/secret")
 @allow("motion.vote_by_slip")
 def tablet(code: str) -> Any:
     """Show the shared tablet's secret voting form, which retains nothing from the previous voter."""
-    return _tablet(code)
+    return _render_tablet_page(code)
 
 
-def _tablet(code: str, errors: list[str] | None = None, status: int = 200) -> Response:
+def _render_tablet_page(code: str, errors: list[str] | None = None, status: int = 200) -> Response:
     """Render the shared tablet's secret voting page as an uncacheable response."""
     session, place = queries.session_and_place(code)
     page = render_template(
@@ -83,7 +83,7 @@ def _tablet(code: str, errors: list[str] | None = None, status: int = 200) -> Re
         done="done" in request.args,
         errors=errors or [],
     )
-    return _unkept(Response(page, status))
+    return _prevent_caching(Response(page, status))
 
 
 @bp.post("/sessions/<code>/secret")
@@ -92,22 +92,22 @@ def tablet_vote(code: str) -> Any:
     """Cast a secret ballot with a one-time code, then redirect to an empty form."""
     session = queries.session(code)
     try:
-        choice = chosen("choice", rules.VOTES)
+        choice = read_choice("choice", rules.VOTES)
         slip_code = base32.normalize_code(request.form.get("code", "")[:40])
         require(base32.is_valid_code(slip_code, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
         motion = secret_queries.running(session.id)
         require(motion is not None, vote_refusals.NOTHING_SECRET)
         assert motion is not None
         if secret_queries.slip(motion.id, slip_code) is None:
-            raise _unknown(code)
+            raise _record_wrong_code(code)
         with begin_write() as at:
             secret_actions.vote_by_slip(secret_actions.VISITOR, session, motion, slip_code, choice, at)
     except Refused as refused:
-        return _tablet(code, format_refusal_lines(refused), refused.refusal.status)
-    return _unkept(redirect(url_for("council.tablet", code=code, done=1), 303))
+        return _render_tablet_page(code, format_refusal_lines(refused), refused.refusal.status)
+    return _prevent_caching(redirect(url_for("council.tablet", code=code, done=1), 303))
 
 
-def _unknown(code: str) -> Refused:
+def _record_wrong_code(code: str) -> Refused:
     """Return the error to raise for an unknown voting code, counting the attempt unless already rate-limited."""
     minutes = secret_queries.minutes_to_wait(code, now())
     if minutes:
@@ -117,7 +117,7 @@ def _unknown(code: str) -> Refused:
     return Refused(vote_refusals.NO_SLIP)
 
 
-def _unkept(result: Any) -> Response:
+def _prevent_caching(result: Any) -> Response:
     """Add headers that prevent caching and referrer leakage to a response, and return it."""
     response: Response = result
     response.headers["Cache-Control"] = "no-store"

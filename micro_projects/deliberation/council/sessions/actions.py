@@ -240,12 +240,12 @@ def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime)
         and session_state.voting.form != "secret"
     )
     require(not open_vote_running, refusals.VOTE_RUNNING)  # nobody may stop a vote they see going badly
-    leave_item(by, session_state, item, now)
+    postpone_item(by, session_state, item, now)
 
 
-def leave_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> None:
+def postpone_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> None:
     """Postpone an undecided item and let its motions lapse. The caller must check the permission."""
-    _leave(by, hall, [item], now)
+    _postpone_items(by, hall, [item], now)
 
 
 @in_session
@@ -274,7 +274,7 @@ def mark_closed(by: Actor, hall: SessionState, ended_at: datetime, now: datetime
     session, count = hall.session, hall.count()
     note_count(session, "closing", count, ended_at)
     session.ended_at = ended_at
-    _leave_rest(by, hall, now)
+    _postpone_remaining_items(by, hall, now)
     journal.apply_transition(
         session, rules.SESSION, "close", by=by, at=now, present=count.present, base=count.base
     )
@@ -299,7 +299,7 @@ def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None
         end_without_quorum(by, session, session_state, now)
         return
     # It may have been held on paper, so nothing is claimed about its attendance.
-    _leave_rest(by, session_state, now)
+    _postpone_remaining_items(by, session_state, now)
     session.ended_at = now
     journal.apply_transition(session, rules.SESSION, "adjourn", by=by, at=now)
     message = build_message(UNRECORDED, session=session.code)
@@ -326,7 +326,7 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, n
     count = hall.count()
     if opened:
         note_count(session, "closing", count, now)
-    _leave_rest(by, hall, now)
+    _postpone_remaining_items(by, hall, now)
     session.ended_at = now
     session.without_quorum = not (count.met or hall.decisive())
     journal.apply_transition(
@@ -344,10 +344,10 @@ def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, n
     if opened:
         minutes_actions.draft(by, session, now)
     if rules.may_call_third(queries.without_quorum(session.place_id, session.form)):
-        _tell_officers(session, now)
+        _notify_officers(session, now)
 
 
-def _tell_officers(session: CouncilSession, now: datetime) -> None:
+def _notify_officers(session: CouncilSession, now: datetime) -> None:
     """Notify the sub-district's officers that they may convene a third session after two without quorum."""
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
@@ -356,17 +356,19 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     inbox.send_notification((officer.person_id for officer in officers), message, form_url, now, at_once=True)
 
 
-def _leave_rest(by: Actor, session_state: SessionState, now: datetime) -> None:
+def _postpone_remaining_items(by: Actor, session_state: SessionState, now: datetime) -> None:
     """Postpone every agenda item that is still waiting or open."""
-    _leave(
+    _postpone_items(
         by, session_state, [item for item in session_state.items if item.state in ("waiting", "open")], now
     )
 
 
-def _leave(by: Actor, session_state: SessionState, items: Sequence[AgendaItem], now: datetime) -> None:
+def _postpone_items(
+    by: Actor, session_state: SessionState, items: Sequence[AgendaItem], now: datetime
+) -> None:
     """Postpone the agenda items and let their pending motions lapse."""
     lapse(by, [motion for item in items for motion in session_state.pending(item)], now)
-    journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
+    journal.transition_each(items, rules.ITEM, "put_off", by=by, at=now)
 
 
 def members_changed(holding: RoleHolding, now: datetime) -> None:

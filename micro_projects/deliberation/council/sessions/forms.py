@@ -78,7 +78,7 @@ class Ruling(Form):
     reason = StringField(_l("裁定的理由（会公开）"), [required(), at_most(120), reject_personal_numbers])
 
 
-class Said(Form):
+class SpeechSummaryForm(Form):
     """Form for the chair's summary of a speech, for the minutes."""
 
     said = TextAreaField(_l("发言要点（写进纪要，选填）"), [at_most(600), reject_personal_numbers])
@@ -113,7 +113,7 @@ class Move(Form):
     submit = SubmitField(_l("提出动议"))
 
 
-class NameLot(Form):
+class AnnounceDrawForm(Form):
     """Form for announcing the source and time of the public number that seeds the draw of signers."""
 
     source = StringField(
@@ -135,7 +135,7 @@ class NameLot(Form):
         return due_at.replace(tzinfo=ZONE) if due_at else None
 
 
-class Number(Form):
+class DrawNumberForm(Form):
     """Form for entering a random draw's public number, which two people each submit."""
 
     number = StringField(
@@ -169,7 +169,7 @@ class OfficeDecision(Form):
     reason = TextAreaField(_l("理由（会公开）"), [required(), at_most(400)], render_kw={"rows": 3})
 
 
-class Topic(Form):
+class PetitionForm(Form):
     """Form for starting a petition to convene a session."""
 
     by = HiddenField()
@@ -183,7 +183,7 @@ class Topic(Form):
     submit = SubmitField(_l("发起并联署"))
 
 
-class Counter(Form):
+class AssistedResidentForm(Form):
     """Form for the roll code of the resident whom a community worker is assisting."""
 
     by = HiddenField()

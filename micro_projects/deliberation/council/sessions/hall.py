@@ -43,7 +43,7 @@ DECISIVE = ("main", "defer", "refer")
 """Kinds of motion that decide their item; amendments, tabling and recusal motions do not."""
 
 
-class Stood(NamedTuple):
+class RecusedMember(NamedTuple):
     """Display data for one recusal."""
 
     person_id: int
@@ -61,7 +61,7 @@ class Vote(NamedTuple):
     entered_by: int
 
 
-class Spoke(NamedTuple):
+class SpeechSummary(NamedTuple):
     """A speech on the current item, with the chair's summary of it."""
 
     number: int
@@ -77,7 +77,7 @@ class SessionState:
     members: list[Member]
     attendance: list[Attendance]
     items: list[AgendaItem]
-    recusals: dict[int, list[Stood]]
+    recusals: dict[int, list[RecusedMember]]
     motions: list[Motion]
     votes: dict[int, list[Vote]]
     """Named votes by motion id; a secret vote has none."""
@@ -87,7 +87,7 @@ class SessionState:
     """Number of unanswered roll calls, by motion id and person id."""
     excused: set[int] = field(default_factory=set)
     """Person ids of members who sent apologies for absence."""
-    spoke: list[Spoke] = field(default_factory=list)
+    spoke: list[SpeechSummary] = field(default_factory=list)
     former: dict[int, str] = field(default_factory=dict)
     """Names of attendees whose term ended during the session, by person id."""
 
@@ -173,7 +173,9 @@ class SessionState:
     def turn(self, motion: Motion) -> Member | None:
         """Return the member to call next in a roll call, or None if all have answered or been called twice."""
         voters = {member.person_id: member for member in self.voters(motion)}
-        called = vote_rules.turn(list(voters), self.voted(motion), self.passes.get(motion.id, {}))
+        called = vote_rules.next_in_roll_call(
+            list(voters), self.voted(motion), self.passes.get(motion.id, {})
+        )
         return voters[called] if called is not None else None
 
     def item_of(self, motion: Motion) -> AgendaItem:
@@ -259,7 +261,7 @@ class SessionState:
         if not is_free_motion or any(other.amends_id == motion.id for other in self.pending(item)):
             return []
         text = typed_text(motion)
-        offsets = vote_rules.cuts(text)
+        offsets = vote_rules.find_split_points(text)
         return [(start, text[start:end].strip()) for start, end in pairwise([*offsets, len(text)])]
 
     def mains(self, item: AgendaItem) -> list[Motion]:
@@ -320,8 +322,8 @@ def typed_text(motion: Motion) -> str:
 
 def load_session_state(session: CouncilSession) -> SessionState:
     """Load a session's members, attendance, agenda items, recusals, motions and votes."""
-    items = db.session.scalars(*_items(session.id)).all()
-    motions = db.session.scalars(*_motions(session.id)).all()
+    items = db.session.scalars(*_select_items(session.id)).all()
+    motions = db.session.scalars(*_select_motions(session.id)).all()
     members = member_queries.members_of(session)
     names = {member.person_id: member.name for member in members}
     attendance = list(queries.attendance(session.id))
@@ -331,44 +333,44 @@ def load_session_state(session: CouncilSession) -> SessionState:
         members,
         attendance,
         list(items),
-        _recusals(session.id, names),
+        _load_recusals(session.id, names),
         list(motions),
-        *_votes(session.id, names),
+        *_load_voting_data(session.id, names),
         former=people.names(former) if former else {},
     )
 
 
-def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
+def build_initial_state(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
     """Build the in-memory state of a council session just convened with the agenda `items`: members and recusals,
     but no attendance, motions or votes yet.
     """
     members = member_queries.members_of(session)
     names = {member.person_id: member.name for member in members}
-    return SessionState(session, members, [], items, _recusals(session.id, names), [], {})
+    return SessionState(session, members, [], items, _load_recusals(session.id, names), [], {})
 
 
 @built_once
-def _items(session_id: int) -> Select[AgendaItem]:
+def _select_items(session_id: int) -> Select[AgendaItem]:
     """Build the query for a session's agenda items in order."""
     return select(AgendaItem).where(AgendaItem.session_id == session_id).order_by(AgendaItem.number)
 
 
 @built_once
-def _motions(session_id: int) -> Select[Motion]:
+def _select_motions(session_id: int) -> Select[Motion]:
     """Build the query for a session's motions in order."""
     return select(Motion).where(Motion.session_id == session_id).order_by(Motion.number)
 
 
-def _recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[Stood]]:
+def _load_recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[RecusedMember]]:
     """Return a session's recusals by agenda item id."""
-    by_item: dict[int, list[Stood]] = defaultdict(list)
-    for item_id, person_id, name, source, reason in db.session.execute(*_stood(session_id)):
-        by_item[item_id].append(Stood(person_id, names.get(person_id, name), source, reason))
+    by_item: dict[int, list[RecusedMember]] = defaultdict(list)
+    for item_id, person_id, name, source, reason in db.session.execute(*_select_recusals(session_id)):
+        by_item[item_id].append(RecusedMember(person_id, names.get(person_id, name), source, reason))
     return by_item
 
 
 @built_once
-def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
+def _select_recusals(session_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a session's recusals, with each member's name."""
     return (
         select(Recusal.item_id, Recusal.person_id, Person.public_name, Recusal.source, Recusal.reason)
@@ -379,9 +381,11 @@ def _stood(session_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _votes(
+def _load_voting_data(
     session_id: int, names: Mapping[int, str]
-) -> tuple[dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[Spoke]]:
+) -> tuple[
+    dict[int, list[Vote]], dict[int, set[int]], dict[int, dict[int, int]], set[int], list[SpeechSummary]
+]:
     """Load a council session's voting data in one query.
 
     Returns (named votes, ids of secret voters, missed roll calls per person), each keyed by motion id, then the ids
@@ -391,8 +395,8 @@ def _votes(
     marks: dict[int, set[int]] = defaultdict(set)
     passes: dict[int, dict[int, int]] = defaultdict(dict)
     excused: set[int] = set()
-    speeches: list[Spoke] = []
-    rows = db.session.execute(*_cast_and_said(session_id))
+    speeches: list[SpeechSummary] = []
+    rows = db.session.execute(*_select_voting_data(session_id))
     for row_kind, motion_id, person_id, name, choice, number, _place in rows:
         if row_kind == "vote":
             votes[motion_id].append(Vote(person_id, names.get(person_id, name), choice, number))
@@ -401,25 +405,27 @@ def _votes(
         elif row_kind == "apology":
             excused.add(person_id)
         elif row_kind == "speech":
-            speeches.append(Spoke(motion_id, names.get(person_id, name), choice))
+            speeches.append(SpeechSummary(motion_id, names.get(person_id, name), choice))
         else:
             passes[motion_id][person_id] = max(number, passes[motion_id].get(person_id, 0))
     return votes, marks, passes, excused, speeches
 
 
 @built_once
-def _cast_and_said(session_id: int) -> CompoundSelect[Any]:
+def _select_voting_data(session_id: int) -> CompoundSelect[Any]:
     """Build one union query for a session's votes, secret-vote marks, roll-call passes, apologies and speeches."""
-    cast = _on_motions(CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id)
-    marked = _on_motions(SecretMark, "mark", literal(""), literal(0), literal(0))
-    passed = _on_motions(RollPass, "pass", literal(""), RollPass.round, literal(0))
+    cast = _select_motion_rows(
+        CouncilVote, "vote", CouncilVote.choice, CouncilVote.entered_by, CouncilVote.id
+    )
+    marked = _select_motion_rows(SecretMark, "mark", literal(""), literal(0), literal(0))
+    passed = _select_motion_rows(RollPass, "pass", literal(""), RollPass.round, literal(0))
     parts = [part.where(Motion.session_id == session_id) for part in (cast, marked, passed)]
-    return union_all(*parts, _apologies(session_id), _speeches(session_id)).order_by(
+    return union_all(*parts, _select_apologies(session_id), _select_speeches(session_id)).order_by(
         "place", "motion_id", "person_id"
     )
 
 
-def _apologies(session_id: int) -> Select[Any]:
+def _select_apologies(session_id: int) -> Select[Any]:
     """Build the query for a council session's apologies for absence, padded to the columns of the union that also
     loads its votes.
     """
@@ -431,7 +437,7 @@ def _apologies(session_id: int) -> Select[Any]:
     )
 
 
-def _speeches(session_id: int) -> Select[Any]:
+def _select_speeches(session_id: int) -> Select[Any]:
     """Build the query for the current and finished speeches on a council session's open item, padded to the columns
     of the union that also loads its votes.
     """
@@ -445,7 +451,7 @@ def _speeches(session_id: int) -> Select[Any]:
     )
 
 
-def _on_motions(table: Any, row_kind: str, choice: Any, number: Any, position: Any) -> Select[Any]:
+def _select_motion_rows(table: Any, row_kind: str, choice: Any, number: Any, position: Any) -> Select[Any]:
     """Build a query over `table` (votes, secret-vote marks or missed roll calls) with the common columns of the
     union that loads a council session's voting data. `row_kind` tags the rows, and `position` orders them.
     """

@@ -37,11 +37,11 @@ from micro_projects.deliberation.council.sessions.requirement_queries import (
 from micro_projects.deliberation.council.sessions.requirement_queries import signatures as signatures
 from micro_projects.deliberation.council.sessions.requirement_queries import signed_by as signed_by
 from micro_projects.deliberation.council.sessions.requirement_queries import unmet as unmet
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require_found
-from micro_projects.kernel.text import told_apart
+from micro_projects.kernel.text import disambiguate_names
 from micro_projects.web.formatting import ZONE
 
 LIVE = ("convened", "checking_in", "open")
@@ -78,7 +78,7 @@ def members(place_id: int, on: date) -> list[Member]:
         f"第{member.number}席" if member.number else f"第{position}位"
         for position, member in enumerate(sitting, 1)
     ]  # zh only
-    names = told_apart([member.name for member in sitting], marks)
+    names = disambiguate_names([member.name for member in sitting], marks)
     return [
         member if member.name == name else member._replace(name=name)
         for member, name in zip(sitting, names, strict=True)
@@ -174,17 +174,17 @@ def item(session_id: int, number: int) -> AgendaItem:
 
 def motion(session_id: int, number: int) -> Motion:
     """Return a session's motion with this number. Raises `Refused` (404) if there is none."""
-    row: Motion | None = db.session.scalar(*_motion(session_id, number))
+    row: Motion | None = db.session.scalar(*_select_motion(session_id, number))
     return require_found(row, NO_ITEM)
 
 
 @built_once
-def _motion(session_id: int, number: int) -> Select[Motion]:
+def _select_motion(session_id: int, number: int) -> Select[Motion]:
     """Build the query for a session's motion with this number."""
     return select(Motion).where(Motion.session_id == session_id, Motion.number == number)
 
 
-def named(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
+def find_people_by_tokens(tokens: Collection[str]) -> dict[str, tuple[int, str]]:
     """Map each known person token to (person id, public name)."""
     rows = db.session.execute(
         select(Person.token, Person.id, Person.public_name).where(Person.token.in_(tokens))
@@ -297,6 +297,6 @@ def minutes_due(now: datetime) -> Sequence[Minutes]:
     return db.session.scalars(query.order_by(Minutes.due_at)).all()
 
 
-def lot(lot_id: int | None) -> Lot | None:
+def find_draw(lot_id: int | None) -> RandomDraw | None:
     """Return the random draw with this id, or None if there is none or `lot_id` is None."""
-    return db.session.get(Lot, lot_id) if lot_id is not None else None
+    return db.session.get(RandomDraw, lot_id) if lot_id is not None else None

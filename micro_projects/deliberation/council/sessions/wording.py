@@ -30,15 +30,18 @@ def format_stored_message(msgid: str, facts: str) -> str:
 
 def chinese(paragraph: Iterable[dict[str, Any]]) -> str:
     """Render a paragraph of the minutes, stored as message ids with arguments, in Chinese, the binding language."""
-    return "".join(format_message(part["msgid"], _quotes(part["facts"], "zh"), "zh") for part in paragraph)
+    return "".join(
+        format_message(part["msgid"], _render_nested_messages(part["facts"], "zh"), "zh")
+        for part in paragraph
+    )
 
 
-def _quotes(facts: dict[str, Any], lang: str) -> dict[str, Any]:
+def _render_nested_messages(facts: dict[str, Any], lang: str) -> dict[str, Any]:
     """Return message arguments with any nested messages rendered in `lang`, without their final punctuation."""
-    return {name: _quote(value, lang) for name, value in facts.items()}
+    return {name: _render_nested_message(value, lang) for name, value in facts.items()}
 
 
-def _quote(value: Any, lang: str) -> Any:
+def _render_nested_message(value: Any, lang: str) -> Any:
     """Render a nested stored message without its final punctuation; return any other value unchanged."""
     if not isinstance(value, dict) or "msgid" not in value:
         return value
@@ -51,7 +54,7 @@ def _quote(value: Any, lang: str) -> Any:
 def paragraph_shown(paragraph: Iterable[dict[str, Any]]) -> str:
     """Render a paragraph of the minutes, stored as message ids with arguments, in the request's language."""
     lang = language()
-    parts = [(part["msgid"], _quotes(part["facts"], lang)) for part in paragraph]
+    parts = [(part["msgid"], _render_nested_messages(part["facts"], lang)) for part in paragraph]
     return ("" if lang == "zh" else " ").join(format_message(_(msgid), facts, lang) for msgid, facts in parts)
 
 
@@ -60,7 +63,7 @@ def paragraphs_shown(minutes: Minutes) -> list[str]:
     return [WITHHELD] if minutes.is_withheld else [*map(paragraph_shown, json.loads(minutes.paragraphs))]
 
 
-def kept(*sentences: Sentence) -> list[dict[str, Any]]:
+def serialize_paragraph(*sentences: Sentence) -> list[dict[str, Any]]:
     """Serialise translatable messages as a paragraph of the minutes: a JSON-ready list of ``{"msgid", "facts"}``
     dicts.
     """
@@ -83,7 +86,7 @@ def format_item_refusal(refused: Refused | None) -> list[str]:
     return [format_item_error(number, line) if number else line for line in format_refusal_lines(refused)]
 
 
-def standing(minutes: Minutes, drafted: bool) -> str:
+def format_minutes_status(minutes: Minutes, drafted: bool) -> str:
     """Return the translated status line of the minutes, used on both the web page and the PDF."""
     if drafted:
         until = last_minute(minutes.due_at)

@@ -14,7 +14,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.council.live.refusals import NO_SPEECH
 from micro_projects.deliberation.council.sessions.models import CouncilSession
 from micro_projects.deliberation.council.speaking.models import Speech
-from micro_projects.deliberation.council.speaking.rules import Asked, in_order
+from micro_projects.deliberation.council.speaking.rules import SpeakingRequest, in_order
 from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 from micro_projects.web.formatting import ZONE
@@ -53,7 +53,7 @@ class Floor:
             if speech.kind == "speech" and speech.seconds:
                 seconds_spoken[speech.person_id] += speech.seconds
         requests = [
-            Asked(pending.number, pending.person_id, pending.kind, pending.asked_at)
+            SpeakingRequest(pending.number, pending.person_id, pending.kind, pending.asked_at)
             for pending in by_number.values()
         ]
         return [by_number[request.number] for request in in_order(requests, seconds_spoken, self.before)]
@@ -66,11 +66,11 @@ def waiting(speeches: Sequence[Speech]) -> list[Speech]:
 
 def speeches(session_id: int) -> Sequence[Speech]:
     """Return all of a session's speeches and requests, in the order requested."""
-    return db.session.scalars(*_speeches(session_id)).all()
+    return db.session.scalars(*_select_speeches(session_id)).all()
 
 
 @built_once
-def _speeches(session_id: int) -> Select[Speech]:
+def _select_speeches(session_id: int) -> Select[Speech]:
     """Build the query for a session's speeches in order."""
     return select(Speech).where(Speech.session_id == session_id).order_by(Speech.number)
 

@@ -13,7 +13,7 @@ RULINGS = {"sustained": N_("成立"), "not_sustained": N_("不成立")}
 """Possible rulings on a point of order, with labels."""
 
 
-class Asked(NamedTuple):
+class SpeakingRequest(NamedTuple):
     """A pending request to speak."""
 
     number: int
@@ -22,14 +22,16 @@ class Asked(NamedTuple):
     asked_at: datetime
 
 
-def in_order(waiting: Iterable[Asked], here: Mapping[int, int], before: Mapping[int, int]) -> list[Asked]:
+def in_order(
+    waiting: Iterable[SpeakingRequest], here: Mapping[int, int], before: Mapping[int, int]
+) -> list[SpeakingRequest]:
     """Sort pending requests into speaking order.
 
     Points of order come first, in the order raised. Speeches are ordered by seconds spoken in this session
     (`here`), then in the cycle's other sessions (`before`), then by time of request.
     """
 
-    def sort_key(request: Asked) -> tuple[bool, int, int, datetime, int]:
+    def sort_key(request: SpeakingRequest) -> tuple[bool, int, int, datetime, int]:
         """Return the sort key of a request to speak: points of order, then least speaking so far, then earliest."""
         if request.kind == "point_of_order":
             return (False, 0, 0, request.asked_at, request.number)

@@ -9,9 +9,14 @@ from typing import Any
 from flask import request
 
 from micro_projects.deliberation.council.blueprint import bp
-from micro_projects.deliberation.council.live.views import again, back, chosen, ticked_or_me
+from micro_projects.deliberation.council.live.views import (
+    build_error_renderer,
+    read_choice,
+    redirect_to_session,
+    ticked_or_me,
+)
 from micro_projects.deliberation.council.sessions import queries
-from micro_projects.deliberation.council.sessions.forms import OutOfTurn, Ruling, Said
+from micro_projects.deliberation.council.sessions.forms import OutOfTurn, Ruling, SpeechSummaryForm
 from micro_projects.deliberation.council.speaking import actions as speaking_actions
 from micro_projects.deliberation.council.speaking import queries as speaking_queries
 from micro_projects.deliberation.council.speaking import rules as speaking_rules
@@ -28,11 +33,11 @@ def ask_to_speak(code: str) -> Any:
     """Request the floor for the current member, or for the members the chair selected."""
     session = queries.session(code)
     people, for_self = ticked_or_me(session)
-    kind = chosen("kind", speaking_rules.KINDS)
+    kind = read_choice("kind", speaking_rules.KINDS)
     with begin_write() as at:
         for person in people:
             speaking_actions.ask(get_actor(), session, person, kind, at)
-    return back(code, for_self)
+    return redirect_to_session(code, for_self)
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/give")
@@ -41,7 +46,7 @@ def give_word(code: str, number: int) -> Any:
     """Give the floor to a waiting member, with a reason if they are not next in order."""
     session, form = queries.session(code), OutOfTurn()
     speech = speaking_queries.speech(session.id, number)
-    return _by_chair(
+    return _handle_chair_form(
         code, form, lambda at: speaking_actions.give(get_actor(), session, speech, form.reason.data or "", at)
     )
 
@@ -54,16 +59,16 @@ def end_speech(code: str, number: int) -> Any:
     speech = speaking_queries.speech(session.id, number)
     with begin_write() as at:
         speaking_actions.end(get_actor(), session, speech, at)
-    return back(code, _own(speech.person_id))
+    return redirect_to_session(code, _is_own_speech(speech.person_id))
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/said")
 @allow("speech.write_down")
 def write_down(code: str, number: int) -> Any:
     """Save the chair's summary of a speech for the minutes."""
-    session, form = queries.session(code), Said()
+    session, form = queries.session(code), SpeechSummaryForm()
     speech = speaking_queries.speech(session.id, number)
-    return _by_chair(
+    return _handle_chair_form(
         code,
         form,
         lambda at: speaking_actions.write_down(get_actor(), session, speech, form.said.data or "", at),
@@ -77,7 +82,7 @@ def rule_on_point(code: str, number: int) -> Any:
     session, form = queries.session(code), Ruling()
     speech = speaking_queries.speech(session.id, number)
     ruling_and_reason = (request.form.get("ruling", ""), form.reason.data or "")
-    return _by_chair(
+    return _handle_chair_form(
         code, form, lambda at: speaking_actions.rule_on(get_actor(), session, speech, *ruling_and_reason, at)
     )
 
@@ -90,16 +95,20 @@ def withdraw_speech(code: str, number: int) -> Any:
     speech = speaking_queries.speech(session.id, number)
     with begin_write() as at:
         speaking_actions.withdraw(get_actor(), session, speech, at)
-    return back(code, _own(speech.person_id))
+    return redirect_to_session(code, _is_own_speech(speech.person_id))
 
 
-def _own(person_id: int) -> bool:
+def _is_own_speech(person_id: int) -> bool:
     """Return whether to redirect to the seat page: the speech is the user's own and the form was not the chair's."""
     return person_id == get_actor().id and request.form.get("from") != "chair"
 
 
-def _by_chair(code: str, form: Form, action: Callable[[datetime], object]) -> Any:
+def _handle_chair_form(code: str, form: Form, action: Callable[[datetime], object]) -> Any:
     """Validate the form, run `action` in a write transaction and return to the chair's page."""
     return handle_form(
-        form, action, again(code, False, form), lambda _: back(code, False), within=begin_write
+        form,
+        action,
+        build_error_renderer(code, False, form),
+        lambda _: redirect_to_session(code, False),
+        within=begin_write,
     )

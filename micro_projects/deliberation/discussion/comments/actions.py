@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import actions as conduct_actions
@@ -13,8 +13,12 @@ from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import queries
 from micro_projects.deliberation.discussion.comments import rules as own_rules
 from micro_projects.deliberation.discussion.comments.models import Comment, CommentText
-from micro_projects.deliberation.discussion.photos.actions import put_beside
-from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
+from micro_projects.deliberation.discussion.photos.actions import attach_photo
+from micro_projects.deliberation.discussion.speaking import (
+    clean_contribution,
+    get_author_id,
+    get_on_behalf_of,
+)
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -31,7 +35,7 @@ def comment(
     now: datetime,
     *,
     entry: RollEntry | None = None,
-    photo: Prepared | None = None,
+    photo: StoredUpload | None = None,
 ) -> Comment:
     """Post and return a comment on a proposal, and notify the proposal's author.
 
@@ -39,8 +43,8 @@ def comment(
     """
     permit(by, "deliberation.comment", proposal.place_id, proposal.path)
     require(stance in own_rules.STANCES, rules.UNKNOWN_CHOICE)
-    row = _say(by, proposal, stance, None, words, now, entry)
-    put_beside(by, proposal, "comment", row.id, photo, now)
+    row = _store_comment(by, proposal, stance, None, words, now, entry)
+    attach_photo(by, proposal, "comment", row.id, photo, now)
     if row.author_id != proposal.author_id:
         notifications.send([proposal.author_id], notifications.COMMENTED, proposal, now)
     return row
@@ -63,7 +67,7 @@ def reply(
     require(parent.proposal_id == proposal.id, own_rules.NO_COMMENT)
     require(parent.parent_id is None, own_rules.ONE_LEVEL)
     require(not queries.is_hidden(parent.id), own_rules.COMMENT_HIDDEN)
-    row = _say(by, proposal, "", parent.id, words, now, entry)
+    row = _store_comment(by, proposal, "", parent.id, words, now, entry)
     if row.author_id != parent.author_id:
         notifications.send([parent.author_id], notifications.REPLIED, proposal, now)
     return row
@@ -87,14 +91,14 @@ def revise(
     require(newest.number < own_rules.MOST_EDITIONS, own_rules.ENOUGH)
     late = own_rules.is_correction(comment.at, now)
     require(correcting or not late, own_rules.EDIT_OVER)
-    text = _write(comment, newest.number + 1, words, late, now)
+    text = _store_text_edition(comment, newest.number + 1, words, late, now)
     act = "deliberation.correct" if late else "deliberation.edit"
     journal.write_audit_entry(by, act, proposal.ref, now, comment=comment.id, number=text.number)
-    review_actions.words_changed("comment", comment.id, now)
+    review_actions.recheck_edited_contribution("comment", comment.id, now)
     return text
 
 
-def _say(
+def _store_comment(
     by: Actor,
     proposal: Proposal,
     stance: str,
@@ -108,7 +112,7 @@ def _say(
     """
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
     text = clean_contribution(text, own_rules.LONGEST)
-    author_id = speaker_of(by, proposal, entry)
+    author_id = get_author_id(by, proposal, entry)
     ruleset = proposals.cycle_of(proposal).pack
     conduct_actions.enforce_posting_limit(
         by, proposal.place_id, proposal.path, now, ruleset, speaker=author_id
@@ -123,16 +127,18 @@ def _say(
     )
     db.session.add(row)
     db.session.flush()
-    _write(row, 1, text, False, now)
+    _store_text_edition(row, 1, text, False, now)
     conduct_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
     facts = {"comment": row.id} | ({"reply_to": parent_id} if parent_id is not None else {})
     journal.write_audit_entry(
-        by, "deliberation.comment", proposal.ref, now, on_behalf_of=other(by, author_id), **facts
+        by, "deliberation.comment", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), **facts
     )
     return row
 
 
-def _write(comment: Comment, number: int, text: str, correction: bool, now: datetime) -> CommentText:
+def _store_text_edition(
+    comment: Comment, number: int, text: str, correction: bool, now: datetime
+) -> CommentText:
     """Store and return a numbered version of a comment's text."""
     row = CommentText(
         comment_id=comment.id,

@@ -17,10 +17,10 @@ _FOR_WHOM = _l("居民的证件号码、手机号或名册编号；会登记为�
 
 
 ASKING = "ask-"
-"""Prefix that marks a `SayingForm.stance` choice as a question to the role that follows it."""
+"""Prefix that marks a `CommentOrQuestionForm.stance` choice as a question to the role that follows it."""
 
 
-class SayingForm(Form):
+class CommentOrQuestionForm(Form):
     """Combined form for posting a comment, with an optional stance, or a question to a role that must answer."""
 
     stance = RadioField(
@@ -78,7 +78,7 @@ class RevisionForm(Form):
 
 
 class QuestionForm(Form):
-    """Question-only form, for API clients. The web page uses `SayingForm`."""
+    """Question-only form, for API clients. The web page uses `CommentOrQuestionForm`."""
 
     to_role = RadioField(
         _l("提问对象"),

@@ -24,7 +24,7 @@ REPLIES_SHOWN = 10
 
 
 @dataclass(frozen=True, slots=True)
-class Spoken:
+class DisplayedComment:
     """A comment or reply prepared for display.
 
     `texts` holds its editions, oldest first; empty if hidden from the viewer.
@@ -37,7 +37,7 @@ class Spoken:
     hidden: Hidden | None = None
     more: int = 0
     """Number of replies."""
-    replies: tuple[Spoken, ...] = ()
+    replies: tuple[DisplayedComment, ...] = ()
 
     @property
     def text(self) -> str:
@@ -63,23 +63,23 @@ class Spoken:
 
 def threads(
     proposal_id: int, before: int, limit: int, viewer: int | None, stance: str | None = None
-) -> list[Spoken]:
+) -> list[DisplayedComment]:
     """Return a page of a proposal's comments with their first replies, newest first, in four queries.
 
     `before` is a cursor id, or 0 for the first page. `viewer` is a person id, who may see their own hidden
     comments.
     """
-    query, parameters = _threads(proposal_id, limit)
+    query, parameters = _select_threads(proposal_id, limit)
     if stance is not None:
         query = query.where(Comment.stance == stance)
     if before:
         query = query.where(Comment.id < before)
     rows = [(result[0], result[1], result[2]) for result in db.session.execute(query, parameters)]
-    return _with_replies(rows, _first_replies([row[0].id for row in rows]), viewer)
+    return _assemble_threads(rows, _load_first_replies([row[0].id for row in rows]), viewer)
 
 
 @built_once
-def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
+def _select_threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
     """Build the query for a proposal's newest top-level comments, with author names and reply counts."""
     reply = get_alias(Comment, "answered")
     count = select(func.count()).where(reply.parent_id == Comment.id).correlate(Comment).scalar_subquery()
@@ -93,13 +93,13 @@ def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
 
 
 @built_once
-def _texts_of(ids: Sequence[int]) -> Select[CommentText]:
+def _select_texts(ids: Sequence[int]) -> Select[CommentText]:
     """Build the query for every text version of the given comments, oldest first."""
     query = select(CommentText).where(CommentText.comment_id.in_(ids))
     return query.order_by(CommentText.comment_id, CommentText.number)
 
 
-def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spoken:
+def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> DisplayedComment:
     """Return one comment with up to `limit` of its replies after the id `after`, oldest first."""
     name = db.session.scalar(select(Person.public_name).where(Person.id == comment.author_id)) or ""
     query = (
@@ -109,16 +109,16 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spok
         .order_by(Comment.id)
     )
     replies = [(row[0], row[1]) for row in db.session.execute(query.limit(limit))]
-    return _with_replies([(comment, name, len(replies))], replies, viewer)[0]
+    return _assemble_threads([(comment, name, len(replies))], replies, viewer)[0]
 
 
-def _first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
+def _load_first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
     """Return the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
-    return [(row[0], row[1]) for row in db.session.execute(*_first_replies_query(ids))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_first_replies(ids))]
 
 
 @built_once
-def _first_replies_query(ids: Sequence[int]) -> Executable:
+def _select_first_replies(ids: Sequence[int]) -> Executable:
     """Build the query for the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
     rank = func.row_number().over(partition_by=Comment.parent_id, order_by=Comment.id)
     inner = select(Comment.id, rank.label("rank")).where(Comment.parent_id.in_(ids)).subquery()
@@ -131,26 +131,28 @@ def _first_replies_query(ids: Sequence[int]) -> Executable:
     )
 
 
-def _with_replies(
+def _assemble_threads(
     roots: Sequence[tuple[Comment, str, int]], replies: Sequence[tuple[Comment, str]], viewer: int | None
-) -> list[Spoken]:
-    """Assemble comments and replies into `Spoken` threads. Hidden text is included only if `viewer` wrote it."""
+) -> list[DisplayedComment]:
+    """Assemble comments and replies into `DisplayedComment` threads. Hidden text is included only if `viewer` wrote it."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
     statuses = conduct.load_moderation_status({"comment": ids})
     texts: dict[int, list[CommentText]] = {comment_id: [] for comment_id in ids}
-    for text in db.session.scalars(*_texts_of(ids)):
+    for text in db.session.scalars(*_select_texts(ids)):
         texts[text.comment_id].append(text)
 
     def build_displayed(
-        comment: Comment, name: str, reply_count: int = 0, children: tuple[Spoken, ...] = ()
-    ) -> Spoken:
+        comment: Comment, name: str, reply_count: int = 0, children: tuple[DisplayedComment, ...] = ()
+    ) -> DisplayedComment:
         """Build a comment's display record. The text of a hidden comment is included only for its author."""
         status = statuses[("comment", comment.id)]
         is_visible = status.hidden is None or viewer == comment.author_id
         visible_texts = tuple(texts[comment.id]) if is_visible else ()
-        return Spoken(comment, name, visible_texts, status.token, status.hidden, reply_count, children)
+        return DisplayedComment(
+            comment, name, visible_texts, status.token, status.hidden, reply_count, children
+        )
 
-    replies_by_parent: dict[int, list[Spoken]] = {}
+    replies_by_parent: dict[int, list[DisplayedComment]] = {}
     for comment, name in replies:
         replies_by_parent.setdefault(comment.parent_id or 0, []).append(build_displayed(comment, name))
     return [
@@ -161,7 +163,7 @@ def _with_replies(
 
 def by_token(token: str, proposal_id: int) -> Comment:
     """Return the proposal's comment with this URL token. Raises `Refused` (404) if there is none."""
-    key = conduct.contributed(token)
+    key = conduct.find_contribution(token)
     comment = db.session.get(Comment, key.said_id) if key is not None and key.kind == "comment" else None
     comment = require_found(comment, NO_COMMENT)
     return require_found(comment if comment.proposal_id == proposal_id else None, NO_COMMENT)
@@ -186,7 +188,7 @@ def is_hidden(comment_id: int) -> bool:
     return bool(conduct.hidden("comment", [comment_id]))
 
 
-def said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def get_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return each comment's author, current text, URL and area for moderation, keyed by comment id."""
     root = get_alias(Comment, "root")
     query = (
@@ -194,7 +196,7 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
         .join(CommentText, CommentText.comment_id == Comment.id)
         .join(SubjectRow, SubjectRow.id == Comment.proposal_id)
         .outerjoin(root, root.id == Comment.parent_id)
-        .where(Comment.id.in_(ids), CommentText.number == _newest_number())
+        .where(Comment.id.in_(ids), CommentText.number == _select_newest_edition_number())
     )
     return {
         comment.id: ContributionText(
@@ -209,7 +211,7 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     }
 
 
-def _newest_number() -> Any:
+def _select_newest_edition_number() -> Any:
     """Return a correlated subquery for the number of a comment's latest text version."""
     inner = get_alias(CommentText, "newest")
     newest = select(func.max(inner.number)).where(inner.comment_id == CommentText.comment_id)
@@ -233,13 +235,13 @@ def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     for proposal_id, stance, reply, hidden, count in rows:
         key = "hidden" if hidden else "replies" if reply else stance or "none"
         counts[proposal_id][key] = counts[proposal_id].get(key, 0) + count
-    for proposal_id, question_counts in _questions(ids).items():
+    for proposal_id, question_counts in _count_questions(ids).items():
         hidden_total = question_counts.pop("hidden", 0) + counts[proposal_id].get("hidden", 0)
         counts[proposal_id] |= question_counts | ({"hidden": hidden_total} if hidden_total else {})
     return counts
 
 
-def _questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
+def _count_questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     """Count each proposal's visible, unanswered and hidden questions, by proposal id."""
     is_hidden_post = Question.id.in_(conduct.hidden_ids("question"))
     query = (
@@ -257,16 +259,16 @@ def _questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     return counts
 
 
-def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
+def list_latest_visible(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
     """Return (stance, current text) of each proposal's latest `most` visible comments with a stance, oldest first."""
     by_proposal: dict[int, list[tuple[str, str]]] = {id_: [] for id_ in ids}
-    for proposal_id, stance, text in db.session.execute(*_select_shown(ids, most)):
+    for proposal_id, stance, text in db.session.execute(*_select_latest_visible(ids, most)):
         by_proposal[proposal_id].append((stance, text))
     return by_proposal
 
 
 @built_once
-def _select_shown(ids: Sequence[int], most: int) -> Select[int, str, str]:
+def _select_latest_visible(ids: Sequence[int], most: int) -> Select[int, str, str]:
     """Build the query for the stance and current text of each proposal's `most` newest visible top-level comments."""
     rank = func.row_number().over(partition_by=Comment.proposal_id, order_by=Comment.id.desc())
     inner = (
@@ -279,6 +281,6 @@ def _select_shown(ids: Sequence[int], most: int) -> Select[int, str, str]:
         select(Comment.proposal_id, Comment.stance, CommentText.text)
         .join(inner, inner.c.id == Comment.id)
         .join(CommentText, CommentText.comment_id == Comment.id)
-        .where(inner.c.rank <= most, CommentText.number == _newest_number())
+        .where(inner.c.rank <= most, CommentText.number == _select_newest_edition_number())
         .order_by(Comment.id)
     )

@@ -15,12 +15,12 @@ from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import actions, queries
 from micro_projects.deliberation.discussion.comments import rules as own_rules
 from micro_projects.deliberation.discussion.comments.forms import (
+    CommentOrQuestionForm,
     ReplyForm,
     RevisionForm,
-    SayingForm,
 )
 from micro_projects.deliberation.discussion.comments.models import Comment
-from micro_projects.deliberation.discussion.comments.queries import Spoken
+from micro_projects.deliberation.discussion.comments.queries import DisplayedComment
 from micro_projects.deliberation.discussion.photos import queries as photos
 from micro_projects.deliberation.discussion.questions import actions as asking
 from micro_projects.deliberation.discussion.questions import queries as question_queries
@@ -54,17 +54,17 @@ def address(code: str) -> str:
 @allow("deliberation.read")
 def discussion(code: str) -> Any:
     """Show a proposal's comments and questions."""
-    return discussion_page(code, SayingForm())
+    return discussion_page(code, CommentOrQuestionForm())
 
 
 @bp.post("/proposals/<code>/comments")
 @allow("deliberation.comment")
 def comment(code: str) -> Any:
     """Post a comment or a question on a proposal."""
-    return say(code, SayingForm())
+    return handle_post_form(code, CommentOrQuestionForm())
 
 
-def say(code: str, form: SayingForm) -> Any:
+def handle_post_form(code: str, form: CommentOrQuestionForm) -> Any:
     """Handle the form on a proposal's discussion page: post it as a question if it names a role to answer,
     otherwise as a comment. Redirects, or redisplays the page with errors.
     """
@@ -95,9 +95,9 @@ def resident(typed: str | None, place_id: int) -> Any:
     return proposals.entry_typed(typed, place_id) if typed else None
 
 
-def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
+def discussion_page(code: str, form: CommentOrQuestionForm, extra: Any = ()) -> str:
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
-    actor, proposal_page = get_actor_or_none(), _open_sheet(code)
+    actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
     proposal, viewer = proposal_page.proposal, actor.person_id if actor else None
     if not rules.may_speak(proposal.state):
         form.drop_questions()
@@ -114,7 +114,7 @@ def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
     questions = loaded[: question_queries.MOST]
     return render_template(
         "deliberation/discussion/comments/discussion.html",
-        **_around(proposal_page, actor, rows, [row.question.id for row in questions]),
+        **_build_shared_context(proposal_page, actor, rows, [row.question.id for row in questions]),
         comments=paging.page(rows, lambda row: row.comment.id),
         questions=questions,
         more_questions=len(loaded) > len(questions),
@@ -124,12 +124,12 @@ def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
         form=form,
         extra=list(extra),
         chosen=stance_filter if stance is not None else "",
-        parts=_parts(code, stance_filter if stance is not None else ""),
+        parts=_build_stance_tabs(code, stance_filter if stance is not None else ""),
         roles=question_rules.ROLES_ASKED,
     )
 
 
-def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
+def _build_stance_tabs(code: str, chosen: str) -> list[tuple[str, str, bool]]:
     """Return the stance filter tabs as (label, URL, is selected)."""
     labels = [("", _("全部")), *((key or NO_STANCE, _(own_rules.STANCES[key])) for key in own_rules.OFFERED)]
     return [
@@ -142,22 +142,25 @@ def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
     ]
 
 
-def _open_sheet(code: str) -> ProposalPage:
+def _load_public_proposal_page(code: str) -> ProposalPage:
     """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
     proposal_page = proposal_pages.load_proposal_page(code)
     require(proposal_page.proposal.is_public, proposal_rules.NO_PROPOSAL)
     return proposal_page
 
 
-def _around(
-    proposal_page: ProposalPage, actor: Actor | None, rows: Sequence[Spoken], question_ids: Sequence[int]
+def _build_shared_context(
+    proposal_page: ProposalPage,
+    actor: Actor | None,
+    rows: Sequence[DisplayedComment],
+    question_ids: Sequence[int],
 ) -> dict[str, Any]:
     """Return the template variables shared by the discussion and thread pages."""
     proposal = proposal_page.proposal
     own_ids = [row.comment.id for row in rows if actor and row.comment.author_id == actor.person_id]
     comment_ids = [post.comment.id for row in rows for post in (row, *row.replies)]
     return {
-        "photos": photos.beside(comment_ids, question_ids),
+        "photos": photos.load_photos(comment_ids, question_ids),
         "on_card": discussion_hooks.find_comments_on_card(own_ids) if own_ids else set(),
         "card_line": own_rules.CARD_LINE,
         "sheet": proposal_page,
@@ -181,7 +184,7 @@ def _around(
 @allow("deliberation.read")
 def thread(code: str, token: str) -> Any:
     """Show one comment with its replies."""
-    return _thread_page(code, token, ReplyForm())
+    return _render_thread_page(code, token, ReplyForm())
 
 
 @bp.post("/proposals/<code>/discussion/<token>/replies")
@@ -199,22 +202,22 @@ def reply(code: str, token: str) -> Any:
     return handle_form(
         form,
         post_reply,
-        lambda refused: _thread_page(code, token, form, format_refusal_lines(refused)),
+        lambda refused: _render_thread_page(code, token, form, format_refusal_lines(refused)),
         url_for("deliberation.thread", code=code, token=token),
         within=begin_create,
     )
 
 
-def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
+def _render_thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
     """Render a top-level comment with one page of its replies and the reply form."""
-    actor, proposal_page = get_actor_or_none(), _open_sheet(code)
+    actor, proposal_page = get_actor_or_none(), _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.parent_id is None, own_rules.NO_COMMENT)
     viewer = actor.person_id if actor else None
     displayed = queries.thread(comment, paging.after_id(), paging.SIZE + 1, viewer)
     return render_template(
         "deliberation/discussion/comments/thread.html",
-        **_around(proposal_page, actor, [displayed], []),
+        **_build_shared_context(proposal_page, actor, [displayed], []),
         row=displayed,
         replies=paging.page(displayed.replies, lambda row: row.comment.id),
         form=form,
@@ -226,18 +229,18 @@ def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any
 @allow("deliberation.revise")
 def revise(code: str, token: str) -> Any:
     """Show the form for editing the current user's own comment."""
-    proposal_page = _open_sheet(code)
+    proposal_page = _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
     form = RevisionForm(formdata=None, data={"text": queries.newest_text(comment.id).text})
-    return _revise_page(proposal_page, comment, token, form)
+    return _render_revision_page(proposal_page, comment, token, form)
 
 
 @bp.post("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
 def revise_post(code: str, token: str) -> Any:
     """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
-    form, proposal_page = RevisionForm(), _open_sheet(code)
+    form, proposal_page = RevisionForm(), _load_public_proposal_page(code)
     comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
 
@@ -251,13 +254,15 @@ def revise_post(code: str, token: str) -> Any:
     return handle_form(
         form,
         save_revision,
-        lambda refused: _revise_page(proposal_page, comment, token, form, format_refusal_lines(refused)),
+        lambda refused: _render_revision_page(
+            proposal_page, comment, token, form, format_refusal_lines(refused)
+        ),
         address(code),
         within=begin_write,
     )
 
 
-def _revise_page(
+def _render_revision_page(
     proposal_page: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
 ) -> str:
     """Render the form for editing a comment."""

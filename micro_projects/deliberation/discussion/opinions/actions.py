@@ -55,7 +55,7 @@ LATE = {
 
 
 @dataclass(frozen=True, slots=True)
-class Given:
+class OpinionInput:
     """Input for an opinion, given by the officer or recorded for a named counsel or expert."""
 
     kind: str
@@ -67,7 +67,7 @@ class Given:
     file_ids: Sequence[int] = ()
 
 
-def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinion:
+def give_opinion(by: Actor, proposal: Proposal, given: OpinionInput, now: datetime) -> Opinion:
     """Record, publish and return an opinion on a proposal's current version (P7).
 
     An unfavourable opinion needs an explanation and a price needs line items. A legal counsel may give only
@@ -77,15 +77,17 @@ def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> 
     if not opinion_rules.gives_all(by, proposal.path):
         require(given.kind in opinion_rules.COUNSELS, opinion_rules.NOT_COUNSELS)
         given = replace(given, capacity="counsel", given_by=by.name)
-    _require_in_time(by, proposal, given.kind)
+    _require_may_give_opinion(by, proposal, given.kind)
     require(given.kind in opinion_rules.KINDS, opinion_rules.NO_KIND)
     require(given.capacity in opinion_rules.RECORDED, rules.UNKNOWN_CHOICE)
     require(given.capacity == "officer" or clean_line(given.given_by), opinion_rules.NAME_NEEDED)
     require(given.favourable or clean_paragraphs(given.explanation), rules.EXPLANATION_NEEDED)
     if given.kind == "price":
-        require(opinion_queries.of(proposal).feasible is not False, opinion_rules.NOT_FEASIBLE)
+        require(
+            opinion_queries.get_current_opinions(proposal).feasible is not False, opinion_rules.NOT_FEASIBLE
+        )
         _require_items(given.items)
-    row = _write(by, proposal, given, now)
+    row = _store_opinion(by, proposal, given, now)
     journal.write_audit_entry(
         by,
         "deliberation.opinion",
@@ -96,7 +98,7 @@ def give_opinion(by: Actor, proposal: Proposal, given: Given, now: datetime) -> 
         favourable=row.favourable,
     )
     msgid = PRICED if row.kind == "price" else SAID[row.kind, row.favourable]
-    _disclose(row, proposal, Sentence(msgid, _named(row, proposal)), now)
+    _disclose_opinion(row, proposal, Sentence(msgid, _build_message_facts(row, proposal)), now)
     _apply_limit(by, proposal, now)
     return row
 
@@ -109,17 +111,17 @@ def commission_quotation(
     Raises `Refused` unless the officer's opinions are missing and overdue.
     """
     permit(by, "deliberation.quotation", proposal.place_id, proposal.path)
-    _require_in_time(by, proposal, "price")
-    require(opinion_queries.of(proposal).assessed is None, rules.OPINION_THERE)
-    until = opinion_queries.until(proposal)
+    _require_may_give_opinion(by, proposal, "price")
+    require(opinion_queries.get_current_opinions(proposal).assessed is None, rules.OPINION_THERE)
+    until = opinion_queries.get_deadline(proposal)
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
     require(clean_line(who), opinion_rules.NAME_NEEDED)
     _require_items(items)
-    opinion_input = Given("price", explanation=words, capacity="quoted", given_by=who, items=items)
-    row = _write(by, proposal, opinion_input, now)
+    opinion_input = OpinionInput("price", explanation=words, capacity="quoted", given_by=who, items=items)
+    row = _store_opinion(by, proposal, opinion_input, now)
     journal.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
-    message_facts = {**_named(row, proposal), "who": row.given_by}
-    _disclose(row, proposal, Sentence(QUOTED, message_facts), now)
+    message_facts = {**_build_message_facts(row, proposal), "who": row.given_by}
+    _disclose_opinion(row, proposal, Sentence(QUOTED, message_facts), now)
     _apply_limit(by, proposal, now)
     return row
 
@@ -147,7 +149,7 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     )
 
 
-def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
+def _require_may_give_opinion(by: Actor, proposal: Proposal, kind: str) -> None:
     """Raise `Refused` unless the proposal can take this kind of professional opinion now and `by` has no conflict
     of interest.
 
@@ -163,7 +165,7 @@ def _require_in_time(by: Actor, proposal: Proposal, kind: str) -> None:
 
 def _apply_limit(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Check the cost at which an assessed proposal would go on the ballot against the simplified limit."""
-    if proposal.simplified and (assessed := opinion_queries.of(proposal).assessed):
+    if proposal.simplified and (assessed := opinion_queries.get_current_opinions(proposal).assessed):
         procedure_actions.apply_limit(by, proposal, assessed.price or proposal.estimate, now)
 
 
@@ -173,7 +175,7 @@ def _require_items(items: Sequence[Item]) -> None:
     require(is_valid_count and opinion_rules.total(items).fen > 0, opinion_rules.ITEMS_NEEDED)
 
 
-def _write(by: Actor, proposal: Proposal, opinion_input: Given, now: datetime) -> Opinion:
+def _store_opinion(by: Actor, proposal: Proposal, opinion_input: OpinionInput, now: datetime) -> Opinion:
     """Store and return a professional opinion with its line items and files, and notify the proposal's author."""
     row = Opinion(
         proposal_id=proposal.id,
@@ -191,7 +193,7 @@ def _write(by: Actor, proposal: Proposal, opinion_input: Given, now: datetime) -
     db.session.flush()
     if opinion_input.kind == "price":
         db.session.add_all(
-            _item(row, number, item) for number, item in enumerate(opinion_input.items, start=1)
+            _build_item_row(row, number, item) for number, item in enumerate(opinion_input.items, start=1)
         )
     file_ids = opinion_input.file_ids[: opinion_rules.MOST_FILES]
     db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in file_ids)
@@ -201,7 +203,7 @@ def _write(by: Actor, proposal: Proposal, opinion_input: Given, now: datetime) -
     return row
 
 
-def _item(row: Opinion, number: int, item: Item) -> OpinionItem:
+def _build_item_row(row: Opinion, number: int, item: Item) -> OpinionItem:
     """Build the database row for one line item of a price opinion."""
     return OpinionItem(
         opinion_id=row.id,
@@ -214,7 +216,7 @@ def _item(row: Opinion, number: int, item: Item) -> OpinionItem:
     )
 
 
-def _named(row: Opinion, proposal: Proposal) -> dict[str, object]:
+def _build_message_facts(row: Opinion, proposal: Proposal) -> dict[str, object]:
     """Return the message parameters for an opinion: the proposal's code, title and version, and any price."""
     message_facts: dict[str, object] = {
         "code": proposal.code,
@@ -224,7 +226,7 @@ def _named(row: Opinion, proposal: Proposal) -> dict[str, object]:
     return message_facts | ({"price": row.price} if row.price is not None else {})
 
 
-def _disclose(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetime) -> None:
+def _disclose_opinion(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetime) -> None:
     """Publish a professional opinion, with its line items and files, in the public log."""
     disclose_about(
         proposal,

@@ -66,7 +66,7 @@ class ItemsField(RowsField):
             raise StopValidation(import_feedback.fault(parsed.faults[0]))
 
 
-class GivenForm(Form):
+class BaseOpinionForm(Form):
     """Base form for an opinion: who gives it, and a supporting document."""
 
     capacity = RadioField(
@@ -91,7 +91,7 @@ class GivenForm(Form):
             )
 
 
-class LegalityForm(GivenForm):
+class LegalityForm(BaseOpinionForm):
     """Form for a legality opinion."""
 
     favourable = RadioField(_l("是否合法"), [require_choice()], choices=yes_no(_l("合法"), _l("不合法")))
@@ -102,7 +102,7 @@ class LegalityForm(GivenForm):
     )
 
 
-class FeasibilityForm(GivenForm):
+class FeasibilityForm(BaseOpinionForm):
     """Form for a feasibility opinion."""
 
     favourable = RadioField(_l("是否可行"), [require_choice()], choices=yes_no(_l("可行"), _l("不可行")))
@@ -113,7 +113,7 @@ class FeasibilityForm(GivenForm):
     )
 
 
-class PriceForm(GivenForm):
+class PriceForm(BaseOpinionForm):
     """Form for an itemised price opinion."""
 
     items = ItemsField(_l("分项"), [required(_l("请至少写一项。"))])

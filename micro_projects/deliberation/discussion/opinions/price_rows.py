@@ -15,7 +15,7 @@ from decimal import Decimal
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import N_, Refused
-from micro_projects.tables import Column, Kind, Note, Read, Table, Workbook, kinds, read
+from micro_projects.tables import Column, Kind, Note, ParsedTable, Table, Workbook, kinds, read
 from micro_projects.tables.columns import CellError, ColumnFormat
 from micro_projects.tables.reading import is_foot, is_total
 from micro_projects.tables.rows import Fault, Row
@@ -47,7 +47,7 @@ class Item:
         return Money((self.quantity * self.unit_price.fen + 500) // 1000)
 
 
-def _short(value: Value, _: ColumnFormat) -> str:
+def _parse_short_text(value: Value, _: ColumnFormat) -> str:
     """Parse a cell as one short line of text; raises `CellError` if it is empty or too long."""
     cell_text = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
     if not 0 < len(cell_text) <= LONGEST:
@@ -55,7 +55,7 @@ def _short(value: Value, _: ColumnFormat) -> str:
     return cell_text
 
 
-def _quantity(value: Value, _: ColumnFormat) -> int:
+def _parse_quantity(value: Value, _: ColumnFormat) -> int:
     """Parse a cell as a positive quantity in thousandths; raises `CellError` if it is invalid."""
     cell_text = kinds.compact(value)
     plain = (
@@ -69,7 +69,7 @@ def _quantity(value: Value, _: ColumnFormat) -> int:
     return int(exact)
 
 
-def _price(value: Value, column_format: ColumnFormat) -> Money:
+def _parse_unit_price(value: Value, column_format: ColumnFormat) -> Money:
     """Parse a cell as a unit price, ignoring a "/unit" suffix; raises `CellError` if it is invalid."""
     cell_text = kinds.compact(value)
     try:
@@ -88,18 +88,22 @@ def _price(value: Value, column_format: ColumnFormat) -> Money:
 PRICES = Table(
     (
         Column(
-            "item", "名称", Kind(_short, merges=False), "项目 项目名称 分项 分项名称 内容 品名", required=True
+            "item",
+            "名称",
+            Kind(_parse_short_text, merges=False),
+            "项目 项目名称 分项 分项名称 内容 品名",
+            required=True,
         ),
-        Column("unit", "单位", Kind(_short), "计量单位", required=True),
-        Column("quantity", "数量", Kind(_quantity, 0, merges=False), "工程量", required=True),
-        Column("unit_price", "单价", Kind(_price, None, merges=False), "综合单价", required=True),
+        Column("unit", "单位", Kind(_parse_short_text), "计量单位", required=True),
+        Column("quantity", "数量", Kind(_parse_quantity, 0, merges=False), "工程量", required=True),
+        Column("unit_price", "单价", Kind(_parse_unit_price, None, merges=False), "综合单价", required=True),
         Column("amount", "合价", kinds.AMOUNT, "总价 金额 小计 合计"),
     ),
     most=5000,
 )
 
 
-def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
+def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> ParsedTable:
     """Parse price line items, with or without a heading row. Each valid row has an `Item` under the key ``row``.
 
     `told` holds the user's choices for unrecognised headings. A stated amount other than quantity times unit price
@@ -110,7 +114,7 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
     except Refused as refused:
         if refused.refusal.code != "no_column" or refused.facts.get("known", 0) > 1 or told:
             raise  # headings are present but one is missing
-        parsed = _without_headings(book)
+        parsed = _parse_without_headings(book)
     rows, faults = [], list(parsed.faults)
     for row in parsed.rows:
         cells = row.cells
@@ -122,7 +126,7 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
             )
         else:
             rows.append(Row(row.line, {**cells, "row": item}))
-    return Read(
+    return ParsedTable(
         rows,
         parsed.notes,
         sorted(faults, key=lambda fault: fault.line),
@@ -131,27 +135,27 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
     )
 
 
-def _without_headings(book: Workbook) -> Read:
+def _parse_without_headings(book: Workbook) -> ParsedTable:
     """Parse a table with no header row as item, unit, quantity and unit price, skipping totals and footers."""
     rows: list[Row] = []
     faults: list[Fault] = []
     skipped = []
     column_format = ColumnFormat("")
-    for number, line in _lines(book):
+    for number, line in _iter_nonblank_lines(book):
         starts: tuple[Value, ...] = ()
         cells: Sequence[Value] = ()
         try:
-            cells = _cut(line) if isinstance(line, str) else line
+            cells = _split_cells(line) if isinstance(line, str) else line
             starts = (*cells[:1], "".join(str(cell) for cell in cells[:2]))
             if any(map(is_total, starts)):
                 skipped.append(number)
                 continue
-            name, unit, quantity, price, *amount = _four(cells)
+            name, unit, quantity, price, *amount = _extract_price_cells(cells)
             values = {
-                "item": _short(name, column_format),
-                "unit": _short(unit, column_format),
-                "quantity": _quantity(quantity, column_format),
-                "unit_price": _price(price, column_format),
+                "item": _parse_short_text(name, column_format),
+                "unit": _parse_short_text(unit, column_format),
+                "quantity": _parse_quantity(quantity, column_format),
+                "unit_price": _parse_unit_price(price, column_format),
                 "amount": kinds.money(amount[0]) if amount else None,
             }
             rows.append(Row(number, values))
@@ -162,10 +166,10 @@ def _without_headings(book: Workbook) -> Read:
             else:
                 faults.append(Fault(number, error.why, {"column": "", **error.facts}))
     notes = [Note(PASSED, {"rows": "、".join(map(str, skipped))})] if skipped else []
-    return Read(rows, notes, faults, {column.key: column.heading for column in PRICES.columns[:4]})
+    return ParsedTable(rows, notes, faults, {column.key: column.heading for column in PRICES.columns[:4]})
 
 
-def _four(cells: Sequence[Value]) -> Sequence[Value]:
+def _extract_price_cells(cells: Sequence[Value]) -> Sequence[Value]:
     """Return name, unit, quantity, unit price and any amount, without a leading row number; else raise `CellError`."""
     if len(cells) > 4 and re.fullmatch(r"[0-9]{1,3}[.、]?", kinds.compact(cells[0])):
         cells = cells[1:]
@@ -176,7 +180,7 @@ def _four(cells: Sequence[Value]) -> Sequence[Value]:
     return cells
 
 
-def _lines(book: Workbook) -> Iterator[tuple[int, str | Sequence[Value]]]:
+def _iter_nonblank_lines(book: Workbook) -> Iterator[tuple[int, str | Sequence[Value]]]:
     """Yield (line number, text) for each non-blank line, or (row number, non-empty cells) for a spreadsheet."""
     if not book.sheets:
         for number, line in enumerate(book.text.splitlines(), start=1):
@@ -189,7 +193,7 @@ def _lines(book: Workbook) -> Iterator[tuple[int, str | Sequence[Value]]]:
             yield number, cells
 
 
-def _cut(line: str) -> Sequence[Value]:
+def _split_cells(line: str) -> Sequence[Value]:
     """Split a line into cells at tabs, bars, semicolons or Chinese commas, whichever first gives three or more.
 
     Falls back to commas, then spaces. Raises `CellError` if a comma could be a thousands separator.

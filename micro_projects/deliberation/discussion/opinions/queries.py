@@ -28,11 +28,11 @@ from micro_projects.kernel.money import Money
 from micro_projects.proposals.due_queries import round_over
 from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal.models import Proposal, ProposalVersion, Rerun
-from micro_projects.proposals.proposal.page_queries import apart_from
+from micro_projects.proposals.proposal.page_queries import is_impartial
 
 
 @dataclass(frozen=True, slots=True)
-class InForce:
+class CurrentOpinions:
     """The latest opinion of each kind on one proposal version."""
 
     version: int
@@ -66,16 +66,16 @@ class InForce:
         return assessment.price if assessment else None
 
 
-def in_force(ids: Sequence[int]) -> dict[int, InForce]:
+def in_force(ids: Sequence[int]) -> dict[int, CurrentOpinions]:
     """Return the opinions on each proposal's current version, keyed by proposal id; omits proposals with none."""
-    by_proposal: dict[int, InForce] = {}
-    for row in db.session.scalars(*_in_force(ids)):
-        by_proposal.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
+    by_proposal: dict[int, CurrentOpinions] = {}
+    for row in db.session.scalars(*_select_in_force(ids)):
+        by_proposal.setdefault(row.proposal_id, CurrentOpinions(row.version)).of[row.kind] = row
     return by_proposal
 
 
 @built_once
-def _in_force(ids: Sequence[int]) -> Select[Opinion]:
+def _select_in_force(ids: Sequence[int]) -> Select[Opinion]:
     """Build the query for the opinions given on the current version of each proposal, oldest first."""
     return (
         select(Opinion)
@@ -91,23 +91,23 @@ def price(proposal_id: int) -> Money | None:
     return current.price if current else None
 
 
-def of(proposal: Proposal) -> InForce:
+def get_current_opinions(proposal: Proposal) -> CurrentOpinions:
     """Return the opinions on a proposal's current version; the result is empty if there are none."""
-    return in_force([proposal.id]).get(proposal.id) or InForce(proposal.version)
+    return in_force([proposal.id]).get(proposal.id) or CurrentOpinions(proposal.version)
 
 
-class Shown(NamedTuple):
+class RecordedOpinion(NamedTuple):
     """An opinion with the public name of the person who recorded it."""
 
     opinion: Opinion
     by: str
 
 
-def newest(proposal_id: int) -> dict[str, Shown]:
+def newest(proposal_id: int) -> dict[str, RecordedOpinion]:
     """Return a proposal's latest opinion of each kind, on any version, keyed by kind."""
     query = select(Opinion, Person.public_name).join(Person, Person.id == Opinion.by_id)
     query = query.where(Opinion.proposal_id == proposal_id).order_by(Opinion.id)
-    return {row[0].kind: Shown(*row) for row in db.session.execute(query)}
+    return {row[0].kind: RecordedOpinion(*row) for row in db.session.execute(query)}
 
 
 def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
@@ -134,7 +134,7 @@ def newest_legality(ids: Sequence[int]) -> dict[int, Opinion]:
     return {row.proposal_id: row for row in db.session.scalars(query.order_by(Opinion.id))}
 
 
-def since(proposal: Proposal) -> datetime:
+def get_awaited_since(proposal: Proposal) -> datetime:
     """Return when a proposal's opinions were first awaited: its last state change or current version, whichever is
     later.
     """
@@ -142,10 +142,10 @@ def since(proposal: Proposal) -> datetime:
     return max(proposal.state_since, version.made_at)
 
 
-def until(proposal: Proposal) -> datetime:
+def get_deadline(proposal: Proposal) -> datetime:
     """Return the officer's deadline for opinions on a proposal's current version (P7)."""
     days = proposals.cycle_of(proposal).pack.opinion_days
-    return places.due_after(since(proposal), days)
+    return places.due_after(get_awaited_since(proposal), days)
 
 
 def blocked(proposal: Proposal) -> str | None:
@@ -154,23 +154,23 @@ def blocked(proposal: Proposal) -> str | None:
     """
     cap = proposals.cycle_of(proposal).pack.cap(proposal.kind)
     owed = proposals.rerun_pending(proposal.id)
-    return rules.blocked(proposal.version, of(proposal).assessed, cap, owed=owed)
+    return rules.blocked(proposal.version, get_current_opinions(proposal).assessed, cap, owed=owed)
 
 
 def held(proposal: Proposal) -> bool:
     """Return whether the public notice of proposal screening (D1) blocks the proposal again, through a
     late-recorded objection or a supplementary notice.
     """
-    return bool(db.session.scalar(*_held(proposal.id)))
+    return bool(db.session.scalar(*_select_is_held(proposal.id)))
 
 
 @built_once
-def _held(proposal_id: int) -> Select[bool]:
+def _select_is_held(proposal_id: int) -> Select[bool]:
     """Build the query for whether the public notice of proposal screening (D1) is blocking the proposal."""
     return select(notices.holding("D1", proposal_id))
 
 
-class Due(NamedTuple):
+class ReadyProposal(NamedTuple):
     """A proposal ready for the council, with its assessment and the hash of its current text."""
 
     proposal: Proposal
@@ -179,26 +179,28 @@ class Due(NamedTuple):
     text_hash: bytes
 
 
-def before_council(place_id: int, only: int | None = None) -> list[Due]:
+def before_council(place_id: int, only: int | None = None) -> list[ReadyProposal]:
     """Return a community's assessed proposals that are under discussion or deferred, and not held or carried over.
 
     `only` limits the result to one proposal id. Runs two queries.
     """
-    rows = db.session.execute(*_before_council(place_id, only, one=only is not None)).all()
+    rows = db.session.execute(*_select_ready_for_council(place_id, only, one=only is not None)).all()
     current = in_force([row[0].id for row in rows])
     candidates = (
         (proposal, cycle, current[proposal.id].assessed if proposal.id in current else None, text_hash)
         for proposal, cycle, text_hash in rows
     )
     return [
-        Due(proposal, cycle, assessed, text_hash)
+        ReadyProposal(proposal, cycle, assessed, text_hash)
         for proposal, cycle, assessed, text_hash in candidates
         if assessed is not None
     ]
 
 
 @built_once
-def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Proposal, Cycle, bytes]:
+def _select_ready_for_council(
+    place_id: int, only: int | None, *, one: bool
+) -> Select[Proposal, Cycle, bytes]:
     """Build the query for (proposal, cycle, text hash) of a community's proposals that are under discussion or
     deferred and not blocked from the council's agenda; just proposal `only` if `one` is true.
 
@@ -223,7 +225,7 @@ def _before_council(place_id: int, only: int | None, *, one: bool) -> Select[Pro
     return query.where(Proposal.id == only) if one else query.order_by(Proposal.number, Proposal.id)
 
 
-class Awaited(NamedTuple):
+class AwaitedOpinions(NamedTuple):
     """A proposal under discussion that lacks opinions: since when, and which (``opinion``, ``legality``)."""
 
     proposal: Proposal
@@ -232,50 +234,52 @@ class Awaited(NamedTuple):
     lacking: tuple[str, ...]
 
 
-def awaited() -> list[Awaited]:
+def awaited() -> list[AwaitedOpinions]:
     """Return all proposals under discussion that still lack opinions, for the scheduler."""
-    return _awaited(unassessed())
+    return _load_awaited(unassessed())
 
 
-def awaited_below(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
+def awaited_below(paths: Sequence[str], person_id: int | None = None) -> list[AwaitedOpinions]:
     """Return the proposals under `paths` that lack opinions, except those in which `person_id` has an interest."""
-    return _awaited(_to_judge(paths, person_id)) if paths else []
+    return _load_awaited(_select_unassessed_in_areas(paths, person_id)) if paths else []
 
 
-def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> list[Awaited]:
+def awaited_of_counsel(paths: Sequence[str], person_id: int | None = None) -> list[AwaitedOpinions]:
     """Return the proposals under `paths` that lack a legality opinion, oldest first, for a counsel's task list.
 
     Capped at `MOST`, since a counsel may serve a district. Excludes those in which `person_id` has an interest.
     """
     if not paths:
         return []
-    query = _to_judge(paths, person_id).where(~_given("legality"))
-    return _awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
+    query = _select_unassessed_in_areas(paths, person_id).where(~_has_opinion("legality"))
+    return _load_awaited(query.order_by(None).order_by(Proposal.state_since, Proposal.id).limit(MOST))
 
 
-def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, datetime, Cycle]:
+def _select_unassessed_in_areas(
+    paths: Sequence[str], person_id: int | None
+) -> Select[Proposal, datetime, Cycle]:
     """Build the query for proposals in the areas under `paths` that lack a professional opinion, excluding those in
     which `person_id` has a conflict of interest.
     """
     query = unassessed().where(in_or_below(SubjectRow.path, paths))
-    return query if person_id is None else query.where(apart_from(person_id))
+    return query if person_id is None else query.where(is_impartial(person_id))
 
 
-def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
+def _load_awaited(query: Select[Proposal, datetime, Cycle]) -> list[AwaitedOpinions]:
     """Run the query and return the proposals that still lack an assessment or a legality opinion."""
     rows = db.session.execute(query).all()
     current = in_force([row[0].id for row in rows]) if rows else {}
     results = []
     for proposal, made_at, cycle in rows:
-        opinions = current.get(proposal.id) or InForce(proposal.version)
+        opinions = current.get(proposal.id) or CurrentOpinions(proposal.version)
         missing = {"opinion": opinions.assessed is None, "legality": "legality" not in opinions.of}
         lacking = tuple(kind for kind, lacks in missing.items() if lacks)
         if lacking:
-            results.append(Awaited(proposal, max(proposal.state_since, made_at), cycle, lacking))
+            results.append(AwaitedOpinions(proposal, max(proposal.state_since, made_at), cycle, lacking))
     return results
 
 
-def _given(kind: str) -> Exists:
+def _has_opinion(kind: str) -> Exists:
     """Return the SQL condition that a proposal's current version has an opinion of this kind."""
     conditions = (
         Opinion.proposal_id == Proposal.id,
@@ -299,6 +303,6 @@ def unassessed() -> Select[Proposal, datetime, Cycle]:
             ProposalVersion,
             (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
         )
-        .where(Proposal.state == "deliberating", ~and_(*map(_given, opinion_rules.KINDS)))
+        .where(Proposal.state == "deliberating", ~and_(*map(_has_opinion, opinion_rules.KINDS)))
         .order_by(Proposal.id)
     )

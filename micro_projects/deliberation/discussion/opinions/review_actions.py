@@ -7,7 +7,7 @@ from datetime import datetime
 
 from micro_projects.deliberation.discussion.opinions import actions
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
-from micro_projects.deliberation.discussion.opinions.actions import Given
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.price_rows import Item
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.money import Money
@@ -66,8 +66,8 @@ def assess_screened(
     proposal.simplified = proposals.cycle_of(proposal).pack.is_small(price)
     if not proposal.simplified or not opinion_rules.gives_all(by, proposal.path):
         return
-    opinions = [Given("legality"), Given("feasibility", feasible, reason)]
+    opinions = [OpinionInput("legality"), OpinionInput("feasibility", feasible, reason)]
     if feasible:
-        opinions.append(Given("price", items=[Item(*LUMP_SUM, 1000, price)]))
+        opinions.append(OpinionInput("price", items=[Item(*LUMP_SUM, 1000, price)]))
     for opinion in opinions:
         actions.give_opinion(by, proposal, opinion, now)

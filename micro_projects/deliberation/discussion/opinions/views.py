@@ -15,7 +15,7 @@ from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.opinions import actions as opinion_actions
 from micro_projects.deliberation.discussion.opinions import queries as opinion_queries
 from micro_projects.deliberation.discussion.opinions import rules as opinion_rules
-from micro_projects.deliberation.discussion.opinions.actions import Given
+from micro_projects.deliberation.discussion.opinions.actions import OpinionInput
 from micro_projects.deliberation.discussion.opinions.forms import FORMS, QuotationForm
 from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import require
@@ -61,27 +61,27 @@ def opinions(code: str) -> Any:
         capacities=opinion_rules.CAPACITIES,
         quantity=opinion_rules.quantity,
         whole=is_complete,
-        until=opinion_queries.until(proposal)
+        until=opinion_queries.get_deadline(proposal)
         if proposal.state == "deliberating" and not is_complete
         else None,
         at=now(),
-        may_give=_given_by(None if proposal_page.stands_aside else actor, proposal),
+        may_give=_get_permitted_kinds(None if proposal_page.stands_aside else actor, proposal),
         may_quote=is_deliberating and may(actor, "deliberation.quotation", proposal.place_id, proposal.path),
     )
 
 
-def _given_by(actor: Actor | None, proposal: Proposal) -> dict[str, bool]:
+def _get_permitted_kinds(actor: Actor | None, proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the actor may give it on this proposal now."""
     if actor is None or not may(actor, "deliberation.opinion", proposal.place_id, proposal.path):
         return dict.fromkeys(opinion_rules.KINDS, False)
     gives_all = opinion_rules.gives_all(actor, proposal.path)
     return {
         kind: open_ and (gives_all or kind in opinion_rules.COUNSELS)
-        for kind, open_ in _open(proposal).items()
+        for kind, open_ in _get_open_kinds(proposal).items()
     }
 
 
-def _open(proposal: Proposal) -> dict[str, bool]:
+def _get_open_kinds(proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the proposal's state allows it now."""
     is_deliberating = rules.may_speak(proposal.state)
     return {
@@ -95,10 +95,12 @@ def _open(proposal: Proposal) -> dict[str, bool]:
 def opinion(code: str, opinion_kind: str) -> Any:
     """Show the form for one kind of opinion, with the proposal's text."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
-    return _opinion_page(code, opinion_kind, _form(opinion_kind, proposals.by_code(code)))
+    return _render_opinion_page(
+        code, opinion_kind, _build_opinion_form(opinion_kind, proposals.by_code(code))
+    )
 
 
-def _form(kind: str, proposal: Proposal) -> Any:
+def _build_opinion_form(kind: str, proposal: Proposal) -> Any:
     """Return the form for a professional opinion of this kind, without the author fields if the user is a legal
     counsel. Raises `Refused` if a counsel asks for any kind but legality.
     """
@@ -115,23 +117,25 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
     """Submit an opinion on a proposal's current version (P7)."""
     require(opinion_kind in FORMS, opinion_rules.NO_KIND)
     proposal = proposals.by_code(code)
-    form = _form(opinion_kind, proposal)
+    form = _build_opinion_form(opinion_kind, proposal)
 
     def record_opinion(at: datetime) -> None:
         """Record the submitted opinion, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
-        opinion_actions.give_opinion(get_actor(), proposal, _given(opinion_kind, form, proposal, at), at)
+        opinion_actions.give_opinion(
+            get_actor(), proposal, _read_opinion_input(opinion_kind, form, proposal, at), at
+        )
 
     return handle_form(
         form,
         record_opinion,
-        lambda refused: _opinion_page(code, opinion_kind, form, format_refusal_lines(refused)),
+        lambda refused: _render_opinion_page(code, opinion_kind, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
     )
 
 
-def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
+def _read_opinion_input(kind: str, form: Any, proposal: Proposal, at: datetime) -> OpinionInput:
     """Build the opinion's data from the form, storing the uploaded attachment if there is one."""
     file_ids = []
     if form.document.prepared is not None:
@@ -143,7 +147,7 @@ def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
                 get_actor(), form.document.prepared, proposal.ref, proposal.place_id, path, alt, at
             ).id
         )
-    return Given(
+    return OpinionInput(
         kind,
         kind == "price" or form.favourable.data == "yes",
         form.explanation.data or "",
@@ -154,9 +158,9 @@ def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
     )
 
 
-def _opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
+def _render_opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
     """Render the form for giving a professional opinion of this kind."""
-    return _office_page(
+    return _render_staff_form(
         "deliberation.opinion", "deliberation/discussion/opinion.html", code, form, extra, kind
     )
 
@@ -165,7 +169,7 @@ def _opinion_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
 @allow("deliberation.quotation")
 def quotation(code: str) -> Any:
     """Show the moderator's form for recording a commissioned quotation."""
-    return _quotation_page(code, QuotationForm())
+    return _render_quotation_page(code, QuotationForm())
 
 
 @bp.post("/proposals/<code>/quotation")
@@ -183,20 +187,20 @@ def quotation_post(code: str) -> Any:
     return handle_form(
         form,
         record_quotation,
-        lambda refused: _quotation_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_quotation_page(code, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
     )
 
 
-def _quotation_page(code: str, form: Any, extra: Any = ()) -> str:
+def _render_quotation_page(code: str, form: Any, extra: Any = ()) -> str:
     """Render the form for entering a commissioned quotation."""
-    return _office_page(
+    return _render_staff_form(
         "deliberation.quotation", "deliberation/discussion/quotation.html", code, form, extra, "price"
     )
 
 
-def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
+def _render_staff_form(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
     """Render an opinion or quotation form; raises `Refused` without permission or with a conflict of interest."""
     proposal_page = proposal_pages.load_proposal_page(code)
     proposal = proposal_page.proposal
@@ -212,10 +216,10 @@ def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any,
         form=form,
         kind=kind,
         name=opinion_rules.KINDS[kind],
-        until=opinion_queries.until(proposal),
+        until=opinion_queries.get_deadline(proposal),
         at=now(),
         cap=proposal_page.cycle.pack.cap(proposal.kind),
-        open=_open(proposal)[kind],
+        open=_get_open_kinds(proposal)[kind],
         kinds=KINDS,
         extra=list(extra),
     )

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from micro_projects.community.files.actions import attach_file
-from micro_projects.community.files.preparing import Prepared
-from micro_projects.deliberation.discussion.photos.models import SaidPhoto
+from micro_projects.community.files.preparing import StoredUpload
+from micro_projects.deliberation.discussion.photos.models import ContributionPhoto
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 from micro_projects.proposals.proposal.models import Proposal
@@ -14,8 +14,8 @@ from micro_projects.proposals.proposal.models import Proposal
 ALT = "照片"  # zh only
 
 
-def put_beside(
-    by: Actor, proposal: Proposal, kind: str, said_id: int, photo: Prepared | None, now: datetime
+def attach_photo(
+    by: Actor, proposal: Proposal, kind: str, said_id: int, photo: StoredUpload | None, now: datetime
 ) -> None:
     """Attach a photo, if given, to a comment or question in the caller's transaction.
 
@@ -24,5 +24,5 @@ def put_beside(
     if photo is None:
         return
     file = attach_file(by, photo, proposal.ref, proposal.place_id, proposal.path, ALT, now, public=False)
-    db.session.add(SaidPhoto(kind=kind, said_id=said_id, file_id=file.id))
+    db.session.add(ContributionPhoto(kind=kind, said_id=said_id, file_id=file.id))
     db.session.flush()

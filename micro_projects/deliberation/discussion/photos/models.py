@@ -7,7 +7,7 @@ from micro_projects.db.triggers import append_only
 from micro_projects.extensions import Base
 
 
-class SaidPhoto(Base):
+class ContributionPhoto(Base):
     """The photo of a comment or question.
 
     Its file is private and served by `views.py`, so that hiding applies to it.

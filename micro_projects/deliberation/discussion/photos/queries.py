@@ -10,44 +10,56 @@ from micro_projects.community.files.models import File
 from micro_projects.db.query_cache import built_once
 from micro_projects.deliberation.conduct.models import Contribution
 from micro_projects.deliberation.conduct.queries import author_if_hidden
-from micro_projects.deliberation.discussion.photos.models import SaidPhoto
+from micro_projects.deliberation.discussion.photos.models import ContributionPhoto
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
 
 
-def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
+def load_photos(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
     """Return the photos of these comment and question ids, keyed by (kind, id)."""
     return {
-        (kind, post_id): file for kind, post_id, file in db.session.execute(*_beside(comments, questions))
+        (kind, post_id): file
+        for kind, post_id, file in db.session.execute(*_select_photos(comments, questions))
     }
 
 
 @built_once
-def _beside(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
+def _select_photos(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
     """Build the query for the photos attached to the given comments and questions."""
     wanted = (("comment", comments), ("question", questions))
-    condition = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
-    query = select(SaidPhoto.kind, SaidPhoto.said_id, File).join(File, File.id == SaidPhoto.file_id)
+    condition = or_(
+        *(and_(ContributionPhoto.kind == kind, ContributionPhoto.said_id.in_(ids)) for kind, ids in wanted)
+    )
+    query = select(ContributionPhoto.kind, ContributionPhoto.said_id, File).join(
+        File, File.id == ContributionPhoto.file_id
+    )
     return query.where(condition)
 
 
-def of(kind: str, said_id: int) -> File | None:
+def find_photo(kind: str, said_id: int) -> File | None:
     """Return the photo of a comment or question, or None; implements the `get_contribution_photo` hook."""
-    query = select(File).join(SaidPhoto, SaidPhoto.file_id == File.id)
-    return db.session.scalar(query.where(SaidPhoto.kind == kind, SaidPhoto.said_id == said_id))
+    query = select(File).join(ContributionPhoto, ContributionPhoto.file_id == File.id)
+    return db.session.scalar(
+        query.where(ContributionPhoto.kind == kind, ContributionPhoto.said_id == said_id)
+    )
 
 
 def is_authors(by: Actor, file: File) -> bool | None:
     """Return whether `by` wrote the comment or question that `file` is attached to; None if it belongs to neither."""
-    join_conditions = (SaidPhoto.kind == Contribution.kind, SaidPhoto.said_id == Contribution.said_id)
+    join_conditions = (
+        ContributionPhoto.kind == Contribution.kind,
+        ContributionPhoto.said_id == Contribution.said_id,
+    )
     query = select(Contribution.author_id == by.person_id).where(
-        *join_conditions, SaidPhoto.file_id == file.id
+        *join_conditions, ContributionPhoto.file_id == file.id
     )
     return db.session.scalar(query)
 
 
-def only_for(kind: str) -> ColumnElement[int]:
+def select_sole_reader(kind: str) -> ColumnElement[int]:
     """Build a subquery for the id of the only person who may read a `File` attached to a hidden comment or question
     (`kind`): its author. It is NULL if the post is not hidden.
     """
-    return author_if_hidden(kind, SaidPhoto.said_id, SaidPhoto.kind == kind, SaidPhoto.file_id == File.id)
+    return author_if_hidden(
+        kind, ContributionPhoto.said_id, ContributionPhoto.kind == kind, ContributionPhoto.file_id == File.id
+    )

@@ -6,7 +6,7 @@ import secrets
 from collections.abc import Sequence
 from datetime import datetime
 
-from micro_projects.community.files.preparing import Prepared
+from micro_projects.community.files.preparing import StoredUpload
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people import queries as people
 from micro_projects.community.people.models import RollEntry
@@ -14,11 +14,15 @@ from micro_projects.community.places import queries as places
 from micro_projects.deliberation.conduct import actions as conduct_actions
 from micro_projects.deliberation.discussion import notifications, rules
 from micro_projects.deliberation.discussion.comments import rules as comment_rules
-from micro_projects.deliberation.discussion.photos.actions import put_beside
+from micro_projects.deliberation.discussion.photos.actions import attach_photo
 from micro_projects.deliberation.discussion.questions import queries
 from micro_projects.deliberation.discussion.questions import rules as own_rules
 from micro_projects.deliberation.discussion.questions.models import Answer, Question
-from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import (
+    clean_contribution,
+    get_author_id,
+    get_on_behalf_of,
+)
 from micro_projects.disclosure.log.disclosing import disclose_about
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -53,7 +57,7 @@ def ask(
     now: datetime,
     *,
     entry: RollEntry | None = None,
-    photo: Prepared | None = None,
+    photo: StoredUpload | None = None,
 ) -> Question:
     """Post and return a public question to a role or the proposal's author, and notify those who must answer.
 
@@ -63,7 +67,7 @@ def ask(
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, comment_rules.LONGEST)
     require(to_role in own_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
-    author_id = speaker_of(by, proposal, entry)
+    author_id = get_author_id(by, proposal, entry)
     require(to_role != own_rules.AUTHOR or author_id != proposal.author_id, own_rules.OWN_PROPOSAL)
     ruleset = proposals.cycle_of(proposal).pack
     if entry is None:  # questions at the service counter are not rate-limited
@@ -80,11 +84,13 @@ def ask(
     db.session.add(row)
     db.session.flush()
     conduct_actions.register_contribution("question", row.id, author_id, proposal.place_id, now)
-    put_beside(by, proposal, "question", row.id, photo, now)
+    attach_photo(by, proposal, "question", row.id, photo, now)
     journal.write_audit_entry(
-        by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, author_id), to=to_role
+        by, "deliberation.ask", proposal.ref, now, on_behalf_of=get_on_behalf_of(by, author_id), to=to_role
     )
-    notifications.asked(_owing(row, proposal, now), notifications.ASKED, proposal, row, now)
+    notifications.send_about_question(
+        _list_answerers(row, proposal, now), notifications.ASKED, proposal, row, now
+    )
     return row
 
 
@@ -103,10 +109,10 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
         "deliberation.answer",
         proposal.ref,
         now,
-        on_behalf_of=other(by, answerer_id),
+        on_behalf_of=get_on_behalf_of(by, answerer_id),
         question=question.id,
     )
-    notifications.asked([question.author_id], notifications.ANSWERED, proposal, question, now)
+    notifications.send_about_question([question.author_id], notifications.ANSWERED, proposal, question, now)
 
 
 def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
@@ -122,14 +128,18 @@ def may_answer(by: Actor, to_role: str, proposal: Proposal) -> bool:
 def remind(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """Remind those who must answer a question that its deadline is near; run by the scheduler."""
     permit(by, "deliberation.remind", proposal.place_id, proposal.path)
-    notifications.asked(_owing(question, proposal, now), notifications.ANSWER_SOON, proposal, question, now)
+    notifications.send_about_question(
+        _list_answerers(question, proposal, now), notifications.ANSWER_SOON, proposal, question, now
+    )
 
 
 def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: datetime) -> None:
     """Publish that a question was not answered in time and notify those responsible; run by the scheduler."""
     permit(by, "deliberation.note_unanswered", proposal.place_id, proposal.path)
     journal.write_audit_entry(by, "deliberation.unanswered", proposal.ref, now, question=question.id)
-    notifications.asked(_owing(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now)
+    notifications.send_about_question(
+        _list_answerers(question, proposal, now), notifications.ANSWER_LATE, proposal, question, now
+    )
     disclose_about(
         proposal,
         "question.overdue",
@@ -147,7 +157,7 @@ def note_unanswered(by: Actor, question: Question, proposal: Proposal, now: date
     )
 
 
-def _owing(question: Question, proposal: Proposal, now: datetime) -> Sequence[int]:
+def _list_answerers(question: Question, proposal: Proposal, now: datetime) -> Sequence[int]:
     """Return the ids of those who must answer: the proposal's author or the holders of the role addressed."""
     if question.to_role == own_rules.AUTHOR:
         return [proposal.author_id]

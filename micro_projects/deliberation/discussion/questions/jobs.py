@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
-from micro_projects.community.journal.queries import moved_lately
+from micro_projects.community.journal.queries import watch_recent_transitions
 from micro_projects.community.journal.waiting import NOW
-from micro_projects.deliberation.conduct.models import WordsReview
+from micro_projects.deliberation.conduct.models import ModerationReview
 from micro_projects.deliberation.discussion.questions import actions, queries
 from micro_projects.deliberation.discussion.questions.models import Question
 from micro_projects.kernel.actor import CLOCK_ACTOR
@@ -20,7 +20,7 @@ LAST_DAY = timedelta(days=1)
 """Deadlines fall at the end of a working day, so the reminder is due when that day begins."""
 
 
-def near(now: datetime) -> Iterator[Due]:
+def list_due_reminders(now: datetime) -> Iterator[Due]:
     """Yield a job, once, for each unanswered question whose last day for an answer has begun."""
     waiting = queries.waiting()
     done = done_keys(SOON) if waiting else set()
@@ -35,7 +35,7 @@ def remind(due: Due, now: datetime) -> None:
     actions.remind(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
-def over(now: datetime) -> Iterator[Due]:
+def list_overdue(now: datetime) -> Iterator[Due]:
     """Yield a job, once, for each unanswered question that is past its deadline."""
     waiting = queries.waiting()
     done = done_keys(LATE) if waiting else set()
@@ -50,9 +50,9 @@ def note_late(due: Due, now: datetime) -> None:
     actions.note_unanswered(CLOCK_ACTOR, *queries.by_id(int(due.key)), now)
 
 
-_SHOWN_AGAIN = moved_lately(WordsReview)
+_SHOWN_AGAIN = watch_recent_transitions(ModerationReview)
 """Deadlines are midnights at least a day ahead, so within an hour only a restored question can become due."""
 JOBS = (
-    Job(SOON, near, remind, among=Question.due_at <= NOW + LAST_DAY, turns_on=_SHOWN_AGAIN),
-    Job(LATE, over, note_late, among=Question.due_at <= NOW, turns_on=_SHOWN_AGAIN),
+    Job(SOON, list_due_reminders, remind, among=Question.due_at <= NOW + LAST_DAY, turns_on=_SHOWN_AGAIN),
+    Job(LATE, list_overdue, note_late, among=Question.due_at <= NOW, turns_on=_SHOWN_AGAIN),
 )

@@ -6,7 +6,7 @@ from sqlalchemy import CheckConstraint, ForeignKey, Index, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from micro_projects.db.triggers import add_check_trigger, append_only
-from micro_projects.deliberation.conduct.models import WordsDecision, WordsReview
+from micro_projects.deliberation.conduct.models import ModerationDecision, ModerationReview
 from micro_projects.extensions import Base
 
 
@@ -34,11 +34,15 @@ class Question(Base):
     """The original deadline, from the cycle rules' ``answer_days``."""
     answer_by: Mapped[datetime] = column_property(
         func.coalesce(
-            select(func.max(WordsReview.due_at))
-            .where(WordsReview.kind == "question", WordsReview.said_id == id, WordsReview.state == "restored")
-            .where(WordsDecision.review_id == WordsReview.id, WordsDecision.outcome == "hide")
-            .where(WordsDecision.at < due_at, WordsReview.due_at > due_at)
-            .correlate_except(WordsReview, WordsDecision)
+            select(func.max(ModerationReview.due_at))
+            .where(
+                ModerationReview.kind == "question",
+                ModerationReview.said_id == id,
+                ModerationReview.state == "restored",
+            )
+            .where(ModerationDecision.review_id == ModerationReview.id, ModerationDecision.outcome == "hide")
+            .where(ModerationDecision.at < due_at, ModerationReview.due_at > due_at)
+            .correlate_except(ModerationReview, ModerationDecision)
             .scalar_subquery(),
             due_at,
         )

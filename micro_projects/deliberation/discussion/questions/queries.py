@@ -35,7 +35,7 @@ MOST = 100
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
+class DisplayedQuestion:
     """A question prepared for display, with the asker's name and any answer and answerer's name."""
 
     question: Question
@@ -58,32 +58,41 @@ class Asked:
         return days_late(self.question.answer_by, self.answer.at if self.answer else now)
 
 
-def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list[Asked]:
+def of_proposal(proposal_id: int, viewer: int | None, limit: int = MOST) -> list[DisplayedQuestion]:
     """Return a proposal's questions, unanswered first and then oldest first. `viewer` is the reader's person id."""
-    return _standing([Asked(*row) for row in db.session.execute(*_of_proposal(proposal_id, limit))], viewer)
+    return _add_moderation_status(
+        [DisplayedQuestion(*row) for row in db.session.execute(*_select_for_proposal(proposal_id, limit))],
+        viewer,
+    )
 
 
 @built_once
-def _of_proposal(proposal_id: int, limit: int) -> Executable:
+def _select_for_proposal(proposal_id: int, limit: int) -> Executable:
     """Build the query for a proposal's questions, unanswered ones first."""
-    query = _asked().where(Question.proposal_id == proposal_id)
+    query = _select_questions().where(Question.proposal_id == proposal_id)
     return query.order_by(Answer.at.is_not(None), Question.id).limit(limit)
 
 
-def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool) -> list[Asked]:
+def of_cycle(
+    cycle_id: int, after: int, limit: int, viewer: int | None, *, unanswered: bool
+) -> list[DisplayedQuestion]:
     """Return a page of a cycle's questions after the id `after`, oldest first; with `unanswered`, only visible open
     ones.
     """
-    query = _asked().join(SubjectRow, SubjectRow.id == Proposal.id).where(SubjectRow.cycle_id == cycle_id)
+    query = (
+        _select_questions()
+        .join(SubjectRow, SubjectRow.id == Proposal.id)
+        .where(SubjectRow.cycle_id == cycle_id)
+    )
     query = query.where(Question.id > after)
     if unanswered:
         query = query.where(Answer.question_id.is_(None), Question.id.not_in(conduct.hidden_ids("question")))
     rows = db.session.execute(query.order_by(Question.id).limit(limit))
-    return _standing([Asked(*row) for row in rows], viewer)
+    return _add_moderation_status([DisplayedQuestion(*row) for row in rows], viewer)
 
 
 @cache
-def _asked() -> Select[*tuple[Any, ...]]:
+def _select_questions() -> Select[*tuple[Any, ...]]:
     """Build the base query for questions, with proposal, asker's name, answer and answerer's name."""
     asker, answerer = aliased(Person), aliased(Person)
     return (
@@ -95,7 +104,7 @@ def _asked() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
+def _add_moderation_status(rows: Sequence[DisplayedQuestion], viewer: int | None) -> list[DisplayedQuestion]:
     """Return the questions with their moderation status. A hidden question is readable only by its author."""
     statuses = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
     displayed = []
@@ -103,7 +112,7 @@ def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
         status = statuses["question", row.question.id]
         readable = status.hidden is None or viewer == row.question.author_id
         displayed.append(
-            Asked(
+            DisplayedQuestion(
                 *(row.question, row.proposal, row.name, row.answer, row.answered_by),
                 *(status.token, status.hidden, readable),
             )
@@ -144,11 +153,11 @@ def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
     """Return up to `most` (question, proposal title) pairs that the actor must answer, earliest deadline first."""
     if not (actor.rolls or actor.paths(*OFFICES_ASKED)):
         return []
-    return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, most))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_owed_by(actor, most))]
 
 
 @built_once
-def _owed_by(actor: Actor, most: int) -> Executable:
+def _select_owed_by(actor: Actor, most: int) -> Executable:
     """Build the query for visible, unanswered questions that the actor must answer, earliest deadline first."""
     owes: list[ColumnElement[bool]] = [
         (Question.to_role == holding.role) & starts_with(SubjectRow.path, holding.path)
@@ -170,11 +179,11 @@ def _owed_by(actor: Actor, most: int) -> Executable:
 
 def waiting() -> list[tuple[int, datetime, datetime]]:
     """Return (id, time asked, deadline) for every visible unanswered question, earliest deadline first."""
-    return [(row[0], row[1], row[2]) for row in db.session.execute(*_waiting())]
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_select_unanswered())]
 
 
 @built_once
-def _waiting() -> Executable:
+def _select_unanswered() -> Executable:
     """Build the query for all visible, unanswered questions, earliest deadline first."""
     return (
         select(Question.id, Question.at, Question.answer_by)
@@ -184,7 +193,7 @@ def _waiting() -> Executable:
     )
 
 
-def said(ids: Sequence[int]) -> dict[int, ContributionText]:
+def get_contribution_texts(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return each question's author, text, URL and area for moderation, keyed by question id."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {

@@ -11,7 +11,12 @@ from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.deliberation.discussion.blueprint import bp
 from micro_projects.deliberation.discussion.comments import views as comment_views
-from micro_projects.deliberation.discussion.comments.forms import ASKING, AnswerForm, QuestionForm, SayingForm
+from micro_projects.deliberation.discussion.comments.forms import (
+    ASKING,
+    AnswerForm,
+    CommentOrQuestionForm,
+    QuestionForm,
+)
 from micro_projects.deliberation.discussion.comments.views import address
 from micro_projects.deliberation.discussion.photos import queries as photos
 from micro_projects.deliberation.discussion.questions import actions, queries
@@ -34,14 +39,14 @@ def ask(code: str) -> Any:
     form = QuestionForm()
     form_data = {"stance": f"{ASKING}{form.to_role.data or '?'}", "text": form.question.data or ""}
     form_data |= {"resident": form.resident.data or "", "csrf_token": request.form.get("csrf_token", "")}
-    return comment_views.say(code, SayingForm(formdata=MultiDict(form_data)))
+    return comment_views.handle_post_form(code, CommentOrQuestionForm(formdata=MultiDict(form_data)))
 
 
 @bp.get("/questions/<token>/answer")
 @allow("deliberation.answer")
 def answer(token: str) -> Any:
     """Show the form for answering a question."""
-    return _answer_page(token, AnswerForm())
+    return _render_answer_page(token, AnswerForm())
 
 
 @bp.post("/questions/<token>/answer")
@@ -52,13 +57,13 @@ def answer_post(token: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.answer(get_actor(), question, proposal, form.text.data, at),
-        lambda refused: _answer_page(token, form, format_refusal_lines(refused)),
+        lambda refused: _render_answer_page(token, form, format_refusal_lines(refused)),
         address(proposal.code),
         within=begin_write,
     )
 
 
-def _answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
+def _render_answer_page(token: str, form: AnswerForm, extra: Any = ()) -> str:
     """Render the form for answering a question; raises `Refused` if it is hidden or not addressed to the user."""
     question, proposal = queries.question(token)
     require(actions.may_answer(get_actor(), question.to_role, proposal), own_rules.NOT_ASKED)
@@ -93,7 +98,7 @@ def questions(place: str, year: Slug) -> Any:
         everything=everything,
         viewer=viewer,
         roles=own_rules.ROLES_ASKED,
-        photos=photos.beside([], [row.question.id for row in rows]),
+        photos=photos.load_photos([], [row.question.id for row in rows]),
         days=cycle.pack.answer_days,
         at=now(),
     )

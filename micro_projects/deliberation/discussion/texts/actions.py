@@ -45,7 +45,7 @@ def amend(by: Actor, proposal: Proposal, words: Text, now: datetime) -> None:
     behalf = require_author(by, proposal)
     require(may_amend(proposal), rules.NOT_DELIBERATING)
     require_no_vote(proposal)
-    words = proposal_actions.sound(proposal, words)
+    words = proposal_actions.validate_text(proposal, words)
     old = proposals.text_of(proposals.version(proposal.id, proposal.version))
     require(words != old, rules.NOTHING_CHANGED)
     proposal_actions.add_version(proposal, words, proposal.author_id, now)
@@ -75,7 +75,7 @@ def offer_merge(
     require(can_merge, rules.NOT_DELIBERATING)
     require(not any(proposals.rerun_pending(proposal.id) for proposal in parts), proposal_rules.RERUN_PENDING)
     require(not queries.open_merges([proposal.id for proposal in parts]), rules.MERGE_OPEN)
-    words = proposal_actions.sound(survivor, words)
+    words = proposal_actions.validate_text(survivor, words)
     proposal_actions.require_no_contact(words)
     offer = Merge(
         token=secrets.token_urlsafe(9),
@@ -117,7 +117,7 @@ def offer_merge(
         [proposal for proposal in others if proposal.id not in own_ids], notifications.TELL_OF_MERGE, now
     )
     if len(own_ids) == len(parts):
-        _carry_out(by, offer, now)
+        _merge_proposals(by, offer, now)
     return offer
 
 
@@ -148,19 +148,19 @@ def answer_merge(
         for _, involved, _ in parts:
             notifications.send([involved.author_id], notifications.NOT_MERGED, involved, now)
     elif decided:
-        _carry_out(by, offer, now)
+        _merge_proposals(by, offer, now)
 
 
-def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
+def _merge_proposals(by: Actor, offer: Merge, now: datetime) -> None:
     """Merge the proposals into the surviving one, or close the offer as stale if they have changed since."""
     parts = queries.merge_parts(offer.id)
-    if not _fresh(parts):
-        _end(by, offer, "stale", now)
+    if not _are_parts_unchanged(parts):
+        _close_offer(by, offer, "stale", now)
         return
     require_no_vote(*(proposal for _, proposal, _ in parts))
     for _, proposal, _ in parts:
         if proposal.id != offer.survivor_id:
-            _require_free(proposal, now)
+            _require_no_objections(proposal, now)
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
@@ -175,7 +175,7 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
         notifications.send([proposal.author_id], notifications.MERGED, proposal, now)
 
 
-def _require_free(proposal: Proposal, now: datetime) -> None:
+def _require_no_objections(proposal: Proposal, now: datetime) -> None:
     """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that."""
     open_count = sum(notices.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
     require(not open_count, HELD, open=open_count)
@@ -183,7 +183,7 @@ def _require_free(proposal: Proposal, now: datetime) -> None:
         require_gate(proposal.ref, "D1", now)
 
 
-def _fresh(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
+def _are_parts_unchanged(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
     """Return whether every proposal in a merge offer is still under discussion, unchanged and owing no new version."""
     unchanged = all(
         proposal.state == "deliberating" and proposal.version == part.version for part, proposal, _ in parts
@@ -213,13 +213,13 @@ def end_merge(by: Actor, offer: Merge, now: datetime) -> None:
     survivor = proposals.by_id(offer.survivor_id)
     permit(by, "deliberation.end_merge", survivor.place_id, survivor.path)
     require(offer.outcome == "open", rules.MERGE_CLOSED)
-    if not _fresh(queries.merge_parts(offer.id)):
-        _end(by, offer, "stale", now)
+    if not _are_parts_unchanged(queries.merge_parts(offer.id)):
+        _close_offer(by, offer, "stale", now)
     elif now >= offer.due_at:
-        _end(by, offer, "expired", now)
+        _close_offer(by, offer, "expired", now)
 
 
-def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
+def _close_offer(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     """Close a merge offer without merging, and notify the proposals' authors."""
     offer.outcome, offer.closed_at = outcome, now
     db.session.flush()

@@ -21,7 +21,7 @@ from micro_projects.proposals.proposal import queries as proposals
 from micro_projects.proposals.proposal import rules as proposal_rules
 from micro_projects.proposals.proposal.forms import fill_from
 from micro_projects.proposals.proposal.moving import is_worker, require_author
-from micro_projects.proposals.proposal.withheld import gone_of, without
+from micro_projects.proposals.proposal.withheld import list_redacted_strings, redact_text
 from micro_projects.proposals.versions.showing import field_changes
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, get_actor_or_none
@@ -38,7 +38,7 @@ def amend(code: str) -> Any:
     proposal_page = proposal_pages.load_proposal_page(code)
     form = AmendForm()
     fill_from(form, proposals.text_of(require_found(proposal_page.version, proposal_rules.NO_PROPOSAL)))
-    return _amend_page(form, code)
+    return _render_amend_page(form, code)
 
 
 @bp.post("/proposals/<code>/amend")
@@ -47,7 +47,7 @@ def amend_post(code: str) -> Any:
     """Publish a new version of a proposal's text (P7)."""
     form, proposal = AmendForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
-        return _amend_page(form, code), 422
+        return _render_amend_page(form, code), 422
 
     def save_amendment(at: datetime) -> None:
         """Save the amendment, unless the proposal changed after the page was loaded."""
@@ -57,13 +57,13 @@ def amend_post(code: str) -> Any:
     return handle_form(
         None,
         save_amendment,
-        lambda refused: _amend_page(form, code, format_refusal_lines(refused)),
+        lambda refused: _render_amend_page(form, code, format_refusal_lines(refused)),
         lambda _: url_for("proposals.version", code=code, number=proposal.version),
         within=publish,
     )
 
 
-def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
+def _render_amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
     """Render the form for amending a proposal; raises `Refused` unless the user may act as its author."""
     proposal_page = proposal_pages.load_proposal_page(code)
     require_author(get_actor(), proposal_page.proposal)
@@ -85,7 +85,7 @@ def offering(code: str) -> Any:
     proposal_page = proposal_pages.load_proposal_page(code)
     form = MergeForm()
     fill_from(form, proposals.text_of(require_found(proposal_page.version, proposal_rules.NO_PROPOSAL)))
-    return _offer_page(form, proposal_page)
+    return _render_offer_page(form, proposal_page)
 
 
 @bp.post("/proposals/<code>/merge")
@@ -94,14 +94,14 @@ def offer(code: str) -> Any:
     """Submit an offer to merge proposals, for the other authors to answer (P7)."""
     form, proposal = MergeForm(), proposals.by_code(code)
     if not form.validate() or not form.complete():
-        return _offer_page(form, proposal_pages.load_proposal_page(code)), 422
-    others = _codes(form.others.data)
+        return _render_offer_page(form, proposal_pages.load_proposal_page(code)), 422
+    others = _split_codes(form.others.data)
     return handle_form(
         None,
         lambda at: text_actions.offer_merge(
             get_actor(), proposal, [*map(proposals.by_code, others)], form.words(), at
         ),
-        lambda refused: _offer_page(
+        lambda refused: _render_offer_page(
             form, proposal_pages.load_proposal_page(code), format_refusal_lines(refused)
         ),
         lambda merge_offer: url_for("deliberation.merge", token=merge_offer.token),
@@ -109,12 +109,12 @@ def offer(code: str) -> Any:
     )
 
 
-def _codes(text: str) -> list[str]:
+def _split_codes(text: str) -> list[str]:
     """Split typed text into proposal codes at whitespace, commas and semicolons."""
     return [code for code in re.split(r"[\s,、;]+", text) if code]
 
 
-def _offer_page(form: MergeForm, proposal_page: proposal_pages.ProposalPage, extra: Any = ()) -> str:
+def _render_offer_page(form: MergeForm, proposal_page: proposal_pages.ProposalPage, extra: Any = ()) -> str:
     """Render the form for offering a merge; raises `Refused` unless the user may act as the proposal's author."""
     require_author(get_actor(), proposal_page.proposal)
     return render_template(
@@ -131,7 +131,7 @@ def _offer_page(form: MergeForm, proposal_page: proposal_pages.ProposalPage, ext
 @allow("deliberation.read")
 def merge(token: str) -> Any:
     """Show a merge offer: the joint text compared with each proposal, and the authors' answers."""
-    return _merge_page(token)
+    return _render_merge_page(token)
 
 
 @bp.post("/merges/<token>")
@@ -151,19 +151,19 @@ def merge_post(token: str) -> Any:
     return handle_form(
         form,
         record_answer,
-        lambda refused: _merge_page(token, form, format_refusal_lines(refused)),
+        lambda refused: _render_merge_page(token, form, format_refusal_lines(refused)),
         url_for("deliberation.merge", token=token),
         within=publish,
     )
 
 
-def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
+def _render_merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
     """Render a merge offer, comparing each proposal with the joint text."""
     actor, offer = get_actor_or_none(), queries.merge(token)
     parts = queries.merge_parts(offer.id)
     texts = queries.merged_texts(offer.id)
-    redacted = {passage for passages in gone_of([*texts.values()]) for passage in passages}
-    joint = without(text_actions.words_of(offer), redacted)
+    redacted = {passage for passages in list_redacted_strings([*texts.values()]) for passage in passages}
+    joint = redact_text(text_actions.words_of(offer), redacted)
     answerable = [
         proposal
         for part, proposal, _ in parts
@@ -172,7 +172,7 @@ def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
         and (proposal.author_id == actor.person_id or is_worker(actor, proposal.path))
     ]
     differences = [
-        (proposal, field_changes(without(texts[proposal.id].words, redacted), joint))
+        (proposal, field_changes(redact_text(texts[proposal.id].words, redacted), joint))
         for _, proposal, _ in parts
     ]
     differences.sort(

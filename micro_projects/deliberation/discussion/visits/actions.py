@@ -7,13 +7,17 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from micro_projects.community.files.actions import Prepared, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.deliberation.discussion import notifications, rules
-from micro_projects.deliberation.discussion.speaking import clean_contribution, other, speaker_of
+from micro_projects.deliberation.discussion.speaking import (
+    clean_contribution,
+    get_author_id,
+    get_on_behalf_of,
+)
 from micro_projects.deliberation.discussion.visits import queries
 from micro_projects.deliberation.discussion.visits import rules as own_rules
 from micro_projects.deliberation.discussion.visits.models import (
@@ -49,7 +53,7 @@ class Plan:
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class VisitFindings:
     """Input for a site visit's report."""
 
     text: str
@@ -57,7 +61,7 @@ class Found:
     """Person ids of those who signed up and attended."""
     others: Sequence[str] = ()
     """Names of other participants."""
-    photos: Sequence[tuple[Prepared, str]] = ()
+    photos: Sequence[tuple[StoredUpload, str]] = ()
     """Prepared photos, each with its alt text."""
 
 
@@ -94,13 +98,18 @@ def join(
 ) -> None:
     """Sign a resident up for an upcoming site visit. A community worker passes `entry` to act on their behalf."""
     permit(by, "deliberation.join_visit", proposal.place_id, proposal.path)
-    person_id = speaker_of(by, proposal, entry)
+    person_id = get_author_id(by, proposal, entry)
     _require_coming(visit, now)
     require(queries.joined(visit.id, person_id) is None, own_rules.IS_COMING)
     db.session.add(VisitJoin(visit_id=visit.id, person_id=person_id, at=now, left_at=None))
     db.session.flush()
     journal.write_audit_entry(
-        by, "deliberation.join_visit", proposal.ref, now, on_behalf_of=other(by, person_id), visit=visit.token
+        by,
+        "deliberation.join_visit",
+        proposal.ref,
+        now,
+        on_behalf_of=get_on_behalf_of(by, person_id),
+        visit=visit.token,
     )
 
 
@@ -131,7 +140,7 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     )
 
 
-def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: datetime) -> None:
+def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: VisitFindings, now: datetime) -> None:
     """Record and publish a site visit's participants, findings and photos. Allowed once, after its start time."""
     permit(by, "deliberation.report_visit", proposal.place_id, proposal.path)
     require(queries.may_plan(by, proposal), own_rules.NOT_PLANNER)
@@ -162,10 +171,10 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     )
     recipients = set(signed_up) | {proposal.author_id}
     notifications.visit(recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
-    _disclose(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
+    _disclose_report(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
 
 
-def _disclose(
+def _disclose_report(
     visit: SiteVisit,
     proposal: Proposal,
     text: str,

@@ -68,7 +68,7 @@ def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     """Return a page of a proposal's site visits, newest first, in four queries. `after` is a cursor id, or 0."""
     rows = db.session.execute(*_select_of_proposal(proposal_id, after, newest=not after, limit=limit))
     visits = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
-    _fill({item.plan.id: item for item in visits})
+    _load_visit_details({item.plan.id: item for item in visits})
     return visits
 
 
@@ -77,7 +77,10 @@ def _select_of_proposal(
     proposal_id: int, after: int, *, newest: bool, limit: int
 ) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
     """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
-    leader, findings = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
+    leader, findings = (
+        _mask_if_redacted(SiteVisit.leader, "person-"),
+        _mask_if_redacted(VisitReport.found, "said-"),
+    )
     query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, findings).join(
         Person, Person.id == SiteVisit.by_id
     )
@@ -89,7 +92,7 @@ def _select_of_proposal(
     return query.order_by(SiteVisit.id.desc()).limit(limit)
 
 
-def _told(text: Any, part: str, *conditions: Any) -> ColumnElement[str]:
+def _mask_if_redacted(text: Any, part: str, *conditions: Any) -> ColumnElement[str]:
     """Return an SQL expression for a site visit's column `text`, masked if it was redacted from the published
     report. `part` is the name prefix of the redactable piece (``person-`` or ``said-``), and `own` adds conditions.
     """
@@ -98,12 +101,12 @@ def _told(text: Any, part: str, *conditions: Any) -> ColumnElement[str]:
     )
 
 
-def _fill(visits: dict[int, Visit]) -> None:
+def _load_visit_details(visits: dict[int, Visit]) -> None:
     """Add sign-ups, attendees and photos to the visits in place, using three queries."""
     ids = list(visits)
     if not ids:
         return
-    for visit_id, person_id, name in db.session.execute(_joined(ids)):
+    for visit_id, person_id, name in db.session.execute(_select_sign_ups(ids)):
         visits[visit_id].coming.append((person_id, name))
     # the first name is the leader's
     is_own_part = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)
@@ -111,7 +114,7 @@ def _fill(visits: dict[int, Visit]) -> None:
     attendee_query = (
         select(
             VisitPresent.visit_id,
-            _told(name_column, "person-", is_own_part, LogEntry.issued_at == VisitReport.at),
+            _mask_if_redacted(name_column, "person-", is_own_part, LogEntry.issued_at == VisitReport.at),
         )
         .join(VisitReport, VisitReport.visit_id == VisitPresent.visit_id)
         .join(SiteVisit, SiteVisit.id == VisitPresent.visit_id)
@@ -127,7 +130,7 @@ def _fill(visits: dict[int, Visit]) -> None:
         visits[visit_id].photos.append(file)
 
 
-def _joined(ids: Sequence[int]) -> Any:
+def _select_sign_ups(ids: Sequence[int]) -> Any:
     """Build the query for the people currently signed up for the given site visits."""
     query = select(VisitJoin.visit_id, VisitJoin.person_id, Person.public_name)
     query = query.join(Person, Person.id == VisitJoin.person_id)
@@ -159,7 +162,7 @@ def outcome(visit_id: int) -> tuple[bool, bool]:
 
 def coming(visit_id: int) -> dict[int, str]:
     """Return the public names of those signed up for a site visit, keyed by person id, in sign-up order."""
-    return {row[1]: row[2] for row in db.session.execute(_joined([visit_id]))}
+    return {row[1]: row[2] for row in db.session.execute(_select_sign_ups([visit_id]))}
 
 
 def joined(visit_id: int, person_id: int) -> VisitJoin | None:
@@ -168,7 +171,7 @@ def joined(visit_id: int, person_id: int) -> VisitJoin | None:
     return db.session.scalar(query.where(VisitJoin.left_at.is_(None)))
 
 
-def _open() -> ColumnElement[bool]:
+def _is_open() -> ColumnElement[bool]:
     """Return the SQL condition for site visits that are neither reported nor cancelled."""
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     cancelled = exists().where(VisitCancelled.visit_id == SiteVisit.id).correlate(SiteVisit)
@@ -177,18 +180,18 @@ def _open() -> ColumnElement[bool]:
 
 def open_visits() -> ColumnElement[bool]:
     """Build the SQL condition that a `SiteVisit` is neither reported nor cancelled."""
-    return _open()
+    return _is_open()
 
 
 def owed_by(actor: Actor, now: datetime, most: int) -> list[tuple[SiteVisit, str]]:
     """Return up to `most` (visit, proposal title) pairs that the actor must report on, as planner or community
     worker.
     """
-    return [(row[0], row[1]) for row in db.session.execute(*_owed_by(actor, now, most))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_owed_by(actor, now, most))]
 
 
 @built_once
-def _owed_by(actor: Actor, now: datetime, most: int) -> Executable:
+def _select_owed_by(actor: Actor, now: datetime, most: int) -> Executable:
     """Build the query for started site visits whose report the actor owes, earliest deadline first."""
     in_office = in_or_below(SubjectRow.path, actor.paths(*sorted(visit_rules.PLANNERS)))
     planned = (SiteVisit.by_id == actor.person_id) & ((Proposal.author_id == actor.person_id) | in_office)
@@ -197,7 +200,7 @@ def _owed_by(actor: Actor, now: datetime, most: int) -> Executable:
         select(SiteVisit, Proposal.title)
         .join(Proposal, Proposal.id == SiteVisit.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(SiteVisit.starts_at <= now, _open(), owes)
+        .where(SiteVisit.starts_at <= now, _is_open(), owes)
         .order_by(SiteVisit.report_due_at, SiteVisit.id)
         .limit(most)
     )

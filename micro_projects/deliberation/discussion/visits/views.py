@@ -30,7 +30,7 @@ from micro_projects.web.preview import publish
 from micro_projects.web.transactions import begin_create, begin_write
 
 
-def _address(code: str) -> str:
+def _build_visits_url(code: str) -> str:
     """Return the URL of a proposal's site visits page."""
     return url_for("deliberation.visits", code=code)
 
@@ -63,7 +63,7 @@ def visits(code: str) -> Any:
 @allow("deliberation.plan_visit")
 def new_visit(code: str) -> Any:
     """Show the form for planning a site visit."""
-    return _plan_page(code, PlanForm())
+    return _render_plan_page(code, PlanForm())
 
 
 @bp.post("/proposals/<code>/visits/new")
@@ -80,13 +80,13 @@ def plan_visit(code: str) -> Any:
     return handle_form(
         form,
         save_plan,
-        lambda refused: _plan_page(code, form, format_refusal_lines(refused)),
-        _address(code),
+        lambda refused: _render_plan_page(code, form, format_refusal_lines(refused)),
+        _build_visits_url(code),
         within=begin_create,
     )
 
 
-def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
+def _render_plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
     """Render the form for planning a site visit; raises `Refused` unless the user may plan one."""
     proposal_page = proposal_pages.load_proposal_page(code)
     require(queries.may_plan(get_actor(), proposal_page.proposal), own_rules.NOT_PLANNER)
@@ -105,7 +105,7 @@ def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
 @allow("deliberation.join_visit")
 def joining_visit(token: str) -> Any:
     """Show the form with which a community worker signs a resident up for a site visit."""
-    return _join_page(token, JoinForm())
+    return _render_join_page(token, JoinForm())
 
 
 @bp.post("/visits/<token>/join")
@@ -116,23 +116,23 @@ def join_visit(token: str) -> Any:
     if "resident" not in request.form:  # the list's button signs up the current user
         with begin_write() as at:
             actions.join(get_actor(), visit, proposal, at)
-        return redirect(_address(proposal.code), 303)
+        return redirect(_build_visits_url(proposal.code), 303)
     return handle_form(
         form,
         lambda at: actions.join(
             get_actor(), visit, proposal, at, entry=resident(form.resident.data, proposal.place_id)
         ),
-        lambda refused: _join_page(token, form, format_refusal_lines(refused)),
-        _address(proposal.code),
+        lambda refused: _render_join_page(token, form, format_refusal_lines(refused)),
+        _build_visits_url(proposal.code),
         within=begin_write,
     )
 
 
-def _join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
+def _render_join_page(token: str, form: JoinForm, extra: Any = ()) -> str:
     """Render the form with which a community worker signs a resident up for a site visit."""
     visit, proposal = queries.visit(token)
     require(is_worker(get_actor(), proposal.path), NOT_ALLOWED)
-    return _shown("deliberation/discussion/visits/visit_join.html", visit, proposal, form, extra)
+    return _render_visit_page("deliberation/discussion/visits/visit_join.html", visit, proposal, form, extra)
 
 
 @bp.post("/visits/<token>/leave")
@@ -142,14 +142,14 @@ def leave_visit(token: str) -> Any:
     visit, proposal = queries.visit(token)
     with begin_write() as at:
         actions.leave(get_actor(), visit, proposal, at)
-    return redirect(_address(proposal.code), 303)
+    return redirect(_build_visits_url(proposal.code), 303)
 
 
 @bp.get("/visits/<token>/cancel")
 @allow("deliberation.cancel_visit")
 def cancelling_visit(token: str) -> Any:
     """Show the form for cancelling a site visit."""
-    return _own_page("deliberation/discussion/visits/visit_cancel.html", token, CancelForm())
+    return _render_planner_page("deliberation/discussion/visits/visit_cancel.html", token, CancelForm())
 
 
 @bp.post("/visits/<token>/cancel")
@@ -162,10 +162,10 @@ def cancel_visit(token: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.cancel(get_actor(), visit, proposal, form.reason.data, at),
-        lambda refused: _own_page(
+        lambda refused: _render_planner_page(
             "deliberation/discussion/visits/visit_cancel.html", token, form, format_refusal_lines(refused)
         ),
-        _address(proposal.code),
+        _build_visits_url(proposal.code),
         within=begin_write,
     )
 
@@ -175,7 +175,9 @@ def cancel_visit(token: str) -> Any:
 def reporting_visit(token: str) -> Any:
     """Show the form for a site visit's report."""
     visit, _ = queries.visit(token)
-    return _own_page("deliberation/discussion/visits/visit_report.html", token, _report_form(visit))
+    return _render_planner_page(
+        "deliberation/discussion/visits/visit_report.html", token, _build_report_form(visit)
+    )
 
 
 @bp.post("/visits/<token>/report")
@@ -183,37 +185,37 @@ def reporting_visit(token: str) -> Any:
 def report_visit(token: str) -> Any:
     """Submit a site visit's report. Photos are decoded before the write transaction begins."""
     visit, proposal = queries.visit(token)
-    form = _report_form(visit)
+    form = _build_report_form(visit)
 
     def save_report(at: datetime) -> None:
         """Submit the site visit's report."""
-        findings = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
+        findings = actions.VisitFindings(form.found.data, form.who_came(), form.names(), form.photos())
         actions.report(get_actor(), visit, proposal, findings, at)
 
     return handle_form(
         form,
         save_report,
-        lambda refused: _own_page(
+        lambda refused: _render_planner_page(
             "deliberation/discussion/visits/visit_report.html", token, form, format_refusal_lines(refused)
         ),
-        _address(proposal.code),
+        _build_visits_url(proposal.code),
         within=publish,
     )
 
 
-def _report_form(visit: SiteVisit) -> ReportForm:
+def _build_report_form(visit: SiteVisit) -> ReportForm:
     """Build the site visit report form, offering those who signed up as attendees."""
     return ReportForm(coming=queries.coming(visit.id))
 
 
-def _own_page(template: str, token: str, form: Any, extra: Any = ()) -> str:
+def _render_planner_page(template: str, token: str, form: Any, extra: Any = ()) -> str:
     """Render a form page for a site visit; raises `Refused` unless the user may plan the proposal's visits."""
     visit, proposal = queries.visit(token)
     require(queries.may_plan(get_actor(), proposal), own_rules.NOT_PLANNER)
-    return _shown(template, visit, proposal, form, extra)
+    return _render_visit_page(template, visit, proposal, form, extra)
 
 
-def _shown(template: str, visit: SiteVisit, proposal: Proposal, form: Any, extra: Any) -> str:
+def _render_visit_page(template: str, visit: SiteVisit, proposal: Proposal, form: Any, extra: Any) -> str:
     """Render `template` with a site visit, its state, its proposal and the form."""
     reported, cancelled = queries.outcome(visit.id)
     at = now()

@@ -35,11 +35,13 @@ def write(
     """
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    resident_id = _speaker(by, proposal, entry)
-    return _add(by, proposal, side, clean_line(words), resident_id, None, now)
+    resident_id = _resolve_resident_id(by, proposal, entry)
+    return _add_argument(by, proposal, side, clean_line(words), resident_id, None, now)
 
 
-def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str, now: datetime) -> Argument:
+def quote_comment(
+    by: Actor, proposal: Proposal, comment: Comment, side: str, words: str, now: datetime
+) -> Argument:
     """Create and return an argument that quotes a comment verbatim, in full or in part, under its author's name.
 
     Allowed for the comment's author or the moderator, who must quote complete sentences on the commenter's side.
@@ -56,10 +58,10 @@ def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str,
     if comment.author_id != by.person_id:  # it is published under another person's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
         require(same_side and rules.whole_sentences(comment_text, words), rules.NOT_WHOLE)
-    return _add(by, proposal, side, words, comment.author_id, comment, now)
+    return _add_argument(by, proposal, side, words, comment.author_id, comment, now)
 
 
-def _add(
+def _add_argument(
     by: Actor,
     proposal: Proposal,
     side: str,
@@ -75,7 +77,7 @@ def _add(
     require(argument_text, rules.EMPTY)
     require(len(argument_text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
     pii.require_no_personal_numbers(argument_text)
-    existing = argument_queries.words(proposal.id)
+    existing = argument_queries.list_authors_and_texts(proposal.id)
     require(argument_text not in [text for _, text in existing], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:
         written_count = argument_queries.written_by(proposal.id, author)
@@ -103,11 +105,11 @@ def _add(
     journal.write_audit_entry(
         by, act, proposal.ref, now, on_behalf_of=on_behalf_of, argument=row.number, side=side
     )
-    _rank(proposal, row)
+    _update_ranking(proposal, row)
     return row
 
 
-def mark(
+def rate_argument(
     by: Actor,
     proposal: Proposal,
     number: int,
@@ -122,7 +124,7 @@ def mark(
     """
     permit(by, "argument.mark", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    resident_id = _speaker(by, proposal, entry)
+    resident_id = _resolve_resident_id(by, proposal, entry)
     row = argument_queries.argument(proposal.id, number)
     require(row.author_id != resident_id, rules.OWN_ARGUMENT)
     require(not argument_queries.is_hidden(row), rules.HIDDEN)
@@ -136,10 +138,10 @@ def mark(
     else:
         existing_mark.agrees = agrees
     db.session.flush()
-    _rank(proposal, row)
+    _update_ranking(proposal, row)
 
 
-def _rank(proposal: Proposal, changed: Argument) -> None:
+def _update_ranking(proposal: Proposal, changed: Argument) -> None:
     """Recompute and store the ranking of a proposal's arguments after `changed` was added or rated."""
     grouping = argument_queries.groups(proposal.id, proposal.place_id)
     marks = argument_queries.marks(proposal.id, grouping)
@@ -153,7 +155,7 @@ def _rank(proposal: Proposal, changed: Argument) -> None:
     db.session.flush()
 
 
-def _speaker(by: Actor, proposal: Proposal, entry: RollEntry | None) -> int:
+def _resolve_resident_id(by: Actor, proposal: Proposal, entry: RollEntry | None) -> int:
     """Return the id of the resident contributing: `by`, or the roll entry a community worker acts for.
 
     Raises `Refused` if that resident is not on the community's roll.

@@ -49,7 +49,7 @@ def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
     )
 
 
-def balanced(on_each_side: Mapping[Side, int]) -> int:
+def count_shown_per_side(on_each_side: Mapping[Side, int]) -> int:
     """Return how many arguments to show on each side (for and against) of a proposal: as many as the smaller side
     has, but from one to three.
     """

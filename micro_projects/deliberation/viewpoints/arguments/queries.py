@@ -26,7 +26,7 @@ from micro_projects.kernel.refusal import require_found
 from micro_projects.proposals.proposal.models import Proposal
 
 
-class Shown(NamedTuple):
+class RankedArgument(NamedTuple):
     """An argument prepared for display, with its author's public name, its rank and the viewer's own rating."""
 
     argument: Argument
@@ -35,7 +35,7 @@ class Shown(NamedTuple):
     mine: bool | None
 
 
-def _not_hidden() -> ColumnElement[bool]:
+def _build_visible_filter() -> ColumnElement[bool]:
     """Build the SQL condition that neither an argument nor the comment it quotes is hidden."""
     source = or_(Argument.comment_id.is_(None), Argument.comment_id.not_in(conduct.hidden_ids("comment")))
     return and_(Argument.id.not_in(conduct.hidden_ids("argument")), source)
@@ -43,7 +43,9 @@ def _not_hidden() -> ColumnElement[bool]:
 
 def is_hidden(row: Argument) -> bool:
     """Return whether moderation has hidden the argument or the comment it quotes."""
-    return db.session.scalar(select(Argument.id).where(Argument.id == row.id, _not_hidden())) is None
+    return (
+        db.session.scalar(select(Argument.id).where(Argument.id == row.id, _build_visible_filter())) is None
+    )
 
 
 def on_card(ids: Sequence[int]) -> set[int]:
@@ -63,7 +65,7 @@ def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
     return texts_by_proposal
 
 
-def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
+def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[RankedArgument]:
     """Return the visible arguments of these proposals in rank order, with the ratings by roll entry `entry_id`."""
     is_own_mark = and_(ArgumentMark.argument_id == Argument.id, ArgumentMark.entry_id == entry_id)
     query = (
@@ -71,13 +73,13 @@ def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
         .join(Person, Person.id == Argument.author_id)
         .join(ArgumentRank, ArgumentRank.argument_id == Argument.id)
         .outerjoin(ArgumentMark, is_own_mark)
-        .where(Argument.proposal_id.in_(ids), _not_hidden())
+        .where(Argument.proposal_id.in_(ids), _build_visible_filter())
         .order_by(Argument.proposal_id, ArgumentRank.place, Argument.number)
     )
-    return [Shown(*row) for row in db.session.execute(query)]
+    return [RankedArgument(*row) for row in db.session.execute(query)]
 
 
-def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
+def report_tokens(rows: Sequence[RankedArgument]) -> dict[int, str]:
     """Return the token for reporting each argument, keyed by argument id.
 
     A quoted argument uses its comment's token, so that both are hidden together.
@@ -95,26 +97,26 @@ def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
     }
 
 
-class OnPage(NamedTuple):
+class ProposalArguments(NamedTuple):
     """A proposal's ranked arguments and its latest viewpoint survey, for the proposal's page."""
 
-    rows: list[Shown]
+    rows: list[RankedArgument]
     conversation: tuple[str, str] | None
     """The survey's (code, question), or None."""
 
 
-def on_page(proposal_id: int) -> OnPage:
+def on_page(proposal_id: int) -> ProposalArguments:
     """Load a proposal's ranked arguments and latest survey in one query, to stay within the page's query budget."""
-    rows: list[Any] = list(db.session.execute(*_on_page(proposal_id)))
+    rows: list[Any] = list(db.session.execute(*_select_proposal_arguments(proposal_id)))
     code, question = (rows[0][0], rows[0][1]) if rows else (None, None)
-    return OnPage(
-        [Shown(row[2], row[3], row[4], None) for row in rows if row[2] is not None],
+    return ProposalArguments(
+        [RankedArgument(row[2], row[3], row[4], None) for row in rows if row[2] is not None],
         (code, question) if code and question else None,
     )
 
 
 @built_once
-def _on_page(proposal_id: int) -> Executable:
+def _select_proposal_arguments(proposal_id: int) -> Executable:
     """Build the query for a proposal's visible arguments in ranked order, with the code and question of its latest
     viewpoint survey.
     """
@@ -124,7 +126,7 @@ def _on_page(proposal_id: int) -> Executable:
         .order_by(Conversation.id.desc())
         .limit(1)
     )
-    is_visible = and_(Argument.proposal_id == proposal_id, _not_hidden())
+    is_visible = and_(Argument.proposal_id == proposal_id, _build_visible_filter())
     return (
         select(SubjectRow.code, Conversation.question, Argument, Person.public_name, ArgumentRank)
         .select_from(Proposal)
@@ -144,7 +146,7 @@ def argument(proposal_id: int, number: int) -> Argument:
     return require_found(db.session.scalar(query), rules.NO_ARGUMENT)
 
 
-def words(proposal_id: int) -> list[tuple[int, str]]:
+def list_authors_and_texts(proposal_id: int) -> list[tuple[int, str]]:
     """Return (author id, text) of all of a proposal's arguments in number order, including hidden ones."""
     query = select(Argument.author_id, Argument.text).where(Argument.proposal_id == proposal_id)
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Argument.number))]
@@ -156,7 +158,7 @@ def written_by(proposal_id: int, person_id: int) -> int:
     return db.session.scalar(select(func.count()).where(Argument.proposal_id == proposal_id, is_own)) or 0
 
 
-class Grouped(NamedTuple):
+class ResidentGrouping(NamedTuple):
     """The grouping used to rank arguments: its `basis`, each roll entry's group (`of`) and the set of groups
     (`all`).
     """
@@ -166,7 +168,7 @@ class Grouped(NamedTuple):
     all: frozenset[object]
 
 
-def groups(proposal_id: int, place_id: int) -> Grouped:
+def groups(proposal_id: int, place_id: int) -> ResidentGrouping:
     """Return the grouping of residents across which agreement is measured when ranking a proposal's arguments.
 
     Uses the community's opinion groups if it has several, otherwise commenters' stances if they differ, otherwise
@@ -174,18 +176,18 @@ def groups(proposal_id: int, place_id: int) -> Grouped:
     """
     clusters = group_queries.clusters(place_id)
     if len(set(clusters.values())) > 1:
-        return Grouped("opinion", dict(clusters), frozenset(clusters.values()))
-    stances = _stances(proposal_id, place_id)
+        return ResidentGrouping("opinion", dict(clusters), frozenset(clusters.values()))
+    stances = _load_commenter_stances(proposal_id, place_id)
     if len(set(stances.values())) > 1:
-        return Grouped("stance", dict(stances), frozenset({"for", "against", "undecided"}))
+        return ResidentGrouping("stance", dict(stances), frozenset({"for", "against", "undecided"}))
     query = select(RollEntry.id, RollEntry.grid_id).where(RollEntry.place_id == place_id)
     rater_ids = select(ArgumentMark.entry_id).join(Argument, Argument.id == ArgumentMark.argument_id)
     rater_ids = rater_ids.where(Argument.proposal_id == proposal_id)
     grids = {row[0]: row[1] for row in db.session.execute(query.where(RollEntry.id.in_(rater_ids)))}
-    return Grouped("grid", dict(grids), frozenset(grids.values()))
+    return ResidentGrouping("grid", dict(grids), frozenset(grids.values()))
 
 
-def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
+def _load_commenter_stances(proposal_id: int, place_id: int) -> dict[int, str]:
     """Return each commenter's latest stance for or against the proposal, keyed by roll entry id."""
     query = (
         select(RollEntry.id, Comment.stance)
@@ -197,7 +199,7 @@ def _stances(proposal_id: int, place_id: int) -> dict[int, str]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
+def marks(proposal_id: int, grouped: ResidentGrouping) -> dict[int, list[Marks]]:
     """Return each argument's ratings counted per group, keyed by argument id.
 
     Raters without a group count as undecided when grouping by stance, and are otherwise ignored.
@@ -215,13 +217,13 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
         cast(ArgumentMark.entry_id, Text), " "
     )  # avoids fetching thousands of rows
     marks_by_argument = {}
-    for argument_id, *entries in db.session.execute(_of_each(proposal_id, rater_ids)):
+    for argument_id, *entries in db.session.execute(_select_rating_aggregates(proposal_id, rater_ids)):
         agreeing, disagreeing = map(count_by_group, entries)
         marks_by_argument[argument_id] = [Marks(agreeing[group], disagreeing[group]) for group in order]
     return marks_by_argument
 
 
-def _of_each(proposal_id: int, aggregate: FunctionElement[Any]) -> Select[int, Any, Any]:
+def _select_rating_aggregates(proposal_id: int, aggregate: FunctionElement[Any]) -> Select[int, Any, Any]:
     """Build a query for each argument's id and the aggregate `aggregate` over its agreeing and its disagreeing ratings."""
     agreeing, disagreeing = (aggregate.filter(ArgumentMark.agrees.is_(agrees)) for agrees in (True, False))
     return (
@@ -242,7 +244,7 @@ def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
 
 def totals(proposal_id: int) -> dict[int, Marks]:
     """Return the rating totals of a proposal's arguments, keyed by argument id; unrated ones are omitted."""
-    rows = db.session.execute(_of_each(proposal_id, func.count()))
+    rows = db.session.execute(_select_rating_aggregates(proposal_id, func.count()))
     return {
         argument_id: Marks(agreeing, disagreeing)
         for argument_id, agreeing, disagreeing in rows
@@ -252,7 +254,7 @@ def totals(proposal_id: int) -> dict[int, Marks]:
 
 def total(argument: Argument) -> Marks:
     """Return how many residents agree and disagree with an argument."""
-    query = _of_each(argument.proposal_id, func.count()).where(Argument.id == argument.id)
+    query = _select_rating_aggregates(argument.proposal_id, func.count()).where(Argument.id == argument.id)
     return Marks(*db.session.execute(query).one()[1:])
 
 
@@ -260,18 +262,18 @@ class Side(NamedTuple):
     """One side of the argument card, with its visible and its collapsed arguments."""
 
     code: str
-    shown: list[Shown]
-    folded: list[Shown]
+    shown: list[RankedArgument]
+    folded: list[RankedArgument]
 
 
-def card(rows: Sequence[Shown]) -> list[Side]:
+def card(rows: Sequence[RankedArgument]) -> list[Side]:
     """Split ranked arguments into the card's two sides, limiting both to the same number of visible arguments."""
     by_side = {side: [row for row in rows if row.argument.side == side] for side in rules.SIDES}
-    limit = bridging.balanced({side: len(side_rows) for side, side_rows in by_side.items()})
+    limit = bridging.count_shown_per_side({side: len(side_rows) for side, side_rows in by_side.items()})
     return [Side(side, side_rows[:limit], side_rows[limit:]) for side, side_rows in by_side.items()]
 
 
-class Pickable(NamedTuple):
+class QuotableComment(NamedTuple):
     """A comment that can be quoted as an argument."""
 
     token: str
@@ -280,7 +282,9 @@ class Pickable(NamedTuple):
     text: str
 
 
-def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: str = "") -> list[Pickable]:
+def pickable(
+    proposal_id: int, author_id: int | None, limit: int = 30, after: str = ""
+) -> list[QuotableComment]:
     """Return a proposal's visible comments not yet quoted as arguments, newest first, optionally by one author.
 
     `after` is the token of the last comment on the previous page.
@@ -306,4 +310,4 @@ def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: st
     if after:
         last = select(Contribution.said_id).where(Contribution.token == after).correlate(None)
         query = query.where(Comment.id < last.scalar_subquery())
-    return [Pickable(*row) for row in db.session.execute(query)]
+    return [QuotableComment(*row) for row in db.session.execute(query)]

@@ -40,7 +40,7 @@ def address(code: str) -> str:
 @allow("viewpoint.read")
 def arguments(code: str) -> Any:
     """Show all of a proposal's arguments in rank order, with the form for adding one."""
-    return _arguments_page(code, ArgumentForm())
+    return _render_arguments_page(code, ArgumentForm())
 
 
 @bp.post("/proposals/<code>/arguments")
@@ -58,13 +58,13 @@ def write(code: str) -> Any:
     return handle_form(
         form,
         add_argument,
-        lambda refused: _arguments_page(code, form, format_refusal_lines(refused)),
+        lambda refused: _render_arguments_page(code, form, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
     )
 
 
-def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
+def _render_arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
     actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
     proposal = sheet.proposal
@@ -110,7 +110,7 @@ def mark(code: str, number: int) -> Any:
         entry = resident(request.form.get("resident"), proposal.place_id)
         answer = request.form.get("agrees", "")
         require(answer in ("yes", "no"), rules.UNKNOWN_ANSWER)
-        argument_actions.mark(get_actor(), proposal, number, answer == "yes", at, entry=entry)
+        argument_actions.rate_argument(get_actor(), proposal, number, answer == "yes", at, entry=entry)
     return redirect(f"{address(code)}#argument-{number}", 303)
 
 
@@ -118,7 +118,7 @@ def mark(code: str, number: int) -> Any:
 @allow("argument.pick")
 def picking(code: str, token: str) -> Any:
     """Show the form for quoting a comment as an argument."""
-    return _picking_page(code, token, None)
+    return _render_quote_form(code, token, None)
 
 
 @bp.post("/proposals/<code>/comments/<token>/argument")
@@ -131,18 +131,18 @@ def pick(code: str, token: str) -> Any:
         """Create an argument from the comment."""
         proposal = proposals.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
-        argument_actions.pick(get_actor(), proposal, comment, form.side.data, form.text.data, at)
+        argument_actions.quote_comment(get_actor(), proposal, comment, form.side.data, form.text.data, at)
 
     return handle_form(
         form,
         quote_comment,
-        lambda refused: _picking_page(code, token, form, format_refusal_lines(refused)),
+        lambda refused: _render_quote_form(code, token, form, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
     )
 
 
-def _picking_page(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
+def _render_quote_form(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
     """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
     sheet, actor = proposal_pages.load_proposal_page(code), get_actor()
     proposal = sheet.proposal

@@ -54,14 +54,14 @@ def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
     if not len(rows):
         return Groups(group_of_row, (), {})
     rows = rows[np.lexsort(matrix[rows].T[::-1])] if matrix.shape[1] else rows
-    points = components(filled(matrix[rows]))
+    points = components(impute_missing(matrix[rows]))
     labels, silhouettes = cluster(points)
-    labels = numbered(points, joined(points, labels, smallest))
+    labels = renumber_by_size(points, merge_small_groups(points, labels, smallest))
     group_of_row[rows] = labels
     return Groups(group_of_row, tuple(int(n) for n in np.bincount(labels)), silhouettes)
 
 
-def filled(matrix: Matrix) -> Points:
+def impute_missing(matrix: Matrix) -> Points:
     """Return the answers as floats, dropping unanswered statements and filling other gaps with the statement's
     mean.
     """
@@ -102,42 +102,42 @@ def k_means(points: Points, k: int) -> Labels:
     """Return the labels of the lowest-inertia run of Lloyd's algorithm among several deterministic starts."""
     best: Labels | None = None
     least = np.inf
-    for centres in _starts(points, k):
-        labels, spread = _settle(points, centres)
+    for centres in _generate_initial_centres(points, k):
+        labels, spread = _run_k_means(points, centres)
         if spread < least * (1 - 1e-9):
             best, least = labels, spread
     assert best is not None
     return best
 
 
-def _starts(points: Points, k: int) -> Iterator[Points]:
+def _generate_initial_centres(points: Points, k: int) -> Iterator[Points]:
     """Yield sets of initial centres: one by farthest-first traversal, the rest by k-means++ with a fixed seed."""
-    first = int(_squares(points, points.mean(axis=0)[None])[:, 0].argmax())
-    yield _spread(points, k, first, None)
+    first = int(_compute_squared_distances(points, points.mean(axis=0)[None])[:, 0].argmax())
+    yield _choose_centres(points, k, first, None)
     generator = np.random.default_rng(SEED + k)
     for _ in range(STARTS - 1):
-        yield _spread(points, k, int(generator.integers(len(points))), generator)
+        yield _choose_centres(points, k, int(generator.integers(len(points))), generator)
 
 
-def _spread(points: Points, k: int, first: int, generator: np.random.Generator | None) -> Points:
+def _choose_centres(points: Points, k: int, first: int, generator: np.random.Generator | None) -> Points:
     """Choose `k` initial k-means centres from `first`: farthest-first, or k-means++ if a generator is given."""
     chosen = [first]
-    near = _squares(points, points[[first]])[:, 0]
+    near = _compute_squared_distances(points, points[[first]])[:, 0]
     while len(chosen) < k:
         if generator is None:
             chosen.append(int(near.argmax()))
         else:
             chosen.append(int(generator.choice(len(points), p=near / near.sum())))
-        near = np.minimum(near, _squares(points, points[[chosen[-1]]])[:, 0])
+        near = np.minimum(near, _compute_squared_distances(points, points[[chosen[-1]]])[:, 0])
     return points[chosen]
 
 
-def _settle(points: Points, centres: Points) -> tuple[Labels, float]:
+def _run_k_means(points: Points, centres: Points) -> tuple[Labels, float]:
     """Run k-means from `centres`; return the labels and the sum of squared distances."""
     k = len(centres)
     labels = np.full(len(points), -1, dtype=np.intp)
     for _ in range(MOST_ROUNDS):
-        squares = _squares(points, centres)
+        squares = _compute_squared_distances(points, centres)
         nearest = squares.argmin(axis=1)
         if (nearest == labels).all():
             break
@@ -148,10 +148,10 @@ def _settle(points: Points, centres: Points) -> tuple[Labels, float]:
         )
         farthest = points[squares.min(axis=1).argmax()]
         centres = np.where(sizes[:, None] > 0, sums / np.maximum(sizes, 1)[:, None], farthest)
-    return labels, float(_squares(points, centres)[np.arange(len(points)), labels].sum())
+    return labels, float(_compute_squared_distances(points, centres)[np.arange(len(points)), labels].sum())
 
 
-def _squares(points: Points, centres: Points) -> Points:
+def _compute_squared_distances(points: Points, centres: Points) -> Points:
     """Return the squared distance from each point (row) to each centre (column)."""
     return np.stack([((points - centre) ** 2).sum(axis=1) for centre in centres], axis=1)
 
@@ -165,10 +165,10 @@ def silhouettes(points: Points, labellings: list[Labels]) -> list[float]:
         distances = np.sqrt(sum((part[:, d, None] - points[None, :, d]) ** 2 for d in range(points.shape[1])))
         for total, member in zip(sums, members, strict=True):
             total[start : start + BLOCK] = distances @ member
-    return [_silhouette(*pair) for pair in zip(sums, labellings, strict=True)]
+    return [_compute_silhouette(*pair) for pair in zip(sums, labellings, strict=True)]
 
 
-def _silhouette(sums: Points, labels: Labels) -> float:
+def _compute_silhouette(sums: Points, labels: Labels) -> float:
     """Return the mean silhouette score, given each point's summed distances to each cluster."""
     sizes, rows = np.bincount(labels, minlength=sums.shape[1]), np.arange(len(labels))
     alone = sizes[labels] == 1
@@ -180,7 +180,7 @@ def _silhouette(sums: Points, labels: Labels) -> float:
     return float(np.where(alone, 0.0, (nearest - within) / wider).mean())
 
 
-def joined(points: Points, labels: Labels, smallest: int) -> Labels:
+def merge_small_groups(points: Points, labels: Labels, smallest: int) -> Labels:
     """Return the labels after merging each group under `smallest` members into its nearest one, smallest first."""
     labels = labels.copy()
     while True:
@@ -194,7 +194,7 @@ def joined(points: Points, labels: Labels, smallest: int) -> Labels:
         labels[labels == unique_labels[smallest_index]] = unique_labels[distances.argmin()]
 
 
-def numbered(points: Points, labels: Labels) -> Labels:
+def renumber_by_size(points: Points, labels: Labels) -> Labels:
     """Return the labels renumbered by descending group size, with ties broken by centre position."""
     unique_labels, sizes = np.unique(labels, return_counts=True)
     centres = [points[labels == label].mean(axis=0).round(9) for label in unique_labels]

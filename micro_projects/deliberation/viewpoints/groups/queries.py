@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy import Row, func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.deliberation.conduct import queries as conduct
 from micro_projects.deliberation.viewpoints.models import (
+    AnonymisedStance,
     Conversation,
     Participant,
     Stance,
-    StanceKept,
     Statement,
 )
 from micro_projects.extensions import db
@@ -31,26 +31,26 @@ class Answers(NamedTuple):
     matrix: Matrix
 
 
-def of_open(conversation_id: int) -> Answers:
+def load_open_answers(conversation_id: int) -> Answers:
     """Return an open survey's answer matrix, with one row per roll entry."""
     rows = db.session.execute(
         select(Stance.entry_id, Stance.statement_id, Stance.value).where(
             Stance.conversation_id == conversation_id
         )
     )
-    return _put_together(conversation_id, rows)
+    return _build_answer_matrix(conversation_id, rows)
 
 
-def but_the_last(conversation_id: int, few: int) -> Answers:
+def load_answers_except_latest(conversation_id: int, few: int) -> Answers:
     """Return an open survey's answer matrix without its `few` most recent participants.
 
     The final result then always adds at least that many people, so comparing results exposes nobody.
     """
-    answers = of_open(conversation_id)  # read first, so that concurrent newcomers are left out too
+    answers = load_open_answers(conversation_id)  # read first, so that concurrent newcomers are left out too
     latest_people = (
-        select(func.coalesce(JournalEntry.on_behalf_of, JournalEntry.person_id))
-        .where(JournalEntry.subject_id == conversation_id, JournalEntry.act == "conversation.answer")
-        .order_by(JournalEntry.id.desc())
+        select(func.coalesce(AuditEntry.on_behalf_of, AuditEntry.person_id))
+        .where(AuditEntry.subject_id == conversation_id, AuditEntry.act == "conversation.answer")
+        .order_by(AuditEntry.id.desc())
         .limit(few)
     )
     latest_entries = set(
@@ -60,17 +60,17 @@ def but_the_last(conversation_id: int, few: int) -> Answers:
     return Answers([int(answers.who[index]) for index in lines], answers.numbers, answers.matrix[lines])
 
 
-def of_closed(conversation_id: int) -> Answers:
+def load_closed_answers(conversation_id: int) -> Answers:
     """Return a closed survey's anonymised answer matrix, with one row per random key."""
     rows = db.session.execute(
-        select(StanceKept.key, StanceKept.statement_id, StanceKept.value).where(
-            StanceKept.conversation_id == conversation_id
+        select(AnonymisedStance.key, AnonymisedStance.statement_id, AnonymisedStance.value).where(
+            AnonymisedStance.conversation_id == conversation_id
         )
     )
-    return _put_together(conversation_id, rows)
+    return _build_answer_matrix(conversation_id, rows)
 
 
-def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
+def _build_answer_matrix(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answers:
     """Build a survey's answer matrix (participants by statements) from (participant key, statement id, value) rows.
 
     Hidden statements are dropped, but their respondents are not.
@@ -79,7 +79,7 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
-    statements = _shown(conversation_id)
+    statements = _list_visible_statements(conversation_id)
     column = {row[0]: index for index, row in enumerate(statements)}
     answers = [(row[0], row[1], row[2]) for row in rows]
     participants = sorted({row[0] for row in answers})
@@ -91,7 +91,7 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
     return Answers(participants, [row[1] for row in statements], matrix)
 
 
-def _shown(conversation_id: int) -> Sequence[Row[int, int]]:
+def _list_visible_statements(conversation_id: int) -> Sequence[Row[int, int]]:
     """Return (id, number) for each of a conversation's statements that is not hidden, in order."""
     query = select(Statement.id, Statement.number).where(
         Statement.conversation_id == conversation_id, Statement.id.not_in(conduct.hidden_ids("statement"))
@@ -101,7 +101,7 @@ def _shown(conversation_id: int) -> Sequence[Row[int, int]]:
 
 def numbers(conversation_id: int) -> tuple[int, ...]:
     """Return the numbers of a survey's statements that are not hidden, in order."""
-    return tuple(row[1] for row in _shown(conversation_id))
+    return tuple(row[1] for row in _list_visible_statements(conversation_id))
 
 
 def version(conversation_id: int) -> int:

@@ -29,7 +29,7 @@ FEWEST = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Shared:
+class ConsensusStatement:
     """A consensus statement: its index, the side all groups take, and its score (the product of their shares)."""
 
     statement: int
@@ -38,7 +38,7 @@ class Shared:
 
 
 @dataclass(frozen=True, slots=True)
-class Typical:
+class TypicalStatement:
     """A statement that distinguishes one group, which agrees or disagrees with it more than the others do."""
 
     statement: int
@@ -83,7 +83,7 @@ def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) 
     return difference / sqrt(pooled * (1 - pooled) * (1 / group_total + 1 / other_total))
 
 
-def shared(table: Counts) -> list[Shared]:
+def shared(table: Counts) -> list[ConsensusStatement]:
     """Return the consensus statements, on which a clear majority of every group takes the same side, strongest
     first.
     """
@@ -93,21 +93,21 @@ def shared(table: Counts) -> list[Shared]:
         for side in (AGREED, DISAGREED):
             shares = [share(int(table[g, statement, side]), n) for g, n in enumerate(answered)]
             if shares and min(shares) >= JOINS_FROM:
-                consensus.append(Shared(statement, side, prod(shares)))
+                consensus.append(ConsensusStatement(statement, side, prod(shares)))
     return sorted(consensus, key=lambda item: (-item.score, item.statement))
 
 
-def typical(table: Counts) -> list[list[Typical]]:
+def typical(table: Counts) -> list[list[TypicalStatement]]:
     """Return, for each opinion group of a survey, up to five statements on which it takes a side significantly more
     than half the time and more than the other groups.
 
     A group with none gets its best non-significant candidate, if any. The result is empty for fewer than two
     groups.
     """
-    return [_typical(table, group) for group in range(len(table))] if len(table) > 1 else []
+    return [_find_typical_statements(table, group) for group in range(len(table))] if len(table) > 1 else []
 
 
-def _typical(table: Counts, group: int) -> list[Typical]:
+def _find_typical_statements(table: Counts, group: int) -> list[TypicalStatement]:
     """Return the statements that best distinguish a group from the others, agreements first.
 
     If none is statistically significant, return the best candidate, if any.
@@ -123,7 +123,7 @@ def _typical(table: Counts, group: int) -> list[Typical]:
             majority_z = more_than_half(group_count, answered)
             difference_z = more_than_elsewhere(group_count, answered, other_count, elsewhere)
             ratio = share(group_count, answered) / share(other_count, elsewhere)
-            candidate = Typical(
+            candidate = TypicalStatement(
                 statement, side, ratio * difference_z * share(group_count, answered) * majority_z
             )
             if majority_z > SURE and difference_z > SURE:
@@ -143,7 +143,7 @@ def spread(table: Counts) -> list[float]:
     return [float(x) for x in shares.max(axis=0) - shares.min(axis=0)] if len(table) else []
 
 
-def cells(row: list[int]) -> list[int | None]:
+def mask_small_counts(row: list[int]) -> list[int | None]:
     """Mask a survey's per-group answer counts for privacy: return them with those under five replaced by None.
 
     If only one is suppressed, the next smallest is too, so that the total does not reveal it.

@@ -36,7 +36,7 @@ class Result:
         return sum(self.sizes) + self.left_out
 
 
-def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
+def compute_result(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
     """Cluster an answer matrix; return the aggregate result and each participant's group, which only they may see."""
     from micro_projects.deliberation.viewpoints.groups import grouping
 
@@ -46,7 +46,7 @@ def figure(matrix: Matrix, numbers: Sequence[int]) -> tuple[Result, Labels]:
     return Result(tuple(numbers), groups.sizes, left_out, table), groups.of
 
 
-def kept(result: Result) -> str:
+def serialise(result: Result) -> str:
     """Serialise a grouping result as canonical JSON for storage."""
     return canonical.dump(
         {
@@ -68,7 +68,7 @@ def read(content: str) -> Result:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class StatementShare:
     """A statement in a list on the results page, with the side taken and that side's share in tenths."""
 
     number: int
@@ -79,7 +79,7 @@ class Line:
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
+class StatementCounts:
     """A statement's row in the results table: counts per group and in total, with None where suppressed."""
 
     number: int
@@ -88,24 +88,26 @@ class Row:
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class ResultDisplay:
     """The parts of a result that may be displayed without revealing any individual's answers."""
 
     sizes: tuple[int, ...]
     left_out: int
-    shared: list[Line]
-    typical: list[list[Line]]
-    rows: list[Row]
+    shared: list[StatementShare]
+    typical: list[list[StatementShare]]
+    rows: list[StatementCounts]
 
 
-def shown(result: Result) -> Shown:
+def prepare_display(result: Result) -> ResultDisplay:
     """Prepare a survey's opinion groups for display: consensus statements, each group's typical ones, and a table
     of counts, most divisive first, with small counts suppressed.
     """
     table = result.table
     everybody = table.sum(axis=0)
 
-    def build_share(statement: int, side: int, counts: Counts, others: Counts | None = None) -> Line:
+    def build_share(
+        statement: int, side: int, counts: Counts, others: Counts | None = None
+    ) -> StatementShare:
         """Build a survey results line: the share, in tenths, of `counts` that takes `side` (agree or disagree) on a
         statement, and the same share among `others` if given.
         """
@@ -115,7 +117,7 @@ def shown(result: Result) -> Shown:
             if others is not None
             else 0
         )
-        return Line(result.numbers[statement], SIDE_CODES[side], tenths, other_tenths)
+        return StatementShare(result.numbers[statement], SIDE_CODES[side], tenths, other_tenths)
 
     def has_enough_answers(statement: int, *tallies: Counts) -> bool:
         """Return whether a survey statement has at least five answers in each of the given tallies, enough to show
@@ -125,7 +127,7 @@ def shown(result: Result) -> Shown:
 
     divisiveness = representing.spread(table)
     order = sorted(range(len(result.numbers)), key=lambda n: (-divisiveness[n], n)) if divisiveness else []
-    return Shown(
+    return ResultDisplay(
         result.sizes,
         result.left_out,
         [
@@ -141,19 +143,19 @@ def shown(result: Result) -> Shown:
             ]
             for group, lines in enumerate(representing.typical(table))
         ],
-        [_row(result, statement) for statement in order],
+        [_build_statement_counts(result, statement) for statement in order],
     )
 
 
-def _row(result: Result, statement: int) -> Row:
+def _build_statement_counts(result: Result, statement: int) -> StatementCounts:
     """Build a statement's results row: counts of each answer per opinion group and in total."""
     by_answer = {
         answer: [int(n) for n in result.table[:, statement, index]]
         for index, answer in enumerate(ANSWER_CODES)
     }
-    return Row(
+    return StatementCounts(
         result.numbers[statement],
-        {answer: representing.cells(row) for answer, row in by_answer.items()},
+        {answer: representing.mask_small_counts(row) for answer, row in by_answer.items()},
         {answer: representing.total(row) for answer, row in by_answer.items()},
     )
 
@@ -163,7 +165,7 @@ def published(result: Result) -> dict[str, canonical.Value]:
     took part.
     """
     too_few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
-    rows = [] if too_few else sorted(shown(result).rows, key=lambda row: row.number)
+    rows = [] if too_few else sorted(prepare_display(result).rows, key=lambda row: row.number)
     return {
         "ungrouped": result.left_out if result.left_out >= representing.FEWEST else None,
         "sizes": [] if too_few else list(result.sizes),

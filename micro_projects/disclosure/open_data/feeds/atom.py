@@ -19,55 +19,55 @@ MOST = 200
 def feed(data: Dataset, address: str) -> bytes:
     """Return the Atom feed of the dataset's newest notices; `address` is the feed's own URL."""
     notices = notice_rows.posted(data)[::-1][:MOST]
-    updated = {disclosure.id: _updated(data, disclosure) for disclosure in notices}
+    updated = {disclosure.id: _get_updated_time(data, disclosure) for disclosure in notices}
     root = Xml.Element("feed", {"xmlns": NAMESPACE, "xml:lang": "zh-CN"})
-    _add(root, "id", address)
-    _add(root, "title", f"{data.where.name}公示")  # zh only
-    _add(root, "updated", instant(max(updated.values(), default=data.newest)))
-    _add(root, "link", rel="self", type="application/atom+xml", href=address)
-    _add(
+    _append_element(root, "id", address)
+    _append_element(root, "title", f"{data.where.name}公示")  # zh only
+    _append_element(root, "updated", instant(max(updated.values(), default=data.newest)))
+    _append_element(root, "link", rel="self", type="application/atom+xml", href=address)
+    _append_element(
         root,
         "link",
         rel="alternate",
         type="text/html",
         href=f"{data.where.base}/c/{data.where.place}/notices",
     )
-    _add(root, "link", rel="license", href=LICENCE.url)
-    _add(root, "rights", LICENCE.name)
+    _append_element(root, "link", rel="license", href=LICENCE.url)
+    _append_element(root, "rights", LICENCE.name)
     author = Xml.SubElement(root, "author")
-    _add(author, "name", data.where.name)
+    _append_element(author, "name", data.where.name)
     for disclosure in notices:
-        _entry(root, data, disclosure, updated[disclosure.id])
+        _append_entry(root, data, disclosure, updated[disclosure.id])
     Xml.indent(root, " ")
     xml: str = Xml.tostring(root, encoding="unicode")
     return f'<?xml version="1.0" encoding="utf-8"?>\n{xml}\n'.encode()
 
 
-def _updated(data: Dataset, disclosure: Disclosure) -> datetime:
+def _get_updated_time(data: Dataset, disclosure: Disclosure) -> datetime:
     """Return when a notice was last extended or released, or else when it was posted."""
-    later = notice_rows.later(data, disclosure)
+    later = notice_rows.extensions_and_releases(data, disclosure)
     return later[-1].at if later else disclosure.at
 
 
-def _entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, updated: datetime) -> None:
+def _append_entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, updated: datetime) -> None:
     """Append a notice to the Atom feed `root` as an entry element."""
     address = f"{data.where.base}/notices/{disclosure.facts['notice']}"
     entry = Xml.SubElement(root, "entry")
-    _add(entry, "id", address)
-    _add(entry, "title", notice_rows.title(disclosure))
-    _add(entry, "published", instant(disclosure.at))
-    _add(entry, "updated", instant(updated))
-    _add(entry, "link", rel="alternate", type="text/html", href=address)
-    _add(entry, "category", term=disclosure.kind.removeprefix("notice."))
-    _add(entry, "summary", disclosure.text)
+    _append_element(entry, "id", address)
+    _append_element(entry, "title", notice_rows.title(disclosure))
+    _append_element(entry, "published", instant(disclosure.at))
+    _append_element(entry, "updated", instant(updated))
+    _append_element(entry, "link", rel="alternate", type="text/html", href=address)
+    _append_element(entry, "category", term=disclosure.kind.removeprefix("notice."))
+    _append_element(entry, "summary", disclosure.text)
 
 
-def _add(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> None:
+def _append_element(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> None:
     """Append a child element with XML-safe text and these attributes."""
-    Xml.SubElement(parent, name, attributes).text = _plain(text) or None
+    Xml.SubElement(parent, name, attributes).text = _strip_invalid_xml_chars(text) or None
 
 
-def _plain(text: str) -> str:
+def _strip_invalid_xml_chars(text: str) -> str:
     """Return `text` without the characters that XML 1.0 forbids."""
     return "".join(
         char for char in text if char in "\t\n\r" or (ord(char) >= 0x20 and ord(char) not in (0xFFFE, 0xFFFF))

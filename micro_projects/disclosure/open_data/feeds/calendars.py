@@ -25,19 +25,32 @@ Lines = Iterator[tuple[str, str]]
 def notices(data: Dataset) -> bytes:
     """Return an iCalendar file with an all-day event spanning each notice period."""
     name = f"{data.where.name}公示期"  # zh only
-    return _calendar(data, name, (list(_notice(data, disclosure)) for disclosure in notice_rows.posted(data)))
+    return _build_calendar(
+        data, name, (list(_build_notice_event(data, disclosure)) for disclosure in notice_rows.posted(data))
+    )
 
 
 def sessions(data: Dataset) -> bytes:
     """Return an iCalendar file of all council sessions and forums, as last announced."""
     name = f"{data.where.name}居民议事会会议和协商会"  # zh only
-    return _calendar(data, name, (list(_meeting(data, disclosure)) for disclosure in _called(data).values()))
+    return _build_calendar(
+        data,
+        name,
+        (
+            list(_build_meeting_event(data, disclosure))
+            for disclosure in _get_meeting_announcements(data).values()
+        ),
+    )
 
 
 def session(data: Dataset, code: str) -> bytes | None:
     """Return an iCalendar file for one session or forum, or None if it was never announced."""
-    disclosure = _called(data).get(code)
-    return None if disclosure is None else _calendar(data, code, iter([list(_meeting(data, disclosure))]))
+    disclosure = _get_meeting_announcements(data).get(code)
+    return (
+        None
+        if disclosure is None
+        else _build_calendar(data, code, iter([list(_build_meeting_event(data, disclosure))]))
+    )
 
 
 def is_called(data: Dataset, code: str) -> bool:
@@ -45,33 +58,33 @@ def is_called(data: Dataset, code: str) -> bool:
     return any(disclosure.about == code for disclosure in data.of("session.called", "forum.called"))
 
 
-def _called(data: Dataset) -> dict[str, Disclosure]:
+def _get_meeting_announcements(data: Dataset) -> dict[str, Disclosure]:
     """Return the latest log entry announcing each council session and forum, by meeting code."""
     calls = data.of("session.called", "forum.called")
     return {disclosure.about: disclosure for disclosure in calls if "starts_at" in disclosure.facts}
 
 
-def _notice(data: Dataset, disclosure: Disclosure) -> Lines:
+def _build_notice_event(data: Dataset, disclosure: Disclosure) -> Lines:
     """Yield the iCalendar properties of a notice's period; nothing if it has none."""
     ends = notice_rows.ends_at(data, disclosure)
     if not ends:
         return
-    code, later = disclosure.facts["notice"], notice_rows.later(data, disclosure)
-    yield "UID", _uid(data, code)
-    yield "DTSTAMP", _utc(later[-1].at if later else disclosure.at)
-    yield "CREATED", _utc(disclosure.at)
-    yield "LAST-MODIFIED", _utc(later[-1].at if later else disclosure.at)
+    code, later = disclosure.facts["notice"], notice_rows.extensions_and_releases(data, disclosure)
+    yield "UID", _build_uid(data, code)
+    yield "DTSTAMP", _format_utc(later[-1].at if later else disclosure.at)
+    yield "CREATED", _format_utc(disclosure.at)
+    yield "LAST-MODIFIED", _format_utc(later[-1].at if later else disclosure.at)
     yield "SEQUENCE", str(sum(update.kind == "notice.extended" for update in later))
     yield "DTSTART;VALUE=DATE", f"{local_day(disclosure.at):%Y%m%d}"
     yield "DTEND;VALUE=DATE", f"{local_day(ends):%Y%m%d}"
-    yield "SUMMARY", _text(f"{notice_rows.title(disclosure)}（可以提出异议）")  # zh only
-    yield "DESCRIPTION", _text(disclosure.text)
-    yield "CATEGORIES", _text(disclosure.kind.removeprefix("notice."))
+    yield "SUMMARY", _escape_text(f"{notice_rows.title(disclosure)}（可以提出异议）")  # zh only
+    yield "DESCRIPTION", _escape_text(disclosure.text)
+    yield "CATEGORIES", _escape_text(disclosure.kind.removeprefix("notice."))
     yield "URL", f"{data.where.base}/notices/{code}"
     yield "TRANSP", "TRANSPARENT"
 
 
-def _meeting(data: Dataset, disclosure: Disclosure) -> Lines:
+def _build_meeting_event(data: Dataset, disclosure: Disclosure) -> Lines:
     """Yield the iCalendar properties of the session or forum that `disclosure` announced."""
     kind = disclosure.kind.partition(".")[0]
     updates = [update for update in data.of(*TOLD_BY[kind]) if update.about == disclosure.about]
@@ -81,25 +94,25 @@ def _meeting(data: Dataset, disclosure: Disclosure) -> Lines:
     title = (
         "居民议事会会议" if kind == "session" else f"协商会：{disclosure.facts.get('topic') or ''}"
     )  # zh only
-    yield "UID", _uid(data, disclosure.about)
-    yield "DTSTAMP", _utc(last.at)
-    yield "CREATED", _utc(updates[0].at)
-    yield "LAST-MODIFIED", _utc(last.at)
+    yield "UID", _build_uid(data, disclosure.about)
+    yield "DTSTAMP", _format_utc(last.at)
+    yield "CREATED", _format_utc(updates[0].at)
+    yield "LAST-MODIFIED", _format_utc(last.at)
     yield "SEQUENCE", str(len(updates) - 1)
-    yield "DTSTART", _utc(datetime.fromisoformat(disclosure.facts["starts_at"]))
-    yield "SUMMARY", _text(f"{title}（{data.where.name}）")  # zh only
-    yield "LOCATION", _text(disclosure.facts.get("venue") or "")
-    yield "DESCRIPTION", _text("\n".join([disclosure.text, *agenda]))
+    yield "DTSTART", _format_utc(datetime.fromisoformat(disclosure.facts["starts_at"]))
+    yield "SUMMARY", _escape_text(f"{title}（{data.where.name}）")  # zh only
+    yield "LOCATION", _escape_text(disclosure.facts.get("venue") or "")
+    yield "DESCRIPTION", _escape_text("\n".join([disclosure.text, *agenda]))
     yield "URL", f"{data.where.base}/{kind}s/{disclosure.about}"
     yield "STATUS", "CANCELLED" if last.kind == f"{kind}.cancelled" else "CONFIRMED"
 
 
-def _uid(data: Dataset, code: str) -> str:
+def _build_uid(data: Dataset, code: str) -> str:
     """Return an event's iCalendar UID, made from its code and the site's host name."""
     return f"{code}@{urlsplit(data.where.base).hostname}"
 
 
-def _calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]]) -> bytes:
+def _build_calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]]) -> bytes:
     """Return an iCalendar file called `name` with the non-empty `events`."""
     lines = [
         ("BEGIN", "VCALENDAR"),
@@ -107,27 +120,27 @@ def _calendar(data: Dataset, name: str, events: Iterator[list[tuple[str, str]]])
         ("PRODID", "-//micro-projects//open data//ZH"),
         ("CALSCALE", "GREGORIAN"),
         ("METHOD", "PUBLISH"),
-        ("NAME", _text(name)),
-        ("X-WR-CALNAME", _text(name)),
+        ("NAME", _escape_text(name)),
+        ("X-WR-CALNAME", _escape_text(name)),
         ("REFRESH-INTERVAL;VALUE=DURATION", "PT6H"),
     ]
     for event in events:
         if event:
             lines += [("BEGIN", "VEVENT"), *event, ("END", "VEVENT")]
-    return _folded([*lines, ("END", "VCALENDAR")])
+    return _fold_lines([*lines, ("END", "VCALENDAR")])
 
 
-def _utc(at: datetime) -> str:
+def _format_utc(at: datetime) -> str:
     """Format a time as an iCalendar UTC timestamp."""
     return f"{at.astimezone(UTC):%Y%m%dT%H%M%SZ}"
 
 
-def _text(value: str) -> str:
+def _escape_text(value: str) -> str:
     """Escape text for an iCalendar property value."""
     return value.translate(_ESCAPES)
 
 
-def _folded(lines: Sequence[tuple[str, str]]) -> bytes:
+def _fold_lines(lines: Sequence[tuple[str, str]]) -> bytes:
     """Encode (name, value) pairs as iCalendar lines, folded at `OCTETS` bytes."""
     out = bytearray()
     for name, value in lines:

@@ -33,16 +33,16 @@ def parts() -> dict[str, int]:
     return counts
 
 
-def filled() -> list[str]:
+def list_nonempty_parts() -> list[str]:
     """Return the names of the sitemap parts to list, skipping empty id ranges."""
     names = []
     for kind, key in (("subjects", SubjectRow.id), ("notices", Notice.id)):
-        names += [f"{kind}-{first // PART}" for first in db.session.scalars(_firsts(key))]
+        names += [f"{kind}-{first // PART}" for first in db.session.scalars(_select_first_id_per_part(key))]
     logs = ((kind, count) for kind, count in parts().items() if kind.startswith("disclosures-"))
     return names + [f"{kind}-{n}" for kind, count in logs for n in range(count)]
 
 
-def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
+def _select_first_id_per_part(key: InstrumentedAttribute[int]) -> Select[int]:
     """Return a recursive query for the lowest value of the id column `key` in each non-empty id range.
 
     Each range is one sitemap file.

@@ -31,8 +31,8 @@ SUBJECTS = {
 @allow("open_data.read")
 def sitemap() -> Any:
     """Serve the sitemap index."""
-    names = ["pages", *sitemap_queries.filled()]
-    return _xml(
+    names = ["pages", *sitemap_queries.list_nonempty_parts()]
+    return _build_xml_response(
         "sitemapindex", "sitemap", [(url_for("open_data.sitemap_part", name=name), None) for name in names]
     )
 
@@ -42,15 +42,15 @@ def sitemap() -> Any:
 def sitemap_part(name: str) -> Any:
     """Serve one sitemap part: the general pages, or one kind of page within an id range."""
     if name == "pages":
-        return _xml("urlset", "url", _pages())
+        return _build_xml_response("urlset", "url", _list_general_urls())
     kind, _dash, part_text = name.rpartition("-")
     part, part_counts = parse_integer(part_text), sitemap_queries.parts()
     require(part is not None and part < part_counts.get(kind, 0), NO_FILE)
     assert part is not None
-    return _xml("urlset", "url", _of(kind, part))
+    return _build_xml_response("urlset", "url", _list_part_urls(kind, part))
 
 
-def _pages() -> Iterable[Address]:
+def _list_general_urls() -> Iterable[Address]:
     """Yield the sitemap URLs of the general, community and cycle pages."""
     yield url_for("front.home"), None
     yield url_for("open_data.index"), None
@@ -66,7 +66,7 @@ def _pages() -> Iterable[Address]:
         yield url_for("open_data.cycle", place=place, year=year), None
 
 
-def _of(kind: str, part: int) -> Iterable[Address]:
+def _list_part_urls(kind: str, part: int) -> Iterable[Address]:
     """Yield (URL, last modified) for the pages in one sitemap part of `kind`."""
     if kind == "subjects":
         for subject_kind, code, at in sitemap_queries.subjects(part):
@@ -80,7 +80,7 @@ def _of(kind: str, part: int) -> Iterable[Address]:
             yield url_for("notices.disclosure", log=log, index=index), at
 
 
-def _xml(root_name: str, element_name: str, addresses: Iterable[Address]) -> Response:
+def _build_xml_response(root_name: str, element_name: str, addresses: Iterable[Address]) -> Response:
     """Return a cacheable sitemap XML response with one `element_name` element per URL."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     root = Xml.Element(root_name, {"xmlns": NAMESPACE})

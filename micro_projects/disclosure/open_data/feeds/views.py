@@ -14,44 +14,44 @@ from micro_projects.web.access import allow
 @allow("open_data.read")
 def notices_feed(place: str) -> Any:
     """Serve the Atom feed of an area's notices."""
-    return _sent(place, "notices.atom")
+    return _serve_feed(place, "notices.atom")
 
 
 @bp.get("/c/<place>/notices.ics")
 @allow("open_data.read")
 def notices_calendar(place: str) -> Any:
     """Serve an area's notice periods as iCalendar."""
-    return _sent(place, "notices.ics")
+    return _serve_feed(place, "notices.ics")
 
 
 @bp.get("/c/<place>/sessions.ics")
 @allow("open_data.read")
 def sessions_calendar(place: str) -> Any:
     """Serve an area's council sessions and forums as iCalendar."""
-    return _sent(place, "sessions.ics")
+    return _serve_feed(place, "sessions.ics")
 
 
 @bp.get("/sessions/<code>.ics")
 @allow("open_data.read")
 def session_calendar(code: str) -> Any:
     """Serve one council session as iCalendar."""
-    return _meeting(code)
+    return _serve_meeting_calendar(code)
 
 
 @bp.get("/forums/<code>.ics")
 @allow("open_data.read")
 def forum_calendar(code: str) -> Any:
     """Serve one forum as iCalendar."""
-    return _meeting(code)
+    return _serve_meeting_calendar(code)
 
 
-def _meeting(code: str) -> Any:
+def _serve_meeting_calendar(code: str) -> Any:
     """Return the iCalendar response for the session or forum with this code."""
     file = kept.meeting(places.place("-".join(code.split("-")[:-2])), code)
-    return answering.answer(file.body, file.sha256, file.at, f"{code}.ics")
+    return answering.file_response(file.body, file.sha256, file.at, f"{code}.ics")
 
 
-def _sent(place: str, name: str) -> Any:
+def _serve_feed(place: str, name: str) -> Any:
     """Return the response for an area's feed or calendar file `name`."""
     file = kept.feed(places.place(place), name)
-    return answering.answer(file.body, file.sha256, file.at, name)
+    return answering.file_response(file.body, file.sha256, file.at, name)

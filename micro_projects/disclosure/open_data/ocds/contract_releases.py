@@ -7,23 +7,23 @@ from itertools import takewhile
 from typing import Any
 
 from micro_projects.disclosure.open_data.ocds import parts
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, voids_acceptance
 from micro_projects.disclosure.open_data.tables.writing import amount, instant, last_second, midnight
 
 Json = dict[str, Any]
-Maker = Callable[[Where, ProjectHistory, Disclosure], Json | None]
+Maker = Callable[[DatasetScope, ProjectHistory, Disclosure], Json | None]
 
 
-def _contract(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_contract_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a contract's signing, or None if the log entry `entry` signed none."""
     signed_contract = history.contract
     if signed_contract is None or signed_contract.seen is not entry:
         return None
     facts = entry.facts
     contract = {
-        **_reference(history, signed_contract),
+        **_build_contract_reference(history, signed_contract),
         "title": history.title,
         "description": facts["number"],
         "status": "active",
@@ -46,7 +46,7 @@ def _contract(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
         },
     }
     award: Json = {"id": parts.award_id(history, signed_contract.award), "status": "active"}
-    party = parts.firm_party(signed_contract.firm, "tenderer", "supplier", "payee")
+    party = parts.contractor_party(signed_contract.firm, "tenderer", "supplier", "payee")
     release: Json = {
         "tag": ["contract"],
         "contracts": [contract],
@@ -54,7 +54,10 @@ def _contract(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
     }
     if "method" in facts:  # a small purchase has no earlier tender or award release
         party["roles"].remove("tenderer")
-        award |= {"value": amount(facts["amount"]), "suppliers": [parts.firm(signed_contract.firm)]}
+        award |= {
+            "value": amount(facts["amount"]),
+            "suppliers": [parts.contractor_reference(signed_contract.firm)],
+        }
         release["tender"] = {
             "id": parts.tender_id(history),
             "status": "complete",
@@ -63,7 +66,7 @@ def _contract(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
     return release | ({"awards": [award]} if signed_contract.award else {})
 
 
-def _reference(history: ProjectHistory, contract: Contract) -> Json:
+def _build_contract_reference(history: ProjectHistory, contract: Contract) -> Json:
     """Return the OCDS contract and award ids that identify a contract in a release."""
     return {
         "id": parts.contract_id(history, contract),
@@ -71,7 +74,9 @@ def _reference(history: ProjectHistory, contract: Contract) -> Json:
     }
 
 
-def _transaction(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_transaction_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
     """Return the OCDS release for a payment, reversal or reclaim, or None if the log entry `entry` made no contract
     transaction.
     """
@@ -79,12 +84,16 @@ def _transaction(scope: Where, history: ProjectHistory, entry: Disclosure) -> Js
     if latest is None or latest.seen is not entry or latest.contract is None:
         return None
     transaction = parts.transaction(scope, latest) | {"uri": parts.page(scope, entry)}
-    contract = _reference(history, latest.contract) | {"implementation": {"transactions": [transaction]}}
-    payee = parts.firm_party(latest.firm, "payee")
+    contract = _build_contract_reference(history, latest.contract) | {
+        "implementation": {"transactions": [transaction]}
+    }
+    payee = parts.contractor_party(latest.firm, "payee")
     return {"tag": ["implementation"], "contracts": [contract], "parties": [parts.office_party(scope), payee]}
 
 
-def _milestone(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_milestone_met_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
     """Return the OCDS release that marks a milestone as met, or None if it is unknown."""
     contract, number = history.contract, entry.facts.get("milestone")
     if contract is None or number is None:
@@ -95,25 +104,27 @@ def _milestone(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json
         "dateMet": instant(entry.at),
         "dateModified": instant(entry.at),
     }
-    return _progress(history, contract, {"milestones": [met]})
+    return _build_progress_release(history, contract, {"milestones": [met]})
 
 
-def _sent_back(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_milestone_rejected_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
     """Return the OCDS release that marks a rejected milestone as not met, or None if it is unknown."""
     contract, number = history.contract, entry.facts.get("milestone")
     if contract is None or number is None:
         return None
     missed = {"id": str(number), "status": "notMet", "dateModified": instant(entry.at)}
-    return _progress(history, contract, {"milestones": [missed]})
+    return _build_progress_release(history, contract, {"milestones": [missed]})
 
 
-def _progress(history: ProjectHistory, contract: Contract, implementation: Json) -> Json:
+def _build_progress_release(history: ProjectHistory, contract: Contract, implementation: Json) -> Json:
     """Return an OCDS `implementationUpdate` release for a contract."""
-    contract_update = _reference(history, contract) | {"implementation": implementation}
+    contract_update = _build_contract_reference(history, contract) | {"implementation": implementation}
     return {"tag": ["implementationUpdate"], "contracts": [contract_update]}
 
 
-def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def amendment(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Return the OCDS amendment release for a variation or resumption of the running contract, or None if the log
     entry `told` is neither.
     """
@@ -127,7 +138,7 @@ def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
         "description": told.text,
         "releaseID": parts.release_id(told),
     }
-    amended = _reference(life, contract) | {
+    amended = _build_contract_reference(life, contract) | {
         "value": amount(contract.fen),
         "period": {
             "startDate": midnight(contract.seen.facts["starts_on"]),
@@ -145,15 +156,17 @@ def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
     return {"tag": ["contractAmendment"], "contracts": [amended]}
 
 
-def _accepted(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_acceptance_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that adds a completion certificate, or None if there is no contract."""
     if history.contract is None:
         return None
     certificate = parts.document(scope, entry, "completionCertificate", entry.facts.get("notice", ""))
-    return _progress(history, history.contract, {"documents": [certificate]})
+    return _build_progress_release(history, history.contract, {"documents": [certificate]})
 
 
-def _moved(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_stage_change_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
     """Return the release for a stage change that voids an acceptance or ends a contract, or None.
 
     OCDS cannot remove documents, so voided acceptance notices lose their type and state the reason.
@@ -166,17 +179,21 @@ def _moved(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | N
         for earlier in recent_entries
         if earlier.kind == "notice.E3"
     ]
-    return _progress(history, history.contract, {"documents": voided_documents}) if voided_documents else None
+    return (
+        _build_progress_release(history, history.contract, {"documents": voided_documents})
+        if voided_documents
+        else None
+    )
 
 
-def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def ended(where: DatasetScope, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Return the OCDS release for a contract's completion, replacement or termination; None if the log entry `told`
     ended none.
     """
     ended_contract = next((candidate for candidate in life.contracts if candidate.ended is told), None)
     if ended_contract is None:
         return None
-    contract = _reference(life, ended_contract) | {"status": "terminated"}
+    contract = _build_contract_reference(life, ended_contract) | {"status": "terminated"}
     dropped = [milestone for milestone in ended_contract.milestones if milestone.dropped]
     if dropped:
         missed = [
@@ -190,17 +207,17 @@ def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
 
 
 MAKERS: dict[str, Maker] = {
-    "money.contract": _contract,
-    "money.pay": _transaction,
-    "money.release_retention": _transaction,
-    "money.reverse": _transaction,
-    "money.reclaim": _transaction,
-    "project.milestone": _milestone,
-    "project.milestone_returned": _sent_back,
+    "money.contract": _build_contract_release,
+    "money.pay": _build_transaction_release,
+    "money.release_retention": _build_transaction_release,
+    "money.reverse": _build_transaction_release,
+    "money.reclaim": _build_transaction_release,
+    "project.milestone": _build_milestone_met_release,
+    "project.milestone_returned": _build_milestone_rejected_release,
     "money.reduce": amendment,
     "project.resume": amendment,
-    "notice.E3": _accepted,
+    "notice.E3": _build_acceptance_release,
     "notice.E4": ended,
     "money.replace": ended,
-    "project.moved": _moved,
+    "project.moved": _build_stage_change_release,
 }

@@ -10,15 +10,17 @@ from collections.abc import Sequence
 from typing import Any
 
 Json = dict[str, Any]
-_OF_A_RELEASE = ("id", "date", "tag")
-_WHOLE = ("additionalIdentifiers", "additionalClassifications")
+_RELEASE_ONLY_FIELDS = ("id", "date", "tag")
+_WHOLE_LIST_MERGE_FIELDS = ("additionalIdentifiers", "additionalClassifications")
 
 
 def compiled(releases: Sequence[Json]) -> Json:
     """Merge `releases`, given oldest first, into an OCDS compiled release."""
     state: Json = {}
     for release in releases:
-        _merge(state, {name: value for name, value in release.items() if name not in _OF_A_RELEASE})
+        _merge_into(
+            state, {name: value for name, value in release.items() if name not in _RELEASE_ONLY_FIELDS}
+        )
     last = releases[-1]
     head = {
         "ocid": last["ocid"],
@@ -29,31 +31,31 @@ def compiled(releases: Sequence[Json]) -> Json:
     return head | {name: value for name, value in state.items() if name != "ocid"}
 
 
-def _merge(old: Json, new: Json) -> None:
+def _merge_into(old: Json, new: Json) -> None:
     """Merge `new` into `old` in place, by the OCDS rules."""
     for name, value in new.items():
         if value is None:
             old.pop(name, None)
         elif isinstance(value, dict):
-            _merge(old.setdefault(name, {}), value)
-        elif _by_id(name, value):
-            old[name] = _merged(old.get(name, []), value)
+            _merge_into(old.setdefault(name, {}), value)
+        elif _is_merged_by_id(name, value):
+            old[name] = _merge_lists_by_id(old.get(name, []), value)
         else:
             old[name] = value
 
 
-def _by_id(name: str, value: object) -> bool:
+def _is_merged_by_id(name: str, value: object) -> bool:
     """Return whether a field is a list of objects that OCDS merges by `id`."""
     return (
-        name not in _WHOLE
+        name not in _WHOLE_LIST_MERGE_FIELDS
         and isinstance(value, list)
         and all(isinstance(item, dict) and "id" in item for item in value)
     )
 
 
-def _merged(old: list[Json], new: list[Json]) -> list[Json]:
+def _merge_lists_by_id(old: list[Json], new: list[Json]) -> list[Json]:
     """Merge two lists of objects by `id` and return the result."""
     by_id = {item["id"]: item for item in old}
     for item in new:
-        _merge(by_id.setdefault(item["id"], {}), item)
+        _merge_into(by_id.setdefault(item["id"], {}), item)
     return list(by_id.values())

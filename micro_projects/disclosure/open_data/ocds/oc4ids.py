@@ -52,12 +52,12 @@ def projects(data: Dataset) -> bytes | None:
         "publisher": {"name": data.where.office_name, "uri": data.where.base},
         "license": LICENCE.url,
         "publicationPolicy": f"{data.where.base}/open-data",
-        "projects": [_project(data, history) for history in histories],
+        "projects": [_build_project(data, history) for history in histories],
     }
     return as_json(package)
 
 
-def _project(data: Dataset, history: ProjectHistory) -> Json:
+def _build_project(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS object for one project."""
     text, scope = data.texts.get(history.code, {}), data.where
     assert history.approved is not None
@@ -67,7 +67,7 @@ def _project(data: Dataset, history: ProjectHistory) -> Json:
         budget["amount"] = amount(total_fen)
         if lines:
             budget["budgetBreakdowns"] = [{"id": "sources", "budgetBreakdown": lines}]
-    return _full(
+    return _drop_empty_values(
         {
             "id": parts.project_id(history.code),
             "identifiers": [{"id": history.code, "scheme": scope.base}],
@@ -81,9 +81,9 @@ def _project(data: Dataset, history: ProjectHistory) -> Json:
             "budget": budget,
             "locations": [{"id": "1", "description": history.location}] if history.location else None,
             "benefits": [{"description": text["beneficiaries"]}] if text.get("beneficiaries") else None,
-            "implementationPeriod": _period(history),
-            "parties": _parties(data, history),
-            "completion": _completion(data, history),
+            "implementationPeriod": _build_implementation_period(history),
+            "parties": _build_parties(data, history),
+            "completion": _build_completion(data, history),
             "documents": [
                 parts.document(scope, entry, kind, entry.facts.get("notice", ""))
                 for entry, kind in (
@@ -92,17 +92,17 @@ def _project(data: Dataset, history: ProjectHistory) -> Json:
                 )
                 if entry is not None
             ],
-            "contractingProcesses": [_process(data, history)],
+            "contractingProcesses": [_build_contracting_process(data, history)],
         }
     )
 
 
-def _full(value: Json) -> Json:
+def _drop_empty_values(value: Json) -> Json:
     """Return the dict without its empty values, which OC4IDS does not allow."""
     return {name: item for name, item in value.items() if item not in (None, "", [], {})}
 
 
-def _period(history: ProjectHistory) -> Json | None:
+def _build_implementation_period(history: ProjectHistory) -> Json | None:
     """Return a project's implementation period, from its first contract to its latest; None without one."""
     if history.contract is None:
         return None
@@ -110,7 +110,7 @@ def _period(history: ProjectHistory) -> Json | None:
     return {"startDate": midnight(first), "endDate": last_second(history.contract.ends_on.isoformat())}
 
 
-def _parties(data: Dataset, history: ProjectHistory) -> list[Json]:
+def _build_parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     """Return a project's OC4IDS parties: the sub-district office, contractors and funders."""
     _, _, funders = parts.budget(data.where, history, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
@@ -125,13 +125,13 @@ def _parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     ]
     return [
         office,
-        *(parts.firm_party(contractor, "supplier", "payee") for contractor in contractors.values()),
-        *(parts.firm_party(contractor, "payee") for contractor in repairers),
+        *(parts.contractor_party(contractor, "supplier", "payee") for contractor in contractors.values()),
+        *(parts.contractor_party(contractor, "payee") for contractor in repairers),
         *funders[1:],
     ]
 
 
-def _completion(data: Dataset, history: ProjectHistory) -> Json | None:
+def _build_completion(data: Dataset, history: ProjectHistory) -> Json | None:
     """Return a project's OC4IDS completion details, or None if it has not been accepted."""
     if history.acceptance is None:
         return None
@@ -139,12 +139,14 @@ def _completion(data: Dataset, history: ProjectHistory) -> Json | None:
     if history.settlement is not None:
         completion |= {
             "finalValueDetails": history.settlement.text,
-            "finalValue": _final_value(data, history, history.settlement.facts),
+            "finalValue": _compute_final_value(data, history, history.settlement.facts),
         }
-    return _full(completion)
+    return _drop_empty_values(completion)
 
 
-def _final_value(data: Dataset, history: ProjectHistory, settlement: Mapping[str, Any]) -> Json | None:
+def _compute_final_value(
+    data: Dataset, history: ProjectHistory, settlement: Mapping[str, Any]
+) -> Json | None:
     """Return a project's final cost, paid or not, excluding advances owed back; None if the account is redacted."""
     if history.exact and not settlement:
         return None
@@ -154,13 +156,13 @@ def _final_value(data: Dataset, history: ProjectHistory, settlement: Mapping[str
     return amount(settlement.get("paid", 0) + settlement.get("retention", 0) + owed)
 
 
-def _process(data: Dataset, history: ProjectHistory) -> Json:
+def _build_contracting_process(data: Dataset, history: ProjectHistory) -> Json:
     """Return a project's OC4IDS contracting process, with links to its OCDS releases."""
     releases = ocds_releases.of_project(data, history.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
         "id": parts.ocid(history.code),
-        "summary": _summary(data, history),
+        "summary": _build_process_summary(data, history),
         "releases": [
             {
                 "id": release["id"],
@@ -173,7 +175,7 @@ def _process(data: Dataset, history: ProjectHistory) -> Json:
     }
 
 
-def _summary(data: Dataset, history: ProjectHistory) -> Json:
+def _build_process_summary(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
     contract, nature = history.contract, NATURE.get(history.kind)
     summary = {
@@ -181,9 +183,9 @@ def _summary(data: Dataset, history: ProjectHistory) -> Json:
         "externalReference": contract.seen.facts["number"] if contract else None,
         "nature": [nature] if nature else None,
         "title": history.title,
-        "status": _status(history),
-        "tender": _tender(data, history),
-        "suppliers": [parts.firm(contract.firm)] if contract else None,
+        "status": _get_contracting_status(history),
+        "tender": _build_tender(data, history),
+        "suppliers": [parts.contractor_reference(contract.firm)] if contract else None,
     }
     if contract is not None:
         facts = contract.seen.facts
@@ -193,20 +195,20 @@ def _summary(data: Dataset, history: ProjectHistory) -> Json:
                 "startDate": midnight(facts["starts_on"]),
                 "endDate": last_second(facts["ends_on"]),
             },
-            "modifications": _modifications(contract),
+            "modifications": _build_modifications(contract),
             "transactions": [
                 parts.transaction(data.where, transaction)
                 for transaction in history.transactions
                 if transaction.contract
             ],
-            "milestones": [_milestone(history, milestone) for milestone in contract.milestones],
+            "milestones": [_build_milestone(history, milestone) for milestone in contract.milestones],
         }
     if history.settlement is not None:
-        summary["finalValue"] = _final_value(data, history, history.settlement.facts)
-    return _full(summary)
+        summary["finalValue"] = _compute_final_value(data, history, history.settlement.facts)
+    return _drop_empty_values(summary)
 
 
-def _status(history: ProjectHistory) -> str:
+def _get_contracting_status(history: ProjectHistory) -> str:
     """Return a project's OC4IDS contracting status: `pre-award`, `active` or `closed`."""
     if history.settlement is not None or history.terminated is not None:
         return "closed"
@@ -214,7 +216,7 @@ def _status(history: ProjectHistory) -> str:
     return "active" if history.running is not None or is_redacted else "pre-award"
 
 
-def _tender(data: Dataset, history: ProjectHistory) -> Json | None:
+def _build_tender(data: Dataset, history: ProjectHistory) -> Json | None:
     """Return the OC4IDS tender details of a project's latest invitation to quote, or None."""
     if not history.invitations:
         return None
@@ -227,14 +229,16 @@ def _tender(data: Dataset, history: ProjectHistory) -> Json | None:
     if invitation.opened is not None:
         tender["numberOfTenderers"] = len(invitation.quotations)
         tender["tenderers"] = [
-            parts.firm({"credit_code": quotation["contractor"], "name": quotation.get("name", "")})
+            parts.contractor_reference(
+                {"credit_code": quotation["contractor"], "name": quotation.get("name", "")}
+            )
             for quotation in invitation.quotations
         ]
     tender["procuringEntity"] = parts.office(data.where)
-    return _full(tender)
+    return _drop_empty_values(tender)
 
 
-def _modifications(contract: Contract) -> list[Json]:
+def _build_modifications(contract: Contract) -> list[Json]:
     """Return a contract's changes as OC4IDS modifications, with old and new values and end dates."""
     modifications, value, days = [], contract.signed_fen, 0
     for change in contract.changes:
@@ -253,14 +257,14 @@ def _modifications(contract: Contract) -> list[Json]:
             "oldContractPeriod": {"endDate": last_second(old_end.isoformat())},
             "newContractPeriod": {"endDate": last_second(contract.last_day(days).isoformat())},
         }
-        modifications.append(_full(modification))
+        modifications.append(_drop_empty_values(modification))
     return modifications
 
 
-def _milestone(history: ProjectHistory, milestone: Milestone) -> Json:
+def _build_milestone(history: ProjectHistory, milestone: Milestone) -> Json:
     """Return a contract milestone as an OC4IDS object."""
     plan, verified = milestone.plan, milestone.verified
-    return _full(
+    return _drop_empty_values(
         {
             "id": str(milestone.number),
             "title": plan["title"],

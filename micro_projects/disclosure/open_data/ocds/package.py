@@ -36,7 +36,7 @@ def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any
     }
 
 
-def _package(data: Dataset, name: str) -> dict[str, Any]:
+def _build_package_metadata(data: Dataset, name: str) -> dict[str, Any]:
     """Return the OCDS package metadata for a cycle's file `name`."""
     scope = data.where
     return head(f"{scope.folder}/{name}", scope.base, scope.office_name, data.newest)
@@ -45,19 +45,21 @@ def _package(data: Dataset, name: str) -> dict[str, Any]:
 def releases(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS release package as JSON, or None if there are no releases (empty packages are invalid)."""
     all_releases = [
-        release for _ocid, process_releases in ocds_releases.every(data) for release in process_releases
+        release
+        for _ocid, process_releases in ocds_releases.iter_by_project(data)
+        for release in process_releases
     ]
     if not all_releases:
         return None
-    return as_json(_package(data, "ocds-releases.json") | {"releases": all_releases})
+    return as_json(_build_package_metadata(data, "ocds-releases.json") | {"releases": all_releases})
 
 
 def records(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS record package as JSON, one record per project, or None if there are no releases."""
     all_records = [
         {"ocid": ocid, "releases": process_releases, "compiledRelease": ocds_merge.compiled(process_releases)}
-        for ocid, process_releases in ocds_releases.every(data)
+        for ocid, process_releases in ocds_releases.iter_by_project(data)
     ]
     if not all_records:
         return None
-    return as_json(_package(data, "ocds-records.json") | {"records": all_records})
+    return as_json(_build_package_metadata(data, "ocds-records.json") | {"records": all_records})

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.life_parts import Contract, Transaction
 from micro_projects.disclosure.open_data.tables.writing import amount, instant
@@ -54,12 +54,12 @@ def tender_id(life: ProjectHistory) -> str:
     return f"{life.code}-T"
 
 
-def office(where: Where) -> Json:
+def office(where: DatasetScope) -> Json:
     """Return an OCDS organisation reference to the sub-district office, which is the buyer and payer."""
     return {"id": f"{OFFICES}-{where.office}", "name": where.office_name}
 
 
-def office_party(where: Where) -> Json:
+def office_party(where: DatasetScope) -> Json:
     """Return the OCDS party object for the sub-district office."""
     return {
         **office(where),
@@ -73,15 +73,15 @@ def _get_scheme(code: str) -> str:
     return "CN-PAYEE" if "-" in code else FIRMS
 
 
-def firm(told: dict[str, str]) -> Json:
+def contractor_reference(told: dict[str, str]) -> Json:
     """Return an OCDS organisation reference to a contractor, given its credit code and name."""
     code = told["credit_code"]
     return {"id": f"{_get_scheme(code)}-{code}", "name": told.get("name") or code}
 
 
-def firm_party(told: dict[str, str], *roles: str) -> Json:
+def contractor_party(told: dict[str, str], *roles: str) -> Json:
     """Return the OCDS party object for a contractor with these roles."""
-    reference = firm(told)
+    reference = contractor_reference(told)
     identifier = {
         "scheme": _get_scheme(told["credit_code"]),
         "id": told["credit_code"],
@@ -90,7 +90,7 @@ def firm_party(told: dict[str, str], *roles: str) -> Json:
     return {**reference, "identifier": identifier, "roles": list(roles)}
 
 
-def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Json], list[Json]]:
+def budget(where: DatasetScope, life: ProjectHistory, role: str) -> tuple[int, list[Json], list[Json]]:
     """Return a project's total budget in fen, its breakdown by source, and the funders as parties with `role`.
 
     Both lists are empty if the project has only public money.
@@ -110,7 +110,7 @@ def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Jso
     return total_fen, lines, parties
 
 
-def transaction(where: Where, made: Transaction) -> Json:
+def transaction(where: DatasetScope, made: Transaction) -> Json:
     """Return the OCDS transaction for a payment to a contractor. A negative value is a refund or correction."""
     return {
         "id": made.seen.id,
@@ -118,16 +118,16 @@ def transaction(where: Where, made: Transaction) -> Json:
         "date": instant(made.seen.at),
         "value": amount(made.fen),
         "payer": office(where),
-        "payee": firm(made.firm),
+        "payee": contractor_reference(made.firm),
     }
 
 
-def page(where: Where, told: Disclosure) -> str:
+def page(where: DatasetScope, told: Disclosure) -> str:
     """Return the URL of a log entry's page."""
     return f"{where.base}/disclosures/{told.log}/{told.index}"
 
 
-def document(where: Where, told: Disclosure, kind: str, title: str) -> Json:
+def document(where: DatasetScope, told: Disclosure, kind: str, title: str) -> Json:
     """Return an OCDS document object for a log entry; `kind` is an OCDS document type."""
     return {
         "id": told.id,

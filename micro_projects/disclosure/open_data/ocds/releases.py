@@ -8,7 +8,7 @@ from typing import Any
 from micro_projects.disclosure.open_data.ocds import contract_releases as ocds_contract_releases
 from micro_projects.disclosure.open_data.ocds import parts
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.writing import amount, instant
 
@@ -19,11 +19,11 @@ Json = dict[str, Any]
 def of_project(data: Dataset, code: str) -> list[Json]:
     """Return a project's OCDS releases in log order, cached on `data`. Each contains only its entry's information."""
     if code not in data.releases:
-        data.releases[code] = _made(data, code)
+        data.releases[code] = _build_project_releases(data, code)
     return data.releases[code]
 
 
-def _made(data: Dataset, code: str) -> list[Json]:
+def _build_project_releases(data: Dataset, code: str) -> list[Json]:
     """Replay a project's log entries and return the OCDS (open contracting) releases that they produce."""
     history, releases = data.born(code), []
     roles: dict[str, list[str]] = {}
@@ -32,12 +32,12 @@ def _made(data: Dataset, code: str) -> list[Json]:
         builder = MAKERS.get(entry.kind)
         release = builder(data.where, history, entry) if builder and history.approved is not None else None
         if release is not None:
-            releases.append(_head(data.where, entry) | release)
-            _keep_roles(releases[-1]["parties"], roles)
+            releases.append(_build_common_fields(data.where, entry) | release)
+            _carry_over_party_roles(releases[-1]["parties"], roles)
     return releases
 
 
-def _keep_roles(parties: list[Json], earlier_roles: dict[str, list[str]]) -> None:
+def _carry_over_party_roles(parties: list[Json], earlier_roles: dict[str, list[str]]) -> None:
     """Add each party's earlier roles from `earlier_roles`, because OCDS merging replaces the list of roles."""
     for party in parties:
         party["roles"] = earlier_roles[party["id"]] = list(
@@ -45,7 +45,7 @@ def _keep_roles(parties: list[Json], earlier_roles: dict[str, list[str]]) -> Non
         )
 
 
-def _head(scope: Where, entry: Disclosure) -> Json:
+def _build_common_fields(scope: DatasetScope, entry: Disclosure) -> Json:
     """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `entry`."""
     return {
         "ocid": parts.ocid(entry.about),
@@ -59,12 +59,12 @@ def _head(scope: Where, entry: Disclosure) -> Json:
     }
 
 
-def _also(scope: Where, *other_parties: Json) -> list[Json]:
+def _list_parties(scope: DatasetScope, *other_parties: Json) -> list[Json]:
     """Return an OCDS release's list of parties: the sub-district office followed by `firms`."""
     return [parts.office_party(scope), *other_parties]
 
 
-def _planning(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_planning_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release stating a project's budget, or None if the amount is unknown."""
     if history.approved_fen is None:
         return None
@@ -79,13 +79,13 @@ def _planning(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
     return {
         "tag": ["planning" if entry.kind == "money.commit" else "planningUpdate"],
         "planning": {"budget": budget | ({"budgetBreakdown": lines} if lines else {})},
-        "parties": _also(scope, *funders[1:]),
+        "parties": _list_parties(scope, *funders[1:]),
     }
 
 
-def _imported(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_import_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the first release of an imported project: its budget and any contract that it already had."""
-    release = _planning(scope, history, entry)
+    release = _build_planning_release(scope, history, entry)
     if release is None:
         return None
     release["planning"]["rationale"] = entry.text
@@ -97,7 +97,7 @@ def _imported(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
     return release | contract_release | {"tag": ["planning", "award", "contract"], "awards": [award]}
 
 
-def _tender(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_tender_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
     invitation, facts = history.invitations[-1], entry.facts
     if "opens_at" not in facts:
@@ -117,27 +117,32 @@ def _tender(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | 
         else None,
         "tenderPeriod": {"startDate": instant(entry.at), "endDate": instant(facts["opens_at"])},
         "documents": [
-            parts.document(scope, entry, "tenderNotice", _invited(history.code, invitation.number))
+            parts.document(
+                scope, entry, "tenderNotice", _format_invitation_title(history.code, invitation.number)
+            )
         ],
     }
-    return {"tag": ["tender" if invitation.number == 1 else "tenderAmendment"], "tender": _full(tender)}
+    return {
+        "tag": ["tender" if invitation.number == 1 else "tenderAmendment"],
+        "tender": _drop_empty_values(tender),
+    }
 
 
-def _full(value: Json) -> Json:
+def _drop_empty_values(value: Json) -> Json:
     """Return the dict without its None and empty string values."""
     return {name: item for name, item in value.items() if item not in (None, "")}
 
 
-def _opened(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json:
+def _build_bids_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json:
     """Return the OCDS release that lists the bids when quotations are opened."""
     quotations = history.invitations[-1].quotations if history.invitations else []
-    bidders = [_quoting(quotation) for quotation in quotations]
+    bidders = [_get_bidder(quotation) for quotation in quotations]
     bids = [
         {
             "id": f"{parts.tender_id(history)}{history.invitations[-1].number}-{quotation['contractor']}",
             "status": "valid",
             "date": instant(entry.at),
-            "tenderers": [parts.firm(_quoting(quotation))],
+            "tenderers": [parts.contractor_reference(_get_bidder(quotation))],
             "value": amount(quotation["fen"]),
         }
         for quotation in quotations
@@ -153,46 +158,50 @@ def _opened(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json:
                 for quotation in invitation.quotations
             }
         ),
-        "tenderers": [parts.firm(bidder) for bidder in bidders],
+        "tenderers": [parts.contractor_reference(bidder) for bidder in bidders],
     }
     return {
         "tag": ["tenderUpdate"],
         "tender": tender,
         "bids": {"details": bids},
-        "parties": _also(scope, *(parts.firm_party(bidder, "tenderer") for bidder in bidders)),
+        "parties": _list_parties(scope, *(parts.contractor_party(bidder, "tenderer") for bidder in bidders)),
     }
 
 
-def _quoting(quotation: Json) -> dict[str, str]:
+def _get_bidder(quotation: Json) -> dict[str, str]:
     """Return the credit code and name of a quotation's bidder."""
     return {"credit_code": quotation["contractor"], "name": quotation.get("name", "")}
 
 
-def _void(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json:
+def _build_tender_cancellation(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json:
     """Return the OCDS release that cancels a project's tender. A new invitation to quote reactivates it."""
     return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(history), "status": "cancelled"}}
 
 
-def _varied(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_variation_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a project variation, or None if it changes nothing in OCDS.
 
     It amends a running contract. Without one, extra money amends the budget and a scope change cancels the tender.
     """
     if history.running is not None:
         return ocds_contract_releases.amendment(scope, history, entry)
-    release = _planning(scope, history, entry) if entry.facts.get("fen") else None
-    cancellation = _void(scope, history, entry) if entry.facts.get("scope") and history.invitations else None
-    return _both(release, cancellation)
+    release = _build_planning_release(scope, history, entry) if entry.facts.get("fen") else None
+    cancellation = (
+        _build_tender_cancellation(scope, history, entry)
+        if entry.facts.get("scope") and history.invitations
+        else None
+    )
+    return _combine_releases(release, cancellation)
 
 
-def _both(first: Json | None, second: Json | None) -> Json | None:
+def _combine_releases(first: Json | None, second: Json | None) -> Json | None:
     """Combine two partial OCDS releases and their tags. If one is None, return the other."""
     if first is None or second is None:
         return first or second
     return first | second | {"tag": first["tag"] + second["tag"]}
 
 
-def _award(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_award_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a new or corrected award notice, or None if the log entry `entry` made no award."""
     current_award = history.award
     if current_award is None or current_award.seen is not entry:
@@ -204,19 +213,19 @@ def _award(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | N
         "status": "pending",
         "date": instant(entry.at),
         "value": amount(current_award.fen),
-        "suppliers": [parts.firm(current_award.firm)],
+        "suppliers": [parts.contractor_reference(current_award.firm)],
         "documents": [parts.document(scope, entry, "awardNotice", entry.facts["notice"])],
     }
     is_first = sum(earlier.kind == "notice.E1" for earlier in history.seen) == 1
     is_new = not current_award.corrected if history.exact else is_first or current_award.number > 1
     return {
         "tag": ["award" if is_new else "awardUpdate"],
-        "awards": [_full(award)],
-        "parties": _also(scope, parts.firm_party(current_award.firm, "tenderer", "supplier")),
+        "awards": [_drop_empty_values(award)],
+        "parties": _list_parties(scope, parts.contractor_party(current_award.firm, "tenderer", "supplier")),
     }
 
 
-def _released(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_award_activation(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that activates an award when its notice is released, or None for other notices."""
     award = history.award
     is_award_notice = award is not None and entry.facts.get("notice") == award.seen.facts.get("notice", "")
@@ -228,59 +237,68 @@ def _released(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json 
     }
 
 
-def _award_fell(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_award_cancellation(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that cancels an award, or None if the log entry `entry` cancelled none."""
     cancelled = next((candidate for candidate in history.awards if candidate.cancelled is entry), None)
     if cancelled is None:
         return None
     award = {"id": parts.award_id(history, cancelled.number), "status": "cancelled"}
     release = {"tag": ["awardCancellation"], "awards": [award]}
-    return _both(release, _void(scope, history, entry) if entry.facts.get("outcome") == "procedure" else None)
+    return _combine_releases(
+        release,
+        _build_tender_cancellation(scope, history, entry)
+        if entry.facts.get("outcome") == "procedure"
+        else None,
+    )
 
 
-def _terminated(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_termination_release(
+    scope: DatasetScope, history: ProjectHistory, entry: Disclosure
+) -> Json | None:
     """Return the OCDS release for a project's termination: it ends the running contract, or else cancels the award
     and tender.
     """
     ended = ocds_contract_releases.ended(scope, history, entry)
-    return ended or _both(_award_fell(scope, history, entry), _void(scope, history, entry))
+    return ended or _combine_releases(
+        _build_award_cancellation(scope, history, entry), _build_tender_cancellation(scope, history, entry)
+    )
 
 
-def _struck(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+def _build_reversal_release(scope: DatasetScope, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a reversed ledger entry: a budget update for a contribution, otherwise a
     transaction. None if neither applies.
     """
     if any(posting["from"] == "committed" for posting in entry.facts.get("postings", ())):
-        return _planning(scope, history, entry)
+        return _build_planning_release(scope, history, entry)
     return ocds_contract_releases.MAKERS["money.reclaim"](scope, history, entry)
 
 
 MAKERS: dict[str, Maker] = {
     **ocds_contract_releases.MAKERS,
-    "money.commit": _planning,
-    "money.opening": _imported,
-    "money.contribute": _planning,
-    "money.strike": _struck,
-    "money.supplement": _varied,
-    "project.variation": _varied,
-    "project.quotations_void": _void,
-    "money.terminate": _terminated,
-    "project.terminated": _terminated,
-    "project.invite": _tender,
-    "project.opened": _opened,
-    "notice.E1": _award,
-    "notice.released": _released,
-    "project.award_cancelled": _award_fell,
+    "money.commit": _build_planning_release,
+    "money.opening": _build_import_release,
+    "money.contribute": _build_planning_release,
+    "money.strike": _build_reversal_release,
+    "money.supplement": _build_variation_release,
+    "project.variation": _build_variation_release,
+    "project.quotations_void": _build_tender_cancellation,
+    "money.terminate": _build_termination_release,
+    "project.terminated": _build_termination_release,
+    "project.invite": _build_tender_release,
+    "project.opened": _build_bids_release,
+    "notice.E1": _build_award_release,
+    "notice.released": _build_award_activation,
+    "project.award_cancelled": _build_award_cancellation,
 }
 
 
-def every(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
+def iter_by_project(data: Dataset) -> Iterator[tuple[str, list[Json]]]:
     """Yield (ocid, releases) for each project in the dataset that has OCDS releases."""
     for code in data.lives:
         if data.is_mine(code) and (releases := of_project(data, code)):
             yield parts.ocid(code), releases
 
 
-def _invited(code: str, number: int) -> str:
+def _format_invitation_title(code: str, number: int) -> str:
     """Return the Chinese title of a project's `number`th invitation to quote."""
     return f"{code} 第{number}次报价邀请"  # zh only

@@ -12,7 +12,7 @@ import unicodedata
 MARK = "'"
 FORMULA = frozenset("=+-@＝＋－＠﹦﹢﹣﹫|%")
 """Leading characters that spreadsheets, input methods or importers may treat as a formula or command."""
-_LONG = re.compile(r"0[0-9]+|[0-9]{12,}|[0-9]+[Ee][0-9]+")
+_FRAGILE_NUMBER = re.compile(r"0[0-9]+|[0-9]{12,}|[0-9]+[Ee][0-9]+")
 """Digit strings that a spreadsheet would corrupt, such as invoice numbers shown as 1.44E+17 or without leading
 zeros.
 """
@@ -21,7 +21,7 @@ _BREAKS = frozenset("\t\r\n\x0b\x0c\x85\u2028\u2029")
 
 def harmless(cell: str) -> str:
     """Return `cell` with a leading apostrophe if a spreadsheet could run it as a formula or corrupt its digits."""
-    return MARK + cell if _dangerous(cell) or _LONG.fullmatch(cell) else cell
+    return MARK + cell if _needs_escaping(cell) or _FRAGILE_NUMBER.fullmatch(cell) else cell
 
 
 def restored(cell: str) -> str:
@@ -29,7 +29,7 @@ def restored(cell: str) -> str:
     return cell.removeprefix(MARK)
 
 
-def _dangerous(cell: str) -> bool:
+def _needs_escaping(cell: str) -> bool:
     """Return whether a CSV cell starts with a formula character, line break or apostrophe and so needs escaping."""
     if not cell:
         return False

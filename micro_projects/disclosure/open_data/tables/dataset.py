@@ -8,7 +8,7 @@ from datetime import UTC, date, datetime
 from functools import cached_property
 from typing import Any
 
-from micro_projects.disclosure.open_data.tables.disclosed import Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import DatasetScope, Disclosure
 from micro_projects.disclosure.open_data.tables.life import ProjectHistory
 from micro_projects.disclosure.open_data.tables.writing import local_day
 
@@ -21,7 +21,7 @@ class Dataset:
     verify.
     """
 
-    where: Where
+    where: DatasetScope
     told: Sequence[Disclosure]
     only: str = ""
     """A project's code if the files cover only that project."""

@@ -51,7 +51,7 @@ class Table:
         return [column.name for column in self.columns]
 
 
-def _read() -> dict[str, Table]:
+def _load_table_definitions() -> dict[str, Table]:
     """Load the table definitions from `dictionary.toml`, by name."""
     with FILE.open("rb") as file:
         definitions = tomllib.load(file)
@@ -68,5 +68,5 @@ def _read() -> dict[str, Table]:
     }
 
 
-TABLES = _read()
+TABLES = _load_table_definitions()
 """All tables by name, in display order."""

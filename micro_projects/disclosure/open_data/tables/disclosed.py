@@ -41,7 +41,7 @@ class Disclosure:
 
 
 @dataclass(frozen=True, slots=True)
-class Where:
+class DatasetScope:
     """A dataset's community, year and base URL. `office` is the sub-district office, which buys and pays."""
 
     place: str

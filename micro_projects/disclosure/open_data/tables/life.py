@@ -129,42 +129,42 @@ class ProjectHistory:
         self.stage = new_stage or self.stage
 
 
-def _funded(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_funding(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a project's approval and the amount committed to it."""
     history.approved = entry
-    history.approved_fen = _moved(entry, to="committed") if "postings" in entry.facts else None
+    history.approved_fen = _sum_postings(entry, to="committed") if "postings" in entry.facts else None
 
 
-def _imported(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_import(history: ProjectHistory, entry: Disclosure) -> None:
     """Start the history of a project that began elsewhere. Earlier payments count as paid but are no transactions."""
-    _funded(history, entry)
+    _apply_funding(history, entry)
     for line in entry.facts.get("imported", ()):
         history.kind, history.paid_before_fen = line["ledger_kind"], line.get("paid", 0)
         history.approved_fen = max(line["budget"], line.get("contracted", 0))
     if "amount" in entry.facts:
-        _contracted(history, entry)
+        _apply_contract(history, entry)
 
 
-def _moved(entry: Disclosure, *, to: str) -> int:
+def _sum_postings(entry: Disclosure, *, to: str) -> int:
     """Return the total of a log entry's ledger postings into the account `to`, in fen."""
     return sum(posting["fen"] for posting in entry.facts.get("postings", ()) if posting["to"] == to)
 
 
-def _contributed(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_contribution(history: ProjectHistory, entry: Disclosure) -> None:
     """Add a payment by a partner or residents to the project's contributions."""
     facts = entry.facts
     if "number" in facts:
         number, name = facts["number"], facts.get("name", "")
         contribution = history.contributions.setdefault(number, Contribution(number, name))
-        contribution.fen += _moved(entry, to="committed")
+        contribution.fen += _sum_postings(entry, to="committed")
 
 
-def _invited(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_invitation(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a new invitation to quote."""
     history.invitations.append(Invitation(len(history.invitations) + 1, entry))
 
 
-def _opened(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_bid_opening(history: ProjectHistory, entry: Disclosure) -> None:
     """Record in a project's history that the log entry `entry` opened the quotations of its latest invitation to
     quote.
     """
@@ -172,7 +172,7 @@ def _opened(history: ProjectHistory, entry: Disclosure) -> None:
         history.invitations[-1].opened = entry
 
 
-def _awarded(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_award(history: ProjectHistory, entry: Disclosure) -> None:
     """Add the contract award announced in the log entry `entry` to a project's history, or correct the current
     award.
     """
@@ -190,13 +190,13 @@ def _awarded(history: ProjectHistory, entry: Disclosure) -> None:
         )
 
 
-def _award_fell(history: ProjectHistory, entry: Disclosure) -> None:
+def _cancel_award(history: ProjectHistory, entry: Disclosure) -> None:
     """Mark the current contract award in a project's history, if any, as cancelled by the log entry `entry`."""
     if history.award is not None:
         history.award.cancelled = entry
 
 
-def _contracted(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_contract(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a newly signed contract and its milestones."""
     if "amount" in entry.facts or history.exact:
         history.signed += 1
@@ -217,42 +217,42 @@ def _contracted(history: ProjectHistory, entry: Disclosure) -> None:
     history.contracts.append(Contract(history.signed, entry, award, contractor, facts["amount"], plan))
 
 
-def _replaced(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_contractor_replacement(history: ProjectHistory, entry: Disclosure) -> None:
     """End the running contract and cancel its award, because the contractor was replaced."""
-    _ended(history, entry)
-    _award_fell(history, entry)
+    _end_contract(history, entry)
+    _cancel_award(history, entry)
 
 
-def _ended(history: ProjectHistory, entry: Disclosure) -> None:
+def _end_contract(history: ProjectHistory, entry: Disclosure) -> None:
     """Mark the running contract in a project's history as ended by the log entry `entry`, dropping its unfinished
     milestones if it ended early.
     """
     if (contract := history.running) is not None:
         contract.ended = entry
         is_unredacted = all(earlier.facts for earlier in history.seen if earlier.kind == "project.milestone")
-        for milestone in _to_do(history, contract):
+        for milestone in _list_unverified_milestones(history, contract):
             milestone.dropped = history.undoes and is_unredacted and entry.kind != "notice.E4"
 
 
-def _mending(history: ProjectHistory, entry: Disclosure) -> None:
+def _record_repairer(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the company engaged to make repairs in the contractor's place."""
     if contractor := entry.facts.get("contractor"):
         history.menders[contractor["credit_code"]] = contractor["name"]
 
 
-def _named(history: ProjectHistory, entry: Disclosure) -> Contract | None:
+def _find_named_contract(history: ProjectHistory, entry: Disclosure) -> Contract | None:
     """Return the project's contract whose number the log entry `entry` states, or None."""
     return next(
         (contract for contract in history.contracts if contract.number == entry.facts["contract"]), None
     )
 
 
-def _paid(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_payment(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a payment and its transaction, working out which contract and company it belongs to."""
-    paid, withheld = _moved(entry, to="paid"), _moved(entry, to="retention")
+    paid, withheld = _sum_postings(entry, to="paid"), _sum_postings(entry, to="retention")
     issuer, contract = entry.facts.get("invoice", {}).get("issuer"), history.contract
     if "contract" in entry.facts:
-        contract = _named(history, entry)
+        contract = _find_named_contract(history, entry)
     elif (
         entry.facts.get("kind") != "mending" and not history.earlier
     ):  # a replaced contractor can still be paid
@@ -271,10 +271,10 @@ def _paid(history: ProjectHistory, entry: Disclosure) -> None:
     if issuer in history.menders:
         contractor = {"credit_code": issuer, "name": history.menders[issuer]}
     history.payments.append(Payment(entry, contract, contractor, entry.facts.get("kind", ""), paid, withheld))
-    _transact(history, entry, contract, contractor, paid)
+    _record_transaction(history, entry, contract, contractor, paid)
 
 
-def _transact(
+def _record_transaction(
     history: ProjectHistory,
     entry: Disclosure,
     contract: Contract | None,
@@ -286,16 +286,16 @@ def _transact(
         history.transactions.append(Transaction(entry, contract, contractor, fen))
 
 
-def _reversed(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_payment_reversal(history: ProjectHistory, entry: Disclosure) -> None:
     """Mark the payment that the log entry `entry` names as reversed in a project's history, and record the refund."""
     number = entry.facts.get("number")
     for payment in history.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
             payment.reversed = entry
-            _transact(history, entry, payment.contract, payment.firm, -payment.paid)
+            _record_transaction(history, entry, payment.contract, payment.firm, -payment.paid)
 
 
-def _milestone(history: ProjectHistory, number: int | None) -> Milestone | None:
+def _find_milestone(history: ProjectHistory, number: int | None) -> Milestone | None:
     """Return the latest contract's milestone with this number, or None."""
     contract = history.contract
     return (
@@ -305,44 +305,44 @@ def _milestone(history: ProjectHistory, number: int | None) -> Milestone | None:
     )
 
 
-def _verified(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_milestone_verification(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a milestone as verified and update the project's progress."""
     history.percent = entry.facts.get("percent", history.percent)
-    if (milestone := _milestone(history, entry.facts.get("milestone"))) is not None:
+    if (milestone := _find_milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.verified = entry
 
 
-def _sent_back(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_milestone_rejection(history: ProjectHistory, entry: Disclosure) -> None:
     """Count one more rejection, in a project's history, of the contract milestone that the log entry `entry` names."""
-    if (milestone := _milestone(history, entry.facts.get("milestone"))) is not None:
+    if (milestone := _find_milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.returned += 1
 
 
-def _variation(history: ProjectHistory, entry: Disclosure) -> Variation | None:
+def _find_variation(history: ProjectHistory, entry: Disclosure) -> Variation | None:
     """Return the project's contract variation whose number the log entry `entry` states, or None."""
     number = entry.facts.get("number")
     return next((variation for variation in history.variations if variation.number == number), None)
 
 
-def _vary(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_variation_proposal(history: ProjectHistory, entry: Disclosure) -> None:
     """Add the contract variation proposed in the log entry `entry` to a project's history, unless it is already
     there.
     """
-    if "number" in entry.facts and _variation(history, entry) is None:
+    if "number" in entry.facts and _find_variation(history, entry) is None:
         history.variations.append(Variation(entry.facts["number"], entry))
 
 
-def _vary_noticed(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_variation_notice(history: ProjectHistory, entry: Disclosure) -> None:
     """Mark the contract variation that the log entry `entry` names as being on public notice, in a project's
     history.
     """
-    if (variation := _variation(history, entry)) is not None:
+    if (variation := _find_variation(history, entry)) is not None:
         variation.state = "noticed"
 
 
-def _varied(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_effective_variation(history: ProjectHistory, entry: Disclosure) -> None:
     """Apply a variation that took effect to the running contract, or to the budget if there is none."""
-    variation = _variation(history, entry)
+    variation = _find_variation(history, entry)
     if variation is not None:
         variation.state, variation.effective = "effective", entry
     fen, days, scope = (entry.facts.get(name, 0) for name in ("fen", "days", "scope"))
@@ -354,43 +354,43 @@ def _varied(history: ProjectHistory, entry: Disclosure) -> None:
         history.running.changes.append(change)
         affected = [
             milestone
-            for milestone in _to_do(history, history.running)
+            for milestone in _list_unverified_milestones(history, history.running)
             if entry.facts.get("milestone") in (None, milestone.number)
         ]
         if len(affected) == 1:  # older entries do not name the milestone
             affected[0].moved += days
 
 
-def _to_do(history: ProjectHistory, contract: Contract) -> list[Milestone]:
+def _list_unverified_milestones(history: ProjectHistory, contract: Contract) -> list[Milestone]:
     """Return a contract's unverified milestones; empty when reproducing the open data of older releases, which
     ignored them.
     """
     return [milestone for milestone in contract.milestones if milestone.verified is None and history.exact]
 
 
-def _resumed(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_resumption(history: ProjectHistory, entry: Disclosure) -> None:
     """Extend the running contract and its unfinished milestones by the days of a suspension."""
     days = entry.facts.get("days", 0)
     if history.running is not None and days:
         number = 1 + sum(earlier.id.startswith("S") for earlier in history.running.changes)
         change = Change(f"S{number}", entry, entry.facts.get("reason", ""), days=days)
         history.running.changes.append(change)
-        for milestone in _to_do(history, history.running):
+        for milestone in _list_unverified_milestones(history, history.running):
             milestone.moved += days
 
 
-def _vary_ended(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_variation_end(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the final state of a variation that did not take effect."""
-    if (variation := _variation(history, entry)) is not None:
+    if (variation := _find_variation(history, entry)) is not None:
         variation.state = entry.facts.get("state", "ended")
 
 
-def _accepted(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_acceptance(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the project's acceptance notice."""
     history.acceptance = entry
 
 
-def _sent_on(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_stage_change(history: ProjectHistory, entry: Disclosure) -> None:
     """Apply a stage change that voids the acceptance or returns the project to procurement."""
     if voids_acceptance(entry) and not history.earlier:
         history.acceptance = None
@@ -399,37 +399,37 @@ def _sent_on(history: ProjectHistory, entry: Disclosure) -> None:
         and history.exact
         and (history.code, entry.at) not in history.money_left
     ):
-        _replaced(history, entry)
+        _apply_contractor_replacement(history, entry)
 
 
-def _settled(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_settlement(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the final account and the advances still owed, and end the contract."""
     history.settlement, history.owed_back_fen = entry, old_advances.owed_back(history)
-    _ended(history, entry)
+    _end_contract(history, entry)
 
 
-def _evaluated(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_evaluation(history: ProjectHistory, entry: Disclosure) -> None:
     """Record an evaluation result and close the project, with reservations if it was unfavourable."""
     history.evaluations.append(entry)
     if history.stage in ("settled", "evaluating") and (entry.facts or not history.exact):
         history.stage = "closed" if entry.facts.get("good") else "closed_with_reservations"
 
 
-def _terminated(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_termination(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the project's termination, ending its contract or else cancelling its award."""
     history.terminated = entry
     if history.running is None:
-        _award_fell(history, entry)
-    _ended(history, entry)
+        _cancel_award(history, entry)
+    _end_contract(history, entry)
 
 
-def _reclaimed(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_reclaim(history: ProjectHistory, entry: Disclosure) -> None:
     """Record money reclaimed from a contractor as a negative transaction."""
     reclaimed_fen = sum(
         posting["fen"] for posting in entry.facts.get("postings", ()) if posting["from"] == "paid"
     )
     contract = (
-        _named(history, entry)
+        _find_named_contract(history, entry)
         if "contract" in entry.facts
         else old_advances.owing(history, entry, reclaimed_fen)
     )
@@ -438,12 +438,12 @@ def _reclaimed(history: ProjectHistory, entry: Disclosure) -> None:
         for payment in reversed(history.payments)
         if payment.contract is None and payment.kind == "advance"
     )
-    _transact(
+    _record_transaction(
         history, entry, contract, contract.firm if contract else next(advance_payees, {}), -reclaimed_fen
     )
 
 
-def _struck(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_income_reversal(history: ProjectHistory, entry: Disclosure) -> None:
     """Undo the contributions and transactions in a project's history whose ledger postings the log entry `entry`
     reverses.
     """
@@ -452,54 +452,54 @@ def _struck(history: ProjectHistory, entry: Disclosure) -> None:
         if not any(posting["number"] in numbers for posting in original.facts.get("postings", ())):
             continue
         if original.kind == "money.contribute":
-            history.contributions[original.facts["number"]].fen -= _moved(original, to="committed")
+            history.contributions[original.facts["number"]].fen -= _sum_postings(original, to="committed")
         for transaction in [
             transaction for transaction in history.transactions if transaction.seen is original
         ]:
-            _transact(history, entry, transaction.contract, transaction.firm, -transaction.fen)
+            _record_transaction(history, entry, transaction.contract, transaction.firm, -transaction.fen)
 
 
-def _penalized(history: ProjectHistory, entry: Disclosure) -> None:
+def _apply_penalty(history: ProjectHistory, entry: Disclosure) -> None:
     """Add a late penalty to the project's total."""
-    history.penalty_fen += _moved(entry, to="pool")
+    history.penalty_fen += _sum_postings(entry, to="pool")
 
 
-def _late(history: ProjectHistory, entry: Disclosure) -> None:
+def _count_overdue_step(history: ProjectHistory, entry: Disclosure) -> None:
     """Count one more overdue step for the project."""
     history.overdue += 1
 
 
 STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {
-    "money.commit": _funded,
-    "money.opening": _imported,
-    "money.contribute": _contributed,
-    "project.invite": _invited,
-    "project.opened": _opened,
-    "notice.E1": _awarded,
-    "project.award_cancelled": _award_fell,
-    "money.contract": _contracted,
-    "money.replace": _replaced,
-    "money.pay": _paid,
-    "money.release_retention": _paid,
-    "project.mending": _mending,
-    "money.reverse": _reversed,
-    "project.milestone": _verified,
-    "project.milestone_returned": _sent_back,
-    "project.variation_proposed": _vary,
-    "notice.E6": _vary_noticed,
-    "money.supplement": _varied,
-    "money.reduce": _varied,
-    "project.variation": _varied,
-    "project.variation_ended": _vary_ended,
-    "project.resume": _resumed,
-    "notice.E3": _accepted,
-    "project.moved": _sent_on,
-    "notice.E4": _settled,
-    "notice.E5": _evaluated,
-    "money.terminate": _terminated,
-    "project.terminated": _terminated,
-    "money.reclaim": _reclaimed,
-    "money.strike": _struck,
-    "money.penalty": _penalized,
-    "project.overdue": _late,
+    "money.commit": _apply_funding,
+    "money.opening": _apply_import,
+    "money.contribute": _apply_contribution,
+    "project.invite": _apply_invitation,
+    "project.opened": _apply_bid_opening,
+    "notice.E1": _apply_award,
+    "project.award_cancelled": _cancel_award,
+    "money.contract": _apply_contract,
+    "money.replace": _apply_contractor_replacement,
+    "money.pay": _apply_payment,
+    "money.release_retention": _apply_payment,
+    "project.mending": _record_repairer,
+    "money.reverse": _apply_payment_reversal,
+    "project.milestone": _apply_milestone_verification,
+    "project.milestone_returned": _apply_milestone_rejection,
+    "project.variation_proposed": _apply_variation_proposal,
+    "notice.E6": _apply_variation_notice,
+    "money.supplement": _apply_effective_variation,
+    "money.reduce": _apply_effective_variation,
+    "project.variation": _apply_effective_variation,
+    "project.variation_ended": _apply_variation_end,
+    "project.resume": _apply_resumption,
+    "notice.E3": _apply_acceptance,
+    "project.moved": _apply_stage_change,
+    "notice.E4": _apply_settlement,
+    "notice.E5": _apply_evaluation,
+    "money.terminate": _apply_termination,
+    "project.terminated": _apply_termination,
+    "money.reclaim": _apply_reclaim,
+    "money.strike": _apply_income_reversal,
+    "money.penalty": _apply_penalty,
+    "project.overdue": _count_overdue_step,
 }

@@ -29,7 +29,7 @@ def notices(data: Dataset) -> Iterator[Row]:
         code = entry.facts["notice"]
         events = data.of_notice(code, *_ABOUT_NOTICES)
         boards = [event for event in events if event.kind == "notice.posted"]
-        box = _letter_box(data, code)
+        box = _find_letter_box_check(data, code)
         upheld = {
             event.facts["objection"]
             for event in events
@@ -60,7 +60,7 @@ def notices(data: Dataset) -> Iterator[Row]:
         }
 
 
-def _letter_box(data: Dataset, code: str) -> Disclosure | None:
+def _find_letter_box_check(data: Dataset, code: str) -> Disclosure | None:
     """Return the entry confirming a notice's letter box check since its last extension, or None."""
     if data.first_box or data.as_frozen or not data.undoes:
         return next(iter(data.of_notice(code, "notice.letter_box")), None)
@@ -87,7 +87,7 @@ def ends_at(data: Dataset, told: Disclosure) -> str | None:
     return ends
 
 
-def later(data: Dataset, told: Disclosure) -> list[Disclosure]:
+def extensions_and_releases(data: Dataset, told: Disclosure) -> list[Disclosure]:
     """Return the entries that extended or released a notice."""
     return data.of_notice(told.facts["notice"], "notice.extended", "notice.released")
 

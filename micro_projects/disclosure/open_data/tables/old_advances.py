@@ -43,7 +43,9 @@ def owing(life: ContractHistory, told: Disclosure, back: int) -> Contract | None
     if not life.firms_mixed:  # break ties by how the summary says the contract ended
         ended.sort(key=lambda contract: _was_replaced(contract) != (REPLACED in told.text))
     return min(
-        mentioned or ended, key=lambda contract: abs(_unearned(life, contract) - back), default=life.contract
+        mentioned or ended,
+        key=lambda contract: abs(_compute_unearned_advance(life, contract) - back),
+        default=life.contract,
     )
 
 
@@ -52,7 +54,11 @@ def owed_back(life: ContractHistory) -> int:
     needed_kinds = ("project.milestone", "money.reclaim", "money.reverse")
     if not all(entry.facts for entry in life.seen if entry.kind in needed_kinds):
         return 0
-    return sum(max(_unearned(life, contract), 0) for contract in life.contracts if contract.ended is not None)
+    return sum(
+        max(_compute_unearned_advance(life, contract), 0)
+        for contract in life.contracts
+        if contract.ended is not None
+    )
 
 
 def _was_replaced(contract: Contract) -> bool:
@@ -60,7 +66,7 @@ def _was_replaced(contract: Contract) -> bool:
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 
-def _unearned(history: ContractHistory, contract: Contract) -> int:
+def _compute_unearned_advance(history: ContractHistory, contract: Contract) -> int:
     """Return how much of a contract's advance the contractor holds beyond its verified work, in fen."""
     paid = sum(
         payment.paid

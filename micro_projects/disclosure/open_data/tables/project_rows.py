@@ -15,7 +15,7 @@ from micro_projects.disclosure.open_data.tables.writing import instant, local_da
 Row = dict[str, Any]
 
 
-def _lives(data: Dataset) -> list[ProjectHistory]:
+def _list_funded_histories(data: Dataset) -> list[ProjectHistory]:
     """Return the histories of the dataset's funded projects."""
     return [
         history
@@ -26,11 +26,15 @@ def _lives(data: Dataset) -> list[ProjectHistory]:
 
 def projects(data: Dataset) -> Iterator[Row]:
     """Yield one table row per funded project."""
-    for history in _lives(data):
-        yield _of_life(history) | _of_contract(data, history) | _of_ending(data, history)
+    for history in _list_funded_histories(data):
+        yield (
+            _build_general_columns(history)
+            | _build_contract_columns(data, history)
+            | _build_completion_columns(data, history)
+        )
 
 
-def _of_life(history: ProjectHistory) -> Row:
+def _build_general_columns(history: ProjectHistory) -> Row:
     """Return the general and money columns of a project's table row."""
     assert history.approved is not None
     return {
@@ -53,7 +57,7 @@ def _of_life(history: ProjectHistory) -> Row:
     }
 
 
-def _of_contract(data: Dataset, history: ProjectHistory) -> Row:
+def _build_contract_columns(data: Dataset, history: ProjectHistory) -> Row:
     """Return the contract columns of a project's table row; empty if it has no contract."""
     contract = history.contract
     if contract is None:
@@ -78,7 +82,7 @@ def _of_contract(data: Dataset, history: ProjectHistory) -> Row:
     }
 
 
-def _of_ending(data: Dataset, history: ProjectHistory) -> Row:
+def _build_completion_columns(data: Dataset, history: ProjectHistory) -> Row:
     """Return the acceptance and final account columns of a project's table row."""
     row: Row = {"days_late": project_days_late(data, history)}
     if (acceptance := history.acceptance) is not None:
@@ -124,7 +128,7 @@ def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone
 
 def milestones(data: Dataset) -> Iterator[Row]:
     """Yield one table row per milestone of every contract, including ended ones."""
-    for history in _lives(data):
+    for history in _list_funded_histories(data):
         for contract in history.contracts:
             for milestone in contract.milestones:
                 yield {
@@ -144,7 +148,7 @@ def milestones(data: Dataset) -> Iterator[Row]:
 
 def payments(data: Dataset) -> Iterator[Row]:
     """Yield one table row per payment, in order within each project."""
-    for history in _lives(data):
+    for history in _list_funded_histories(data):
         for payment in history.payments:
             facts, contract = payment.seen.facts, payment.contract
             invoice = facts.get("invoice") or {}
@@ -169,13 +173,15 @@ def payments(data: Dataset) -> Iterator[Row]:
             }
 
 
-def firms(data: Dataset) -> Iterator[Row]:
+def contractors(data: Dataset) -> Iterator[Row]:
     """Yield one row of totals per contractor and payment year, sorted by name. Credit codes identify contractors."""
     names: dict[str, str] = {}
     paid: Counter[tuple[str, int]] = Counter()
     projects: defaultdict[tuple[str, int], set[str]] = defaultdict(set)
     transactions = [
-        (transaction, history.code) for history in _lives(data) for transaction in history.transactions
+        (transaction, history.code)
+        for history in _list_funded_histories(data)
+        for transaction in history.transactions
     ]
     for transaction, project in sorted(transactions, key=lambda pair: pair[0].seen.at):
         code = transaction.firm["credit_code"]
@@ -195,7 +201,7 @@ def firms(data: Dataset) -> Iterator[Row]:
 
 def quotations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per opened quotation."""
-    for history in _lives(data):
+    for history in _list_funded_histories(data):
         for invitation in history.invitations:
             awards = (
                 award for award in history.awards if award.invitation == invitation.number or not data.exact
@@ -218,7 +224,7 @@ def quotations(data: Dataset) -> Iterator[Row]:
 
 def variations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per contract variation."""
-    for history in _lives(data):
+    for history in _list_funded_histories(data):
         for variation in history.variations:
             facts = variation.seen.facts
             yield {
@@ -236,7 +242,7 @@ def variations(data: Dataset) -> Iterator[Row]:
 
 def evaluations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per completed project evaluation."""
-    for history in _lives(data):
+    for history in _list_funded_histories(data):
         for entry in history.evaluations:
             yield {
                 "project": history.code,

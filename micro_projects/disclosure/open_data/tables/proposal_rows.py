@@ -16,13 +16,17 @@ def proposals(data: Dataset) -> Iterator[Row]:
     """Yield one open data table row per proposal whose text was published in a notice, sorted by code."""
     rows: dict[str, Row] = {}
     for entry in data.told:
-        for code, updates in _learnt(entry) if data.earlier else _news(data, entry, rows):
+        for code, updates in (
+            _extract_updates(entry) if data.earlier else _extract_stage_aware_updates(data, entry, rows)
+        ):
             row = rows.setdefault(code, {"code": code, "first_disclosed_at": instant(entry.at)})
             row |= updates | {"updated_at": instant(entry.at)}
     return (rows[code] for code in sorted(rows) if "title" in rows[code] and data.is_mine(code))
 
 
-def _news(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
+def _extract_stage_aware_updates(
+    data: Dataset, entry: Disclosure, rows: Mapping[str, Row]
+) -> list[tuple[str, Row]]:
     """Return the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
     proposals, given the `rows` so far.
 
@@ -34,9 +38,9 @@ def _news(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> list[tup
         return [(code, row) for code, row in updates if code not in rows or rows[code].get("stage") in stages]
 
     if entry.kind == "session.minutes":
-        return filter_by_stage(_not_advanced(entry), "deliberating", "deferred")
+        return filter_by_stage(_extract_council_rejections(entry), "deliberating", "deferred")
     if entry.kind == "round.voided":
-        return filter_by_stage(_voided(data, entry, rows), "selected", "not_funded")
+        return filter_by_stage(_extract_voided_round_updates(data, entry, rows), "selected", "not_funded")
     if entry.kind == "round.not_repeated":
         unfunded = {"stage": "not_funded", "funded": False}
         return filter_by_stage(
@@ -48,20 +52,23 @@ def _news(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> list[tup
             "on_ballot",
         )
     if entry.kind == "notice.D3":
-        return filter_by_stage(_resolved(entry), "on_ballot", "selected", "not_funded")
+        return filter_by_stage(_extract_result_updates(entry), "on_ballot", "selected", "not_funded")
     if entry.kind == "notice.D2":
-        return list(_corrected(entry))
+        return list(_extract_corrected_deliberation(entry))
     if entry.kind == "notice.D1" and data.exact:
-        return [(code, _screened_once(row, rows.get(code, {}))) for code, row in _screened(entry)]
+        return [
+            (code, _keep_earlier_screening(row, rows.get(code, {})))
+            for code, row in _extract_screening_updates(entry)
+        ]
     if entry.kind == "proposal.moved" and entry.facts.get("became") == "deliberating" and data.undoes:
         cleared_votes = dict.fromkeys(
             ("council_yes", "council_no", "council_abstain")
         )  # the council will vote again
-        return [(code, row | cleared_votes) for code, row in _learnt(entry)]
-    return list(_learnt(entry))
+        return [(code, row | cleared_votes) for code, row in _extract_updates(entry)]
+    return list(_extract_updates(entry))
 
 
-def _learnt(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
     proposals; nothing for irrelevant kinds.
     """
@@ -71,7 +78,7 @@ def _learnt(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield entry.about, OF_ONE[entry.kind](entry)
 
 
-def _text(entry: Disclosure, row: Row) -> Row:
+def _build_text_columns(entry: Disclosure, row: Row) -> Row:
     """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
     return {
@@ -83,7 +90,7 @@ def _text(entry: Disclosure, row: Row) -> Row:
     }
 
 
-def _screened(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_screening_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the text and eligibility screening result of each proposal in a
     proposal notice (D1).
     """
@@ -91,7 +98,7 @@ def _screened(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         outcome = row.get("outcome")
         yield (
             row["proposal"],
-            _text(entry, row)
+            _build_text_columns(entry, row)
             | {
                 "seconds": row.get("seconds"),
                 "screening": outcome,
@@ -102,7 +109,7 @@ def _screened(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         )
 
 
-def _screened_once(updates: Row, current_row: Row) -> Row:
+def _keep_earlier_screening(updates: Row, current_row: Row) -> Row:
     """Return the updates `updates` for a proposal's open data row, keeping `screened_in` if the row `current_row` has it and
     a supplementary notice only reports a later stage.
     """
@@ -112,7 +119,7 @@ def _screened_once(updates: Row, current_row: Row) -> Row:
     return updates | {"screening": "screened_in"} if stays_screened_in else updates
 
 
-def _advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_deliberation_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the text, price and council vote of each proposal in a
     deliberation notice (D2).
     """
@@ -120,7 +127,7 @@ def _advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         vote = row.get("vote") or {}
         yield (
             row["proposal"],
-            _text(entry, row)
+            _build_text_columns(entry, row)
             | {
                 "price_cny": yuan(row.get("price")),
                 "council_yes": vote.get("yes"),
@@ -131,12 +138,14 @@ def _advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         )
 
 
-def _corrected(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_corrected_deliberation(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) for each proposal in a deliberation notice (D2) or its supplement.
 
     A supplement without a vote leaves the council's earlier vote columns unchanged.
     """
-    for listed, (code, row) in zip(entry.facts.get("proposals", ()), _advanced(entry), strict=True):
+    for listed, (code, row) in zip(
+        entry.facts.get("proposals", ()), _extract_deliberation_updates(entry), strict=True
+    ):
         has_new_vote = "vote" in listed or "outcome" not in listed
         updates = {
             name: value for name, value in row.items() if has_new_vote or not name.startswith("council_")
@@ -148,7 +157,7 @@ NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"
 """The proposal's stage for each council decision other than advancing it, which D2 reports."""
 
 
-def _not_advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_council_rejections(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, new stage column) for the proposals that a council session's minutes rejected, deferred
     or referred.
     """
@@ -157,7 +166,9 @@ def _not_advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
             yield decision["code"], {"stage": NOT_ADVANCED[decision["choice"]]}
 
 
-def _voided(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
+def _extract_voided_round_updates(
+    data: Dataset, entry: Disclosure, rows: Mapping[str, Row]
+) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) putting a voided voting round's proposals back on the ballot, except
     rivals of ones already decided.
     """
@@ -176,7 +187,7 @@ def _voided(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> Iterat
             yield line["code"], {"stage": "on_ballot", "votes": None, "funded": None}
 
 
-def _frozen(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_ballot_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) marking each proposal of a voting round whose ballot was just frozen
     as on the ballot.
     """
@@ -185,7 +196,7 @@ def _frozen(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield row["code"], {"round": entry.about, "stage": "on_ballot", **cleared}
 
 
-def _counted(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_tally_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, row updates) with the votes and outcome from a round's tally."""
     result = entry.facts.get("result") or {}
     winners = result.get("winners", ())
@@ -194,7 +205,7 @@ def _counted(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield code, {"votes": votes, "funded": funded, "stage": "selected" if funded else "not_funded"}
 
 
-def _resolved(entry: Disclosure) -> Iterator[tuple[str, Row]]:
+def _extract_result_updates(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the funding outcome of each proposal in a vote result notice
     (D3).
     """
@@ -204,7 +215,7 @@ def _resolved(entry: Disclosure) -> Iterator[tuple[str, Row]]:
         yield row["code"], updates | ({"votes": row["votes"]} if row.get("votes") is not None else {})
 
 
-def _opinion(entry: Disclosure) -> Row:
+def _build_opinion_columns(entry: Disclosure) -> Row:
     """Return the price or feasibility columns of a proposal's open data row from a log entry with an expert
     opinion. A commissioned quotation also implies feasibility.
     """
@@ -217,7 +228,7 @@ def _opinion(entry: Disclosure) -> Row:
     return {}
 
 
-def _approval(entry: Disclosure) -> Row:
+def _build_approval_columns(entry: Disclosure) -> Row:
     """Return the columns of a proposal's open data row from the log entry that approved or refused it."""
     approved = entry.kind == "proposal.approved"
     return {
@@ -229,26 +240,26 @@ def _approval(entry: Disclosure) -> Row:
     }
 
 
-def _refused_finally(entry: Disclosure) -> Row:
+def _build_final_refusal_columns(entry: Disclosure) -> Row:
     """Return the columns of a proposal's open data row after a final refusal, whether by district ruling or because
     the council sought none.
     """
-    ruling = _approval(entry) if "meeting" in entry.facts else {}
+    ruling = _build_approval_columns(entry) if "meeting" in entry.facts else {}
     return ruling | {"approved": False, "stage": "refused_finally"}
 
 
 OF_EACH: dict[str, Callable[[Disclosure], Iterator[tuple[str, Row]]]] = {
-    "notice.D1": _screened,
-    "notice.D2": _advanced,
-    "round.frozen": _frozen,
-    "round.counted": _counted,
-    "notice.D3": _resolved,
+    "notice.D1": _extract_screening_updates,
+    "notice.D2": _extract_deliberation_updates,
+    "round.frozen": _extract_ballot_updates,
+    "round.counted": _extract_tally_updates,
+    "notice.D3": _extract_result_updates,
 }
 OF_ONE: dict[str, Callable[[Disclosure], Row]] = {
-    "proposal.opinion": _opinion,
-    "proposal.approved": _approval,
-    "proposal.refused": _approval,
-    "proposal.refused_finally": _refused_finally,
+    "proposal.opinion": _build_opinion_columns,
+    "proposal.approved": _build_approval_columns,
+    "proposal.refused": _build_approval_columns,
+    "proposal.refused_finally": _build_final_refusal_columns,
     "proposal.withdrawn": lambda entry: {"stage": "withdrawn"},
     "proposal.moved": lambda entry: {"stage": entry.facts["became"]} if "became" in entry.facts else {},
 }

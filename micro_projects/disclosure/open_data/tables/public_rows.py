@@ -55,7 +55,7 @@ def sessions(data: Dataset) -> Iterator[Row]:
         }
 
 
-_OF_DECISION = (
+_DECISION_FIELDS = (
     "item",
     "purpose",
     "text",
@@ -75,7 +75,7 @@ def decisions(data: Dataset) -> Iterator[Row]:
     for code, entry in {event.about: event for event in data.of("session.minutes")}.items():
         for decision in entry.facts.get("decided", ()):
             if data.is_mine(decision.get("code") or ""):
-                columns = {name: decision.get(name) for name in (*_OF_DECISION, "quorum")}
+                columns = {name: decision.get(name) for name in (*_DECISION_FIELDS, "quorum")}
                 yield {"session": code, "about": decision.get("code"), **columns}
 
 
@@ -108,10 +108,14 @@ def rounds(data: Dataset) -> Iterator[Row]:
             "resolve_by": "council" if left_to_council else facts.get("resolve_by"),
             "url": f"{data.where.base}/rounds/{code}",
         }
-        yield row | _adopted(data, round_entries) | _after_closing(data, code, round_entries)
+        yield (
+            row
+            | _build_adoption_columns(data, round_entries)
+            | _build_result_columns(data, code, round_entries)
+        )
 
 
-def _adopted(data: Dataset, round_entries: dict[str, Disclosure]) -> Row:
+def _build_adoption_columns(data: Dataset, round_entries: dict[str, Disclosure]) -> Row:
     """Return a voting round's winners, amount spent and adoption time as open data columns, or an empty dict if it
     was not adopted.
 
@@ -130,7 +134,7 @@ def _adopted(data: Dataset, round_entries: dict[str, Disclosure]) -> Row:
 _CLOSES = ("round.extended", "round.opened")
 
 
-def _after_closing(data: Dataset, code: str, round_entries: dict[str, Disclosure]) -> Row:
+def _build_result_columns(data: Dataset, code: str, round_entries: dict[str, Disclosure]) -> Row:
     """Return a voting round's turnout and result as open data columns; empty if it has not closed.
 
     `round_entries` holds its log entries by kind.

@@ -8,7 +8,7 @@ ENDINGS = {"pb": "records.pb", "csv": "records.csv", "json": "result.json", "rou
 """The log entry part behind each file extension."""
 
 
-def _found(data: Dataset) -> dict[str, bytes]:
+def _collect_round_files(data: Dataset) -> dict[str, bytes]:
     """Return the published files of the dataset's closed rounds, by name."""
     closed = {entry.about for entry in data.of("round.closed")}
     files = {}
@@ -23,9 +23,9 @@ def _found(data: Dataset) -> dict[str, bytes]:
 
 def names(data: Dataset) -> list[str]:
     """Return the names of the published round files, such as `rounds/FT-LH-2025-R1.pb`."""
-    return list(_found(data))
+    return list(_collect_round_files(data))
 
 
 def file(data: Dataset, name: str) -> bytes | None:
     """Return the content of the published round file `name`, or None."""
-    return _found(data).get(name)
+    return _collect_round_files(data).get(name)

@@ -21,7 +21,7 @@ ROWS: dict[str, Callable[[Dataset], Iterable[Row]]] = {
     "projects": project_rows.projects,
     "milestones": project_rows.milestones,
     "payments": project_rows.payments,
-    "firms": project_rows.firms,
+    "firms": project_rows.contractors,
     "ledger": project_rows.ledger,
     "quotations": project_rows.quotations,
     "variations": project_rows.variations,
@@ -48,10 +48,10 @@ def rows(data: Dataset, name: str) -> Iterator[Row]:
     table = TABLES[name]
     for row in ROWS[name](data):
         assert row.keys() <= set(table.names), f"{name}: {row.keys() - set(table.names)}"
-        yield {column: _value(row.get(column)) for column in table.names}
+        yield {column: _blank_to_none(row.get(column)) for column in table.names}
 
 
-def _value(value: Any) -> Any:
+def _blank_to_none(value: Any) -> Any:
     """Return the value, with an empty string replaced by None."""
     return None if value == "" else value
 
@@ -76,10 +76,10 @@ def as_csv(table: Table, found: Iterable[Row], *, in_words: bool = False) -> byt
 
 def cells(table: Table, row: Row) -> list[str]:
     """Return a row's values as escaped CSV cells, in column order."""
-    return [_cell(column, row[column.name]) for column in table.columns]
+    return [_format_cell(column, row[column.name]) for column in table.columns]
 
 
-def _cell(column: Column, value: Any) -> str:
+def _format_cell(column: Column, value: Any) -> str:
     """Format a value as a CSV cell, escaping it if the column can hold user text."""
     if value is None:
         return ""
@@ -118,15 +118,15 @@ def table_json(data: Dataset, name: str) -> bytes:
 def as_json(value: dict[str, Any]) -> bytes:
     """Serialise a dict as UTF-8 JSON with one line per top-level key and list element, so that it diffs well."""
     lines = (
-        f"{_dumped(name)}: {_lines(item) if isinstance(item, list) else _dumped(item)}"
+        f"{_dump_json(name)}: {_dump_list(item) if isinstance(item, list) else _dump_json(item)}"
         for name, item in value.items()
     )
     return ("{\n" + ",\n".join(lines) + "\n}\n").encode()
 
 
-def _lines(values: list[Any]) -> str:
+def _dump_list(values: list[Any]) -> str:
     """Serialise a list as JSON with one element per line."""
-    return "[\n" + ",\n".join(_dumped(value) for value in values) + "\n]" if values else "[]"
+    return "[\n" + ",\n".join(_dump_json(value) for value in values) + "\n]" if values else "[]"
 
 
-_dumped = json.JSONEncoder(ensure_ascii=False).encode
+_dump_json = json.JSONEncoder(ensure_ascii=False).encode

@@ -17,7 +17,7 @@ from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import notifications, queries, refusals, rules
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -31,7 +31,7 @@ from micro_projects.web.access import NOT_ALLOWED, permit
 from micro_projects.web.i18n.messages import Sentence, build_message
 
 
-def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> PayeeAccount:
+def enter_account(by: Actor, holder: str, details: AccountDetails, now: datetime) -> PayeeAccount:
     """Record and return the contractor's new bank account, pending verification.
 
     The previously confirmed account stays in use until then. Raises `Refused` if `holder` is not the contractor's
@@ -46,7 +46,7 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
         rules.same_name(holder, contractor.name), refusals.NOT_THE_FIRM, typed=holder, name=contractor.name
     )
     live_accounts = queries.live_accounts(contractor=contractor.id)
-    account, is_new = _enter(
+    account, is_new = _store_payee_account(
         by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
     )
     if is_new:
@@ -61,23 +61,23 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
 
 
 def enter_project_account(
-    by: Actor, project: Project, holder: str, details: Details, now: datetime
+    by: Actor, project: Project, holder: str, details: AccountDetails, now: datetime
 ) -> PayeeAccount:
     """Record the account of a staff member to be reimbursed or of a provider on paper, pending verification."""
     permit(by, "project.enter_account", project.place_id, project.path)
     parties.require_contractor(by, project)
-    contractor = parties.firm_of(by, project)
+    contractor = parties.get_represented_contractor(by, project)
     require(
         rules.same_name(holder, contractor.name), refusals.NOT_THE_FIRM, typed=holder, name=contractor.name
     )
     live_accounts = queries.live_accounts(contractor=contractor.id)
-    return _enter(
+    return _store_payee_account(
         by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
     )[0]
 
 
 def enter_refund_account(
-    by: Actor, project: SubjectRow, pledge: Pledge, details: Details, now: datetime
+    by: Actor, project: SubjectRow, pledge: Pledge, details: AccountDetails, now: datetime
 ) -> PayeeAccount:
     """Record and return the account to which a contribution is refunded, pending verification.
 
@@ -88,13 +88,15 @@ def enter_refund_account(
     name_matches = pledge.party != "organisation" or rules.same_name(holder, pledge.name)
     require(name_matches, refusals.NOT_THE_CONTRIBUTOR, typed=holder, name=pledge.name)
     live_accounts = queries.live_accounts(pledge=pledge.id)
-    return _enter(by, pledge.name, details, live_accounts, now, contractor_id=None, pledge_id=pledge.id)[0]
+    return _store_payee_account(
+        by, pledge.name, details, live_accounts, now, contractor_id=None, pledge_id=pledge.id
+    )[0]
 
 
-def _enter(
+def _store_payee_account(
     by: Actor,
     holder: str,
-    details: Details,
+    details: AccountDetails,
     live_accounts: dict[str, PayeeAccount],
     now: datetime,
     **owner: int | None,
@@ -108,7 +110,7 @@ def _enter(
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
     wrapped = require_found(people.key_of(by.id), refusals.NO_FIRM)
-    pending, identical = live_accounts.get("entered"), _same(live_accounts, holder, details)
+    pending, identical = live_accounts.get("entered"), _find_identical_account(live_accounts, holder, details)
     require(identical is None or (pending is not None and identical is not pending), refusals.SAME_ACCOUNT)
     if pending is not None:
         apply_transition(pending, PAYEE_ACCOUNT, "replace", by=by, at=now)
@@ -133,7 +135,9 @@ def _enter(
     return account, True
 
 
-def _same(live_accounts: dict[str, PayeeAccount], holder: str, details: Details) -> PayeeAccount | None:
+def _find_identical_account(
+    live_accounts: dict[str, PayeeAccount], holder: str, details: AccountDetails
+) -> PayeeAccount | None:
     """Return the bank account in `live_accounts` (a payee's accounts by state) with the same holder and decrypted details,
     or None.
     """
@@ -148,7 +152,7 @@ def _same(live_accounts: dict[str, PayeeAccount], holder: str, details: Details)
 
 def confirm_account(
     by: Actor,
-    whose: queries.Served | SubjectRow,
+    whose: queries.ContractorInArea | SubjectRow,
     account: PayeeAccount,
     heard: str,
     called: str,
@@ -163,7 +167,7 @@ def confirm_account(
     permit(by, "bank.check_account", whose.place_id, whose.path)
     require(by.id != account.person_id, NOT_ALLOWED)
     require_untied(by.id, account.contractor_id, now)
-    accounts.require_own_hand(by, now)
+    accounts.require_independent_signer(by, now)
     mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
     require(seals.number_index(heard) == account.number_index, mismatch_error)
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
@@ -173,11 +177,13 @@ def confirm_account(
     account.checked_by, account.checked_at, account.called = by.id, now, called
     apply_transition(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
     sentence = notifications.CONFIRMED if account.contractor_id else notifications.CONFIRMED_REFUND
-    _tell(whose, account, build_message(sentence, tail=account.tail, name=account.holder), now)
+    _notify_verification_result(
+        whose, account, build_message(sentence, tail=account.tail, name=account.holder), now
+    )
 
 
 def refuse_account(
-    by: Actor, whose: queries.Served | SubjectRow, account: PayeeAccount, reason: str, now: datetime
+    by: Actor, whose: queries.ContractorInArea | SubjectRow, account: PayeeAccount, reason: str, now: datetime
 ) -> None:
     """Reject a payee account that failed the call-back and send a notification with the reason."""
     permit(by, "bank.check_account", whose.place_id, whose.path)
@@ -185,11 +191,13 @@ def refuse_account(
     account.checked_by, account.checked_at, account.reason = by.id, now, reason
     apply_transition(account, PAYEE_ACCOUNT, "refuse", by=by, at=now)
     sentence = notifications.REFUSED if account.contractor_id else notifications.REFUSED_REFUND
-    _tell(whose, account, build_message(sentence, tail=account.tail, name=account.holder, reason=reason), now)
+    _notify_verification_result(
+        whose, account, build_message(sentence, tail=account.tail, name=account.holder, reason=reason), now
+    )
 
 
-def _tell(
-    owner: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
+def _notify_verification_result(
+    owner: queries.ContractorInArea | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
     """Notify the contractor, or the person who entered a refund account, of the verification result."""
     if isinstance(owner, SubjectRow):
@@ -201,13 +209,15 @@ def _tell(
         inbox.send_notification([owner.firm.person_id], sentence, "/contractor/account", now)
 
 
-def open_account(by: Actor, place: Place, holder: str, details: Details, now: datetime) -> PayingAccount:
+def open_account(
+    by: Actor, place: Place, holder: str, details: AccountDetails, now: datetime
+) -> PayingAccount:
     """Register and return the account that pays an area's projects, closing the previous one.
 
     Raises `Refused` if the number is invalid or an area above or below already has an account.
     """
     permit(by, "bank.open_account", place.id, place.path)
-    details = Details(rules.digits(details.number), details.bank, rules.digits(details.bank_code))
+    details = AccountDetails(rules.digits(details.number), details.bank, rules.digits(details.bank_code))
     require(rules.is_account_number(details.number), refusals.NOT_A_NUMBER)
     overlapping_place = queries.overlapping(place)
     require(overlapping_place is None, refusals.OVERLAPS, place=overlapping_place)

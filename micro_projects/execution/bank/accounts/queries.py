@@ -13,7 +13,7 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import PayeeAccount, PayingAccount
 from micro_projects.execution.contracts.models import Contract
-from micro_projects.execution.settlement.models import Mending
+from micro_projects.execution.settlement.models import RepairOrder
 from micro_projects.extensions import db
 
 
@@ -26,12 +26,12 @@ def usable(account: Any, payee: Any) -> ColumnElement[bool]:
     return and_(account.state == inline_literal("confirmed"), account.holder == payee, key.correlate(account))
 
 
-def counts(payee: Any) -> ColumnElement[bool]:
+def is_usable_or_pending(payee: Any) -> ColumnElement[bool]:
     """Return the SQL condition that a `PayeeAccount` is usable for `payee` or awaits verification."""
     return (PayeeAccount.state == inline_literal("entered")) | usable(PayeeAccount, payee)
 
 
-def counting(
+def usable_or_pending(
     payee: str, *, contractor: int | None = None, pledge: int | None = None
 ) -> dict[str, PayeeAccount]:
     """Return the bank accounts of a contractor or pledge that await verification or are usable in the name `payee`,
@@ -40,7 +40,9 @@ def counting(
     owner_filter = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
     return {
         account.state: account
-        for account in db.session.scalars(select(PayeeAccount).where(owner_filter, counts(payee)))
+        for account in db.session.scalars(
+            select(PayeeAccount).where(owner_filter, is_usable_or_pending(payee))
+        )
     }
 
 
@@ -67,7 +69,7 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
     return {account.id: last[key] for account, key in keys.items()}
 
 
-def working(there: ColumnElement[bool]) -> Subquery:
+def select_engaged_contractors(there: ColumnElement[bool]) -> Subquery:
     """Build a subquery of (contractor id, project id, area id, area path) for contracts and repair jobs whose
     project meets the condition `there`.
     """
@@ -75,6 +77,6 @@ def working(there: ColumnElement[bool]) -> Subquery:
         select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)
         .where(there)
-        for model in (Contract, Mending)
+        for model in (Contract, RepairOrder)
     )
     return union_all(*selects).subquery()

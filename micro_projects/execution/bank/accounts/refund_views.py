@@ -11,10 +11,10 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.answering import handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import Account, HeardBack
+from micro_projects.execution.bank.forms import Account, ContributorCallBackForm
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.funds.pledges import queries as pledges
 from micro_projects.execution.funds.pledges.models import Pledge
@@ -23,28 +23,28 @@ from micro_projects.web.access import NOT_ALLOWED, allow, may
 from micro_projects.web.context import get_actor
 
 
-def _mine(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
+def _load_permitted_pledge(code: str, number: int, act: str) -> tuple[SubjectRow, Pledge]:
     """Return the project and its pledge `number`.
 
     Raises `Refused` if the current user lacks permission `act` there.
     """
     project = pledges.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
-    return project, pledges.one(project.id, number).pledge
+    return project, pledges.by_number(project.id, number).pledge
 
 
 @bp.route("/projects/<code>/sources/<int:number>/account", methods=["GET", "POST"])
 @allow("bank.enter_refund_account")
 def refund_account(code: str, number: int) -> Any:
     """Show or process the form for entering a contributor's refund account."""
-    project, pledge = _mine(code, number, "bank.enter_refund_account")
+    project, pledge = _load_permitted_pledge(code, number, "bank.enter_refund_account")
     form = Account(holder=pledge.name if pledge.party == "organisation" else "")
     form.bank.description = _("照出资协议填写，要写到支行。")
 
-    def read_details() -> Details:
+    def read_details() -> AccountDetails:
         """Return the account details submitted in the form."""
         values = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
-        return Details(*(value or "" for value in values))
+        return AccountDetails(*(value or "" for value in values))
 
     return handle_bank_form(
         "execution/bank/accounts/refund_account.html",
@@ -53,7 +53,7 @@ def refund_account(code: str, number: int) -> Any:
         lambda: url_for("bank.refund_account", code=code, number=number),
         pledge=pledge,
         sources=url_for("funds.sources", code=code),
-        live=account_queries.counting(pledge.name, pledge=pledge.id),
+        live=account_queries.usable_or_pending(pledge.name, pledge=pledge.id),
         refused=account_queries.refused(pledge=pledge.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -63,14 +63,14 @@ def refund_account(code: str, number: int) -> Any:
 @allow("bank.check_account")
 def check_refund_account(code: str, number: int) -> Any:
     """Show or process the form on which finance verifies a refund account by call-back."""
-    project, pledge = _mine(code, number, "bank.check_account")
-    live_accounts = account_queries.counting(pledge.name, pledge=pledge.id)
+    project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
+    live_accounts = account_queries.usable_or_pending(pledge.name, pledge=pledge.id)
     context = {"pledge": pledge, "live": live_accounts, "sources": url_for("funds.sources", code=code)}
     pending = live_accounts.get("entered")
     if pending is None and request.method != "POST":
         context["refused"] = account_queries.refused(pledge=pledge.id)
         return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **context)
-    account, form = require_found(pending, refusals.NOT_WAITING), HeardBack()
+    account, form = require_found(pending, refusals.NOT_WAITING), ContributorCallBackForm()
     return handle_bank_form(
         "execution/bank/accounts/check_refund_account.html",
         form,
@@ -88,7 +88,7 @@ def check_refund_account(code: str, number: int) -> Any:
 @allow("bank.check_account")
 def refuse_refund_account(code: str, number: int) -> Any:
     """Show or process the form for rejecting a refund account that failed the call-back."""
-    project, pledge = _mine(code, number, "bank.check_account")
+    project, pledge = _load_permitted_pledge(code, number, "bank.check_account")
     return refusal_pages.refuse(
         project,
         queries.live_accounts(pledge=pledge.id).get("entered"),

@@ -19,7 +19,7 @@ from micro_projects.web.context import get_actor
 
 
 def refuse(
-    whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **context: Any
+    whose: queries.ContractorInArea | SubjectRow, waiting: PayeeAccount | None, back: str, **context: Any
 ) -> Any:
     """Show or process the form on which finance rejects the payee bank account `waiting`, then redirect to `back`.
 

@@ -14,7 +14,7 @@ PAYEE, OWN, LINE, RULE = "payee_account", "paying_account", "bank_line", "bank_r
 
 
 @dataclass(frozen=True, slots=True)
-class Details:
+class AccountDetails:
     """A bank account's details in plain text."""
 
     number: str
@@ -25,7 +25,7 @@ class Details:
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
+class LineText:
     """The text of a bank statement line: counterparty name and account, memo and serial number."""
 
     name: str
@@ -34,32 +34,32 @@ class Words:
     serial: str = ""
 
 
-def seal(wrapped: bytes, kind: str, what: Details | Words) -> bytes:
+def seal(wrapped: bytes, kind: str, what: AccountDetails | LineText) -> bytes:
     """Return bank account details or statement text encrypted under the `wrapped` data key; the label `kind` is
     needed to decrypt it.
     """
     return people.vault().seal(wrapped, kind, json.dumps(asdict(what), ensure_ascii=False))
 
 
-def details(wrapped: bytes, kind: str, sealed: bytes) -> Details:
+def details(wrapped: bytes, kind: str, sealed: bytes) -> AccountDetails:
     """Decrypt an account's details. The caller is responsible for the audit entry."""
-    return Details(**json.loads(people.vault().open(wrapped, kind, sealed)))
+    return AccountDetails(**json.loads(people.vault().open(wrapped, kind, sealed)))
 
 
-def words(wrapped: bytes, sealed: bytes) -> Words:
+def decrypt_line_text(wrapped: bytes, sealed: bytes) -> LineText:
     """Decrypt the text of a bank statement line."""
-    return Words(**json.loads(people.vault().open(wrapped, LINE, sealed)))
+    return LineText(**json.loads(people.vault().open(wrapped, LINE, sealed)))
 
 
-def reader(wrapped: bytes) -> Callable[[bytes], Words]:
+def reader(wrapped: bytes) -> Callable[[bytes], LineText]:
     """Return a function that decrypts many lines of one statement, unwrapping the key once."""
     open_ = people.vault().opener(wrapped)
-    return lambda sealed: Words(**json.loads(open_(LINE, sealed)))
+    return lambda sealed: LineText(**json.loads(open_(LINE, sealed)))
 
 
-def likeness(wrapped: bytes, sealed: bytes) -> Words:
+def decrypt_rule_pattern(wrapped: bytes, sealed: bytes) -> LineText:
     """Decrypt and return the counterparty and memo pattern of a saved rule that explains bank statement lines."""
-    return Words(**json.loads(people.vault().open(wrapped, RULE, sealed)))
+    return LineText(**json.loads(people.vault().open(wrapped, RULE, sealed)))
 
 
 def name_index(name: str) -> bytes:

@@ -10,10 +10,10 @@ from flask_babel import gettext as _
 from micro_projects.execution.bank import queries, refusals
 from micro_projects.execution.bank.accounts import actions, refusal_pages
 from micro_projects.execution.bank.accounts import queries as account_queries
-from micro_projects.execution.bank.accounts.seals import Details
+from micro_projects.execution.bank.accounts.seals import AccountDetails
 from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import Account, CalledBack
+from micro_projects.execution.bank.forms import Account, ContractorCallBackForm
 from micro_projects.execution.bank.rules import PAYEE_ACCOUNT_STATES
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.procurement.tie_queries import require_untied
@@ -23,14 +23,14 @@ from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
 
 
-def _details(form: Account) -> Details:
+def _read_account_details(form: Account) -> AccountDetails:
     """Return the account details submitted in the form."""
-    return Details(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
+    return AccountDetails(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
 
 
 def _can_be_paid(contractor: Contractor) -> bool:
     """Return whether the contractor has a confirmed, usable bank account."""
-    return "confirmed" in account_queries.counting(contractor.name, contractor=contractor.id)
+    return "confirmed" in account_queries.usable_or_pending(contractor.name, contractor=contractor.id)
 
 
 @bp.route("/contractor/account", methods=["GET", "POST"])
@@ -44,10 +44,12 @@ def firm_account() -> Any:
     return handle_bank_form(
         "execution/bank/accounts/firm_account.html",
         form,
-        lambda now: actions.enter_account(get_actor(), form.holder.data or "", _details(form), now),
+        lambda now: actions.enter_account(
+            get_actor(), form.holder.data or "", _read_account_details(form), now
+        ),
         lambda: url_for("bank.firm_account"),
         firm=contractor,
-        live=account_queries.counting(contractor.name, contractor=contractor.id),
+        live=account_queries.usable_or_pending(contractor.name, contractor=contractor.id),
         refused=account_queries.refused(contractor=contractor.id),
         states=PAYEE_ACCOUNT_STATES,
     )
@@ -57,21 +59,21 @@ def firm_account() -> Any:
 @allow("bank.check_account")
 def check_account(credit_code: str) -> Any:
     """Show or process the form on which finance verifies a contractor's account by call-back."""
-    contractor = queries.served(credit_code, get_actor())
+    contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     live_accounts = queries.live_accounts(contractor=contractor.firm.id)
     pending = live_accounts.get("entered")
     if pending is None and request.method != "POST":
         return render_template(
             "execution/bank/accounts/check_account.html",
             firm=contractor.firm,
-            live=account_queries.counting(contractor.firm.name, contractor=contractor.firm.id),
+            live=account_queries.usable_or_pending(contractor.firm.name, contractor=contractor.firm.id),
             waiting=None,
             refused=account_queries.refused(contractor=contractor.firm.id),
         )
     account = require_found(pending, refusals.NOT_WAITING)
     require_untied(get_actor().id, contractor.firm.id, now())
     last_phone = queries.last_called(contractor.firm.id)
-    form = CalledBack(called=last_phone or contractor.firm.phone)
+    form = ContractorCallBackForm(called=last_phone or contractor.firm.phone)
     return handle_bank_form(
         "execution/bank/accounts/check_account.html",
         form,
@@ -91,7 +93,7 @@ def check_account(credit_code: str) -> Any:
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> Any:
     """Show or process the form for rejecting a contractor's pending bank account."""
-    contractor = queries.served(credit_code, get_actor())
+    contractor = queries.contractor_in_finance_area(credit_code, get_actor())
     return refusal_pages.refuse(
         contractor,
         queries.live_accounts(contractor=contractor.firm.id).get("entered"),
@@ -113,7 +115,9 @@ def paying_account(place: str) -> Any:
     return handle_bank_form(
         "execution/bank/accounts/paying_account.html",
         form,
-        lambda now: actions.open_account(get_actor(), area, form.holder.data or "", _details(form), now),
+        lambda now: actions.open_account(
+            get_actor(), area, form.holder.data or "", _read_account_details(form), now
+        ),
         lambda: url_for("bank.overview", place=place),
         place=area,
         paying=account,

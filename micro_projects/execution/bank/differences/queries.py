@@ -15,12 +15,12 @@ from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank.accounts.queries import last_entered
-from micro_projects.execution.bank.differences.rules import Comparison, Foreign, compare
+from micro_projects.execution.bank.differences.rules import Comparison, UnpostedLine, compare
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankStatement, PayingAccount
 from micro_projects.execution.bank.rules import SENT_BACK, STRUCK
 from micro_projects.execution.bank.statements import back_queries, ledger_queries
-from micro_projects.execution.bank.statements.rules import Covered, digest_after, gap_after
-from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.bank.statements.rules import CoveredPeriod, digest_after, gap_after
+from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.execution.funds.strikes.queries import is_near
 from micro_projects.execution.funds.strikes.standing_queries import select_struck
 from micro_projects.extensions import db
@@ -35,17 +35,21 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
     """
     all_postings = ledger_queries.of_cycle(cycle.id)
     rows = [row for row in all_postings if until is None or row.at < until]
-    straddling = _booked_apart(cycle.id, until) if until else {}
+    straddling = _find_straddling_postings(cycle.id, until) if until else {}
     matched_amounts = [row.amount for row in rows if row.shown and row.id not in straddling]
-    unmatched = ledger_queries.grouped([row for row in rows if not row.shown or row.id in straddling], {}, {})
-    later = ledger_queries.grouped(
+    unmatched = ledger_queries.group_into_movements(
+        [row for row in rows if not row.shown or row.id in straddling], {}, {}
+    )
+    later = ledger_queries.group_into_movements(
         [row for row in all_postings if until and row.at >= until and row.id in straddling], {}, {}
     )
-    early = [Foreign(straddling[movement.postings[0]], movement.amount) for movement in later]
-    return compare(matched_amounts, unmatched, [*_foreign(cycle, rows[0].at, until), *early] if rows else [])
+    early = [UnpostedLine(straddling[movement.postings[0]], movement.amount) for movement in later]
+    return compare(
+        matched_amounts, unmatched, [*_list_unposted_lines(cycle, rows[0].at, until), *early] if rows else []
+    )
 
 
-def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
+def _find_straddling_postings(cycle_id: int, until: datetime) -> dict[int, date]:
     """Return posting id -> bank booking date for a cycle's ledger postings whose matched bank line falls on the
     other side of the cut-off `until` (timing differences, 未达账项).
     """
@@ -61,32 +65,34 @@ def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Foreign]:
+def _list_unposted_lines(cycle: Cycle, since: datetime, until: datetime | None) -> list[UnpostedLine]:
     """Return the paying accounts' bank lines between `since` and `until` that match no ledger posting.
 
     A line that may correspond to a cancelled posting remains a difference however finance explained it. Returned
     money is listed with an equal outgoing amount.
     """
     first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
-    statement = _select_foreign(
+    statement = _select_unposted_lines(
         cycle.id, people.list_ancestor_paths(cycle.path), first, end, ended=until is not None
     )
-    lines: dict[int, Foreign] = {}
-    outgoing: dict[int, Foreign] = {}
+    lines: dict[int, UnpostedLine] = {}
+    outgoing: dict[int, UnpostedLine] = {}
     for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(*statement):
         if ground == SENT_BACK and amount > ZERO:
-            outgoing[line] = Foreign(on, -amount, SENT_BACK)
+            outgoing[line] = UnpostedLine(on, -amount, SENT_BACK)
         if recorded and is_near(on, recorded) and returned_id is None and (is_called or ground != SENT_BACK):
-            lines[line] = Foreign(on, amount, STRUCK)
+            lines[line] = UnpostedLine(on, amount, STRUCK)
         elif line not in lines:
-            lines[line] = Foreign(on, amount, ground or "", returned_id is not None and ground != SENT_BACK)
+            lines[line] = UnpostedLine(
+                on, amount, ground or "", returned_id is not None and ground != SENT_BACK
+            )
     others = [item for item in lines.values() if item.ground != SENT_BACK]
     returned = [item for item in lines.values() if item.ground == SENT_BACK and item.amount > ZERO]
     return [*others, *outgoing.values(), *returned]
 
 
 @built_once
-def _select_foreign(
+def _select_unposted_lines(
     cycle_id: int, paths: Sequence[str], first: date, end: date | None, *, ended: bool
 ) -> Select[*tuple[Any, ...]]:
     """Build the query for bank statement lines with no ledger posting, booked from `first` (and before `end` if
@@ -95,7 +101,7 @@ def _select_foreign(
     Rows are (booking date, amount, explanation code, returned payment id, line id, time of a cancelled posting of
     equal amount, whether only finance's word makes it a return).
     """
-    reversed_income = select_struck().where(Strike.cycle_id == cycle_id).subquery()
+    reversed_income = select_struck().where(IncomeReversal.cycle_id == cycle_id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     ground = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
     query = (
@@ -107,7 +113,7 @@ def _select_foreign(
             BankLine.id,
             reversed_income.c.at,
         )
-        .add_columns(back_queries.called_back())
+        .add_columns(back_queries.is_manual_return())
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .outerjoin(BankMatch, match)
         .outerjoin(reversed_income, reversed_income.c.amount == BankLine.amount)
@@ -143,13 +149,13 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
         .where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     )
-    periods_by_account: dict[PayingAccount, list[Covered]] = {}
+    periods_by_account: dict[PayingAccount, list[CoveredPeriod]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()
     latest_accounts = last_entered({row[0] for row in rows})
     imported = {(row[0], row[1]) for row in rows}
     for account, digest, *rest in rows:
         if digest is not None and (account, digest_after(digest)) not in imported:
-            periods_by_account.setdefault(latest_accounts[account.id], []).append(Covered(*rest))
+            periods_by_account.setdefault(latest_accounts[account.id], []).append(CoveredPeriod(*rest))
     if not periods_by_account:
         return None
     gaps = [gap for periods in periods_by_account.values() if (gap := gap_after(periods, gaps_since))]
@@ -184,14 +190,14 @@ def compared_cycles() -> Sequence[tuple[int, datetime, datetime | None]]:
     """Return (cycle id, when its first paying bank account was registered, time of its last bank-to-ledger match or
     None) for each cycle whose area has such an account.
     """
-    rows = db.session.execute(*_compared_cycles())
+    rows = db.session.execute(*_select_compared_cycles())
     return [
         (cycle_id, min(filter(None, opened)), matched) for cycle_id, matched, *opened in rows if any(opened)
     ]
 
 
 @built_once
-def _compared_cycles() -> Executable:
+def _select_compared_cycles() -> Executable:
     """Build the query for each cycle's last match time and the first paying-account dates of its area and parent
     areas.
     """

@@ -18,7 +18,7 @@ from micro_projects.kernel.money import Money
 
 
 @dataclass(frozen=True, slots=True)
-class Foreign:
+class UnpostedLine:
     """A bank line with no ledger posting; `ground` is finance's explanation code, if any."""
 
     on: date
@@ -28,7 +28,7 @@ class Foreign:
 
 
 @dataclass(frozen=True, slots=True)
-class Side:
+class SideTotals:
     """The totals paid and received according to one side (bank or ledger)."""
 
     paid: Money
@@ -39,11 +39,11 @@ class Side:
 class Comparison:
     """The result of comparing a cycle's ledger with the bank statements."""
 
-    ledger: Side
-    bank: Side
+    ledger: SideTotals
+    bank: SideTotals
     not_in_bank: Sequence[Movement]
-    not_in_ledger: Sequence[Foreign]
-    explained: Sequence[Foreign]
+    not_in_ledger: Sequence[UnpostedLine]
+    explained: Sequence[UnpostedLine]
 
     @property
     def count(self) -> int:
@@ -60,22 +60,24 @@ class Comparison:
         return [movement for movement in self.not_in_bank if movement.on + SHOWN_WITHIN <= today]
 
 
-def total(those: Sequence[Movement | Foreign]) -> Money:
+def total(those: Sequence[Movement | UnpostedLine]) -> Money:
     """Return the sum of the entries' absolute amounts."""
     return Money(sum(abs(entry.amount.fen) for entry in those))
 
 
-def sums(lines: Sequence[Foreign]) -> dict[tuple[str, bool], Side]:
+def sums(lines: Sequence[UnpostedLine]) -> dict[tuple[str, bool], SideTotals]:
     """Return the paid and received totals of bank lines that have no ledger posting, keyed by (explanation code,
     whether returned). Only these totals are public.
     """
     amounts_by_ground: dict[tuple[str, bool], list[Money]] = {}
     for line in lines:
         amounts_by_ground.setdefault((line.ground, line.came_back), []).append(line.amount)
-    return {key: Side(went_out(amounts), came_in(amounts)) for key, amounts in amounts_by_ground.items()}
+    return {
+        key: SideTotals(went_out(amounts), came_in(amounts)) for key, amounts in amounts_by_ground.items()
+    }
 
 
-def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[Foreign]) -> Comparison:
+def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[UnpostedLine]) -> Comparison:
     """Build the comparison from amounts on both sides (`shown`), in the ledger only (`open_`) and at the bank only
     (`lines`). Explained bank lines are listed separately and excluded from the bank total.
     """
@@ -84,8 +86,8 @@ def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[F
     ledger = [*shown, *(movement.amount for movement in missing)]
     bank = [*shown, *(line.amount for line in unknown)]
     return Comparison(
-        Side(went_out(ledger), came_in(ledger)),
-        Side(went_out(bank), came_in(bank)),
+        SideTotals(went_out(ledger), came_in(ledger)),
+        SideTotals(went_out(bank), came_in(bank)),
         missing,
         unknown,
         [line for line in lines if line.ground not in ("", STRUCK)],

@@ -74,17 +74,17 @@ def received(code: str, number: int) -> Any:
 @allow("bank.read")
 def receipt(code: str, number: int) -> Any:
     """Send the printable PDF receipt for a payment. It contains no account number or personal name."""
-    return documents.send_pdf(lambda: _receipt(code, number), f"{code}-P{number}")
+    return documents.send_pdf(lambda: _build_receipt(code, number), f"{code}-P{number}")
 
 
-def _receipt(code: str, number: int) -> Document:
+def _build_receipt(code: str, number: int) -> Document:
     """Build a payment's receipt document.
 
     Raises `Refused` unless the bank paid it, the contractor confirmed it and it was not returned or reversed.
     """
     page = page_queries.load_project_page(code)
     request = projects.payment(page.project.id, number)
-    status = require_found(order_payments.way(request.id), refusals.NO_RECEIPT)
+    status = require_found(order_payments.bank_status(request.id), refusals.NO_RECEIPT)
     require(status.came_back_on is None and not status.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
     received_at = require_found(status.received_at, refusals.NO_RECEIPT)
     require_found(status.booked_on, refusals.NO_LINE_FOR_RECEIPT)

@@ -9,7 +9,7 @@ from sqlalchemy import select, update
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
-from micro_projects.community.journal.models import JournalEntry
+from micro_projects.community.journal.models import AuditEntry
 from micro_projects.community.letters import actions as inbox
 from micro_projects.community.people import queries as people
 from micro_projects.community.places.models import Place
@@ -85,7 +85,7 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
     """
     permit(by, "bank.take_file", place.id, place.path)
     require(order.state in ("made", "sent"), WRONG_STATE)
-    lines = _as_ordered(order)
+    lines = _require_payable_lines(order)
     require(lines, refusals.ALL_SHOWN)
     paying_account = db.session.get_one(PayingAccount, order.account_id)
     payer = seals.details(paying_account.wrapped, seals.OWN, paying_account.sealed)
@@ -105,7 +105,7 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
     )
 
 
-def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
+def _require_payable_lines(order: PaymentOrder) -> list[queries.OrderLine]:
     """Return the payments of a bank payment order that are still to be paid.
 
     Raises `Refused` if the paying account is closed or any of them can no longer be paid as ordered.
@@ -126,7 +126,7 @@ def send_order(by: Actor, place: Place, order: PaymentOrder, now: datetime) -> N
     """Mark an order as handed to the bank, after which it cannot be cancelled."""
     permit(by, "bank.send_order", place.id, place.path)
     require(order.state == "made", WRONG_STATE)
-    _as_ordered(order)
+    _require_payable_lines(order)
     apply_transition(order, ORDER, "send", by=by, at=now)
 
 
@@ -167,7 +167,7 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
     """Cancel an order that never reached the bank, so that its payments can be ordered again."""
     permit(by, "bank.call_off_order", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
-    if order.state == "made" and _file_was_taken(order):
+    if order.state == "made" and _was_file_downloaded(order):
         require_untied_from_payees(
             by.id, [line.ordered.payment_id for line in queries.in_order(order.id)], now
         )
@@ -181,15 +181,15 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
     )
 
 
-def _file_was_taken(order: PaymentOrder) -> bool:
+def _was_file_downloaded(order: PaymentOrder) -> bool:
     """Return whether the order's file was ever downloaded, in which case the bank may have it."""
-    downloads = select(JournalEntry.id).where(
-        JournalEntry.subject_id == order.id, JournalEntry.act == "bank.take_file"
+    downloads = select(AuditEntry.id).where(
+        AuditEntry.subject_id == order.id, AuditEntry.act == "bank.take_file"
     )
     return db.session.scalar(downloads.limit(1)) is not None
 
 
-def restored(since: datetime, now: datetime) -> None:
+def warn_of_restore(since: datetime, now: datetime) -> None:
     """Warn the finance staff of each open account that a backup from `since` was restored, so later payments may be
     missing.
     """

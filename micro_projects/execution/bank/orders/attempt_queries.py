@@ -20,7 +20,7 @@ from micro_projects.execution.bank.models import (
     PaymentReceipt,
 )
 from micro_projects.execution.bank.orders import attempt_rules
-from micro_projects.execution.bank.orders.attempt_rules import Attempts, Booked, Standing
+from micro_projects.execution.bank.orders.attempt_rules import Attempts, BlockedActions, BookedLine
 from micro_projects.execution.bank.statements import back_queries, ledger_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.models import Posting
@@ -36,10 +36,12 @@ def not_to_reverse(path: str, payments: Codes) -> set[str]:
     """Return the codes of those `payments` (id -> code) that must not be reversed in the ledger: they were sent to
     the bank again after being reported unpaid, so the contractor may have or get the money.
     """
-    return {code for code, blocks in _standings(path, payments, {}).items() if blocks.not_to_reverse}
+    return {
+        code for code, blocks in _compute_blocked_actions(path, payments, {}).items() if blocks.not_to_reverse
+    }
 
 
-def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
+def not_to_order(place: Place, lines: Collection[queries.UnorderedPayment]) -> set[str]:
     """Return the codes of the payments and refunds in `lines` that must not be sent to the bank: an unreconciled
     statement line may show them paid, or receipt was confirmed.
 
@@ -58,7 +60,9 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
     refunds = {line.id: line.code for line in lines if line.is_refund}
     doubted = back_queries.in_doubt(accounts) if refunds else set()
     in_transit = {
-        code for code, blocks in _standings(place.path, payments, refunds).items() if blocks.not_to_order
+        code
+        for code, blocks in _compute_blocked_actions(place.path, payments, refunds).items()
+        if blocks.not_to_order
     }
     received = {payments[key] for key in confirmed(list(payments))}
     return (
@@ -72,39 +76,41 @@ def confirmed(payments: Collection[int]) -> Sequence[int]:
     return db.session.scalars(query).all() if payments else []
 
 
-def confirmed_in(lines: Collection[queries.InOrder]) -> set[str]:
+def confirmed_in(lines: Collection[queries.OrderLine]) -> set[str]:
     """Return the codes of the order lines whose receipt the contractor has already confirmed."""
     codes = {line.ordered.payment_id: line.code for line in lines if line.ordered.payment_id}
     return {codes[key] for key in confirmed(list(codes))}
 
 
-def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.WentOut]:
+def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.OutgoingLine]:
     """Return, by payment or order code, the outgoing bank lines that the incoming line `back` may be a return of.
 
     Excludes payments whose receipt was confirmed and that would then be paid again.
     """
-    candidates = back_queries.may_bring_back(path, back)
+    candidates = back_queries.find_return_candidates(path, back)
     received = statement_queries.payment_codes(
         confirmed([key for outgoing in candidates.values() for key in outgoing.payments])
     )
     codes = {key: rules.payment_code(*code_parts) for key, code_parts in received.items()}
-    blocked_codes = {code for code, blocks in _standings(path, codes, {}).items() if blocks.not_to_call_back}
+    blocked_codes = {
+        code for code, blocks in _compute_blocked_actions(path, codes, {}).items() if blocks.not_to_call_back
+    }
     arrived = {key for key, code in codes.items() if code in blocked_codes}
     return {code: outgoing for code, outgoing in candidates.items() if arrived.isdisjoint(outgoing.payments)}
 
 
-def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:
+def _compute_blocked_actions(path: str, payments: Codes, refunds: Codes) -> dict[str, BlockedActions]:
     """Return, by code, whether bank statement lines block re-ordering, reversing or recording a return of each
     payment or refund (id -> code) once reported unpaid.
     """
-    attempts = _attempts(payments, refunds) if payments or refunds else []
+    attempts = _load_attempts(payments, refunds) if payments or refunds else []
     covered = coverage(path, min(attempt.since for attempt in attempts)) if attempts else None
-    lines = _booked(path, attempts) if covered else []
+    lines = _load_related_lines(path, attempts) if covered else []
     until = (covered.gap_after or covered.until) if covered else date.min
-    return {attempt.code: attempt_rules.standing(attempt, lines, until) for attempt in attempts}
+    return {attempt.code: attempt_rules.find_blocked_actions(attempt, lines, until) for attempt in attempts}
 
 
-def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
+def _load_attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
     """Load the order history of those payments and refunds whose first order was reported unpaid."""
     query = (
         select(OrderedPayment, PaymentOrder, Place.code, PaymentRequest.project_id, PaymentReceipt.at)
@@ -126,7 +132,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
             projects[code] = project_id
         if received_at is not None:
             received_codes.add(code)
-    contractor_names, attempts = ledger_queries.names(set(projects.values())), []
+    contractor_names, attempts = ledger_queries.load_contractor_indexes(set(projects.values())), []
     for code, rows in orders_by_code.items():
         (first, oldest, _), (last, newest, _) = rows[0], rows[-1]
         if first.dropped_at is None:
@@ -146,7 +152,7 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
     return attempts
 
 
-def _booked(path: str, attempts: Sequence[Attempts]) -> list[Booked]:
+def _load_related_lines(path: str, attempts: Sequence[Attempts]) -> list[BookedLine]:
     """Load the bank lines that could relate to these payment attempts, with their reconciliation results."""
     sums = {amount for attempt in attempts for amount in (attempt.amount, *attempt.orders.values())}
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
@@ -164,11 +170,11 @@ def _booked(path: str, attempts: Sequence[Attempts]) -> list[Booked]:
             ),
         )
     )
-    return _as_decided(db.session.execute(query).all())
+    return _to_booked_lines(db.session.execute(query).all())
 
 
-def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -> list[Booked]:
-    """Convert (bank line, reconciliation match, payment id) rows to `Booked` records: each line, whether it is
+def _to_booked_lines(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -> list[BookedLine]:
+    """Convert (bank line, reconciliation match, payment id) rows to `BookedLine` records: each line, whether it is
     reconciled and which payments it covers.
 
     Lines explained as unrelated money are dropped. Lines offset against each other count only for the payments
@@ -189,13 +195,13 @@ def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -
             paid[line].add(payment)
     booked_lines = []
     for line, payment_ids in paid.items():
-        match, comparable = active_matches.get(line), statement_queries.compared(line)
+        match, comparable = active_matches.get(line), statement_queries.to_matchable(line)
         if match is None or match.said == "bank_error":
-            booked_lines.append(Booked(comparable, match is not None, None))
+            booked_lines.append(BookedLine(comparable, match is not None, None))
         elif match.sent_back:
             booked_lines.append(
-                Booked(comparable, True, frozenset(payment_ids | undone.get(match.at, set())))
+                BookedLine(comparable, True, frozenset(payment_ids | undone.get(match.at, set())))
             )
         elif not match.ground:
-            booked_lines.append(Booked(comparable, True, frozenset(payment_ids)))
+            booked_lines.append(BookedLine(comparable, True, frozenset(payment_ids)))
     return booked_lines

@@ -10,14 +10,14 @@ from dataclasses import dataclass
 from datetime import date
 from typing import NamedTuple
 
-from micro_projects.execution.bank.rules import SHOWN_WITHIN, Shown
+from micro_projects.execution.bank.rules import SHOWN_WITHIN, MatchableLine
 from micro_projects.kernel.money import ZERO, Money
 
 
-class Booked(NamedTuple):
+class BookedLine(NamedTuple):
     """A bank line that has not been explained as a fee, interest or other unrelated money."""
 
-    line: Shown
+    line: MatchableLine
     is_decided: bool
     paid: frozenset[int] | None
     """The ids of the payments it was matched to or returned; None if unknown."""
@@ -41,7 +41,7 @@ class Attempts:
     """Whether the contractor confirmed receipt."""
 
 
-class Standing(NamedTuple):
+class BlockedActions(NamedTuple):
     """The actions that the bank lines rule out for a payment."""
 
     not_to_order: bool
@@ -59,7 +59,7 @@ def due_on(handed_on: date | None) -> date:
     return handed_on + SHOWN_WITHIN if handed_on else date.max
 
 
-def may_be(booked: Booked, one: Attempts) -> bool:
+def could_be_payment(booked: BookedLine, one: Attempts) -> bool:
     """Return whether a bank line could be this payment or its return, alone or as part of an order's total.
 
     An incoming line that names neither the payment nor its contractor counts only once it is reconciled.
@@ -78,13 +78,13 @@ def may_be(booked: Booked, one: Attempts) -> bool:
     return in_a_sum or Money(abs(line.amount.fen)) in (one.amount, *one.orders.values())
 
 
-def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Standing:
+def find_blocked_actions(one: Attempts, lines: Sequence[BookedLine], known_until: date) -> BlockedActions:
     """Return whether the bank lines block re-ordering, reversing or recording a return of this payment.
 
     Lines do not identify an attempt, so they are counted in date order: the money is out while outgoing lines
     exceed later returns, and in transit while its order's line may still appear.
     """
-    related = [booked for booked in lines if may_be(booked, one)]
+    related = [booked for booked in lines if could_be_payment(booked, one)]
     outgoing = [booked for booked in related if booked.line.amount < ZERO]
     outstanding = 0
     for booked in sorted(related, key=lambda booked: (booked.line.on, booked.line.amount)):
@@ -92,7 +92,7 @@ def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Stand
     is_out = outstanding > 0
     on_its_way = one.due_on is not None and len(outgoing) < len(one.orders) and known_until < one.due_on
     has_undecided = not all(booked.is_decided for booked in outgoing)
-    return Standing(
+    return BlockedActions(
         not_to_order=is_out and has_undecided,
         not_to_reverse=len(one.orders) > 1 and (is_out or on_its_way),
         not_to_call_back=one.is_confirmed and one.due_on == due_on(None) and not has_undecided,

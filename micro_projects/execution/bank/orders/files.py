@@ -62,17 +62,17 @@ def as_csv(order: Order) -> bytes:
     out = io.StringIO(newline="")
     writer = csv.writer(out)
     writer.writerow(HEADINGS)
-    for cells in _rows(order):
-        writer.writerow([rows.quoted(cell) for cell in cells])
+    for cells in _build_export_rows(order):
+        writer.writerow([rows.escape_formula(cell) for cell in cells])
     return out.getvalue().encode("gb18030")
 
 
 def as_xlsx(order: Order) -> bytes:
     """Return the order as XLSX with text-only cells, so that long account numbers keep their digits."""
-    return writing.as_xlsx(HEADINGS, _rows(order))
+    return writing.as_xlsx(HEADINGS, _build_export_rows(order))
 
 
-def _rows(order: Order) -> Iterator[tuple[str, ...]]:
+def _build_export_rows(order: Order) -> Iterator[tuple[str, ...]]:
     """Yield one export row per transfer of a bank payment order: sequence number, payee account, name, bank, bank
     code, amount, currency and memo.
     """
@@ -96,54 +96,54 @@ def as_xml(order: Order) -> bytes:
     root = ET.SubElement(document, "CstmrCdtTrfInitn")
     count, total = str(len(order.transfers)), order.total.plain()
     header = ET.SubElement(root, "GrpHdr")
-    _put(header, "MsgId", order.code)
-    _put(header, "CreDtTm", order.made_at.isoformat(timespec="seconds"))
-    _put(header, "NbOfTxs", count)
-    _put(header, "CtrlSum", total)
-    _put(header, "InitgPty/Nm", order.payer.name[:140])
+    _append_element(header, "MsgId", order.code)
+    _append_element(header, "CreDtTm", order.made_at.isoformat(timespec="seconds"))
+    _append_element(header, "NbOfTxs", count)
+    _append_element(header, "CtrlSum", total)
+    _append_element(header, "InitgPty/Nm", order.payer.name[:140])
     payment = ET.SubElement(root, "PmtInf")
-    _put(payment, "PmtInfId", order.code)
-    _put(payment, "PmtMtd", "TRF")
-    _put(payment, "BtchBookg", "false")
-    _put(payment, "NbOfTxs", count)
-    _put(payment, "CtrlSum", total)
-    _put(payment, "ReqdExctnDt/Dt", order.pay_on.isoformat())
-    _put(payment, "Dbtr/Nm", order.payer.name[:140])
-    _account(payment, "DbtrAcct", order.payer)
-    _agent(payment, "DbtrAgt", order.payer)
+    _append_element(payment, "PmtInfId", order.code)
+    _append_element(payment, "PmtMtd", "TRF")
+    _append_element(payment, "BtchBookg", "false")
+    _append_element(payment, "NbOfTxs", count)
+    _append_element(payment, "CtrlSum", total)
+    _append_element(payment, "ReqdExctnDt/Dt", order.pay_on.isoformat())
+    _append_element(payment, "Dbtr/Nm", order.payer.name[:140])
+    _append_account(payment, "DbtrAcct", order.payer)
+    _append_bank(payment, "DbtrAgt", order.payer)
     for transfer in order.transfers:
-        _transfer(payment, transfer)
+        _append_transfer(payment, transfer)
     xml: bytes = ET.tostring(document, encoding="utf-8", xml_declaration=True)
     return xml
 
 
-def _transfer(payment: ET.Element, item: Transfer) -> None:
+def _append_transfer(payment: ET.Element, item: Transfer) -> None:
     """Append one credit transfer (``CdtTrfTxInf``) to the payment element of an ISO 20022 pain.001 bank file."""
     transfer = ET.SubElement(payment, "CdtTrfTxInf")
-    _put(transfer, "PmtId/EndToEndId", item.code)
-    _put(transfer, "Amt/InstdAmt", item.amount.plain()).set("Ccy", "CNY")
-    _agent(transfer, "CdtrAgt", item.to)
-    _put(transfer, "Cdtr/Nm", item.to.name[:140])
-    _account(transfer, "CdtrAcct", item.to)
-    _put(transfer, "RmtInf/Ustrd", f"{item.code} {item.text}"[:140])
+    _append_element(transfer, "PmtId/EndToEndId", item.code)
+    _append_element(transfer, "Amt/InstdAmt", item.amount.plain()).set("Ccy", "CNY")
+    _append_bank(transfer, "CdtrAgt", item.to)
+    _append_element(transfer, "Cdtr/Nm", item.to.name[:140])
+    _append_account(transfer, "CdtrAcct", item.to)
+    _append_element(transfer, "RmtInf/Ustrd", f"{item.code} {item.text}"[:140])
 
 
-def _account(parent: ET.Element, name: str, party: Party) -> None:
+def _append_account(parent: ET.Element, name: str, party: Party) -> None:
     """Append an element `name` holding the party's account number."""
-    _put(parent, f"{name}/Id/Othr/Id", party.number)
+    _append_element(parent, f"{name}/Id/Othr/Id", party.number)
 
 
-def _agent(parent: ET.Element, name: str, party: Party) -> None:
+def _append_bank(parent: ET.Element, name: str, party: Party) -> None:
     """Append an element `name` identifying the party's bank, with its CNAPS code if known."""
     bank = ET.SubElement(ET.SubElement(parent, name), "FinInstnId")
     if party.bank_code:
         member = ET.SubElement(bank, "ClrSysMmbId")
-        _put(member, "ClrSysId/Cd", "CNAPS")
-        _put(member, "MmbId", party.bank_code)
-    _put(bank, "Nm", party.bank[:140])
+        _append_element(member, "ClrSysId/Cd", "CNAPS")
+        _append_element(member, "MmbId", party.bank_code)
+    _append_element(bank, "Nm", party.bank[:140])
 
 
-def _put(parent: ET.Element, path: str, text: str) -> ET.Element:
+def _append_element(parent: ET.Element, path: str, text: str) -> ET.Element:
     """Append nested elements along the slash-separated `path`, and return the innermost with `text` set."""
     for name in path.split("/"):
         parent = ET.SubElement(parent, name)

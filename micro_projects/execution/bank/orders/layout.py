@@ -12,7 +12,7 @@ from micro_projects.kernel.refusal import N_, Refusal, require, require_found
 from micro_projects.tables import read_workbook
 from micro_projects.tables.columns import normalize_heading
 from micro_projects.tables.headings import is_in_yuan
-from micro_projects.tables.saving import saved
+from micro_projects.tables.saving import to_xlsx_bytes
 from micro_projects.tables.workbook import Value
 
 WITHIN = 30
@@ -54,7 +54,7 @@ NOT_YUAN = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Form:
+class BankTemplate:
     """A bank's blank template and the positions of its columns."""
 
     data: bytes
@@ -78,11 +78,11 @@ class Form:
             for column in self.places:
                 sheet.cell(row, column + 1).value = None
         for number, transfer in enumerate(order.transfers, 1):
-            cells = _cells(order, transfer, number)
+            cells = _build_cells(order, transfer, number)
             for column, field in self.places.items():
                 cell = sheet.cell(below + number - 1, column + 1, cells[field])
                 cell.data_type, cell.number_format = "s", "@"
-        return saved(book)
+        return to_xlsx_bytes(book)
 
     def _made_free(self, sheet: Any) -> int:
         """Unmerge cells in the data area of a bank's XLSX payment template and return the first row number below
@@ -101,7 +101,7 @@ class Form:
         return below
 
 
-def read(data: bytes) -> Form:
+def read(data: bytes) -> BankTemplate:
     """Parse a bank's XLSX template and locate its columns.
 
     Raises `Refused` (422) if it is not XLSX, lacks payee account and amount columns, or is not in yuan.
@@ -109,15 +109,15 @@ def read(data: bytes) -> Form:
     require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
-            columns = _places(cells)
+            columns = _map_columns(cells)
             if set(columns.values()) >= _NEEDED:
                 amount = next(index for index, field in columns.items() if field == "amount")
                 require(is_in_yuan(sheet, row, amount), NOT_YUAN, heading=cells[amount])
-                return Form(data, sheet.name, row + 2, columns)
+                return BankTemplate(data, sheet.name, row + 2, columns)
     return require_found(None, NO_FORM)
 
 
-def _places(cells: Sequence[Value]) -> dict[int, str]:
+def _map_columns(cells: Sequence[Value]) -> dict[int, str]:
     """Map column indexes to field names for the heading row of a bank's payment template, using the first column
     that matches each field.
     """
@@ -129,7 +129,7 @@ def _places(cells: Sequence[Value]) -> dict[int, str]:
     return columns
 
 
-def _cells(order: Order, transfer: Transfer, number: int) -> dict[str, str]:
+def _build_cells(order: Order, transfer: Transfer, number: int) -> dict[str, str]:
     """Return the cell texts of bank transfer `transfer`, the order's `number`th, keyed by payment template field name."""
     return {
         "number": str(number),

@@ -33,7 +33,7 @@ from micro_projects.web.formatting import ZONE
 
 
 @unpacks_until("received_at")
-class Way(NamedTuple):
+class PaymentBankStatus(NamedTuple):
     """The bank status of a payment released in the ledger."""
 
     amount: Money
@@ -63,14 +63,14 @@ class Way(NamedTuple):
         return was_there or self.booked_on <= self.received_at.astimezone(ZONE).date()
 
 
-def way(payment_id: int) -> Way | None:
+def bank_status(payment_id: int) -> PaymentBankStatus | None:
     """Return a payment's bank status, or None if the ledger has not paid it out."""
-    row: Sequence[Any] | None = db.session.execute(*_way(payment_id)).first()
-    return Way(*row) if row else None
+    row: Sequence[Any] | None = db.session.execute(*_select_bank_status(payment_id)).first()
+    return PaymentBankStatus(*row) if row else None
 
 
 @built_once
-def _way(payment_id: int) -> Executable:
+def _select_bank_status(payment_id: int) -> Executable:
     """Build the query for a released payment's progress at the bank: amount, contractor, order state, booking date,
     payer, and any return, reversal, receipt or earlier failure.
     """
@@ -120,7 +120,7 @@ def _way(payment_id: int) -> Executable:
     )
 
 
-class RefundWay(NamedTuple):
+class RefundBankStatus(NamedTuple):
     """The bank status of a refund to a contributor."""
 
     pledge: int
@@ -133,7 +133,7 @@ class RefundWay(NamedTuple):
     """The day the bank paid it."""
 
 
-def refund_ways(project_id: int) -> Sequence[RefundWay]:
+def refund_bank_statuses(project_id: int) -> Sequence[RefundBankStatus]:
     """Return the bank status of each of a project's refunds, oldest first."""
     debit, account = get_alias(LedgerAccount, "debit"), get_alias(PayeeAccount, "account")
     state = select(func.min(account.state)).where(account.pledge_id == Pledge.id, account.state.in_(LIVE))
@@ -157,4 +157,4 @@ def refund_ways(project_id: int) -> Sequence[RefundWay]:
         .where(Pledge.project_id == project_id, is_not_reversed())
         .order_by(PledgeMove.id)
     )
-    return [RefundWay(*row) for row in db.session.execute(query)]
+    return [RefundBankStatus(*row) for row in db.session.execute(query)]

@@ -25,7 +25,7 @@ def confirm_receipt(by: Actor, project: Project, payment: PaymentRequest, now: d
     already confirmed.
     """
     permit(by, "bank.confirm_receipt", project.place_id, project.path)
-    status = require_found(order_payments.way(payment.id), refusals.NOT_SHOWN)
+    status = require_found(order_payments.bank_status(payment.id), refusals.NOT_SHOWN)
     require(status.firm_person == by.id, NOT_YOUR_CONTRACT)
     require(status.booked_on is not None and status.came_back_on is None, refusals.NOT_SHOWN)
     require(status.received_at is None and not status.is_reversed, WRONG_STATE)

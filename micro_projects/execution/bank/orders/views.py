@@ -17,7 +17,7 @@ from micro_projects.execution.bank.forms import ChoosePayments, NotPaid, Reason
 from micro_projects.execution.bank.orders import actions as order_actions
 from micro_projects.execution.bank.orders import attempt_queries, layout
 from micro_projects.execution.bank.orders.files import as_csv, as_xlsx, as_xml
-from micro_projects.execution.bank.queries import ToOrder
+from micro_projects.execution.bank.queries import UnorderedPayment
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
@@ -67,14 +67,14 @@ def overview(place: str) -> Any:
         orders=page(orders, lambda row: row[0].number, AT_ONCE),
         statements=page(statements, lambda row: row.number, AT_ONCE),
         after=after,
-        turned=partial(_turned, area.code, after),
+        turned=partial(_build_page_url, area.code, after),
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
         may=lambda name: may(by, name, area.id, area.path),
     )
 
 
-def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
+def _build_page_url(place: str, after: dict[str, int], name: str, key: str = "") -> str:
     """Return the bank overview URL that advances the list `name` (orders or statements) to the page after `key`;
     `after` holds both lists' current positions.
     """
@@ -93,7 +93,9 @@ def new_order(place: str) -> Any:
     payable = [payment for payment in unordered if payment.is_ready and payment.code not in possibly_paid]
     ready = {payment.code: payment for payment in payable[: queries.MOST_IN_ORDER]}
     form = ChoosePayments(payments=list(ready))
-    form.payments.choices = [SelectChoice(code, _said(payment)) for code, payment in ready.items()]
+    form.payments.choices = [
+        SelectChoice(code, _format_payment_label(payment)) for code, payment in ready.items()
+    ]
     order_numbers: list[int] = []
     account_versions = request.form["accounts"].split() if "accounts" in request.form else None
     return handle_bank_form(
@@ -118,7 +120,7 @@ def new_order(place: str) -> Any:
     )
 
 
-def _said(payment: ToOrder) -> str:
+def _format_payment_label(payment: UnorderedPayment) -> str:
     """Return the checkbox label for a payment or refund: amount, payee, last account digits and project."""
     facts = {"amount": payment.amount, "firm": payment.payee, "tail": payment.tail, "title": payment.title}
     label = _("%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号请款", n=payment.number, **facts)

@@ -17,7 +17,7 @@ from micro_projects.execution.bank import notifications, queries, refusals, rule
 from micro_projects.execution.bank.models import BankLine, BankStatement, PayingAccount
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, match_actions
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.bank.statements.file import Ready
+from micro_projects.execution.bank.statements.file import PreparedStatement
 from micro_projects.execution.project import parties
 from micro_projects.execution.project import queries as projects
 from micro_projects.extensions import db
@@ -27,13 +27,15 @@ from micro_projects.kernel.refusal import require
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
 
-_AS_IT_IS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
-_COLUMNS = " ".join(("id", "statement_id", "account_id", "returned_id", "amount", "booked_on", *_AS_IT_IS))
-_as_it_is = itemgetter(*_AS_IT_IS)
+_VERBATIM_COLUMNS = ("number", "mark", "sealed", "codes", "name_index", "number_index")
+_COLUMNS = " ".join(
+    ("id", "statement_id", "account_id", "returned_id", "amount", "booked_on", *_VERBATIM_COLUMNS)
+)
+_get_verbatim_values = itemgetter(*_VERBATIM_COLUMNS)
 Columns = dict[str, Any]
 
 
-class _Written(NamedTuple):
+class _InsertedStatement(NamedTuple):
     """A statement not yet marked complete: its id, number of new lines and deferred return lines by reserved id."""
 
     id: int
@@ -42,7 +44,7 @@ class _Written(NamedTuple):
 
 
 def import_statement(
-    by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
+    by: Actor, place: Place, account: PayingAccount, ready: Sequence[PreparedStatement], now: datetime
 ) -> BankStatement:
     """Store the bank statements parsed from one file, match their lines to the ledger automatically and return the
     last statement.
@@ -51,11 +53,11 @@ def import_statement(
     inserted = write_lines(by, place, account, ready, now)
     for statement in inserted:
         returned_payments, parent_ids = (
-            _came_back(place, [*statement.sent_back.values()], now),
+            _identify_returned_payments(place, [*statement.sent_back.values()], now),
             (statement.id, account.id),
         )
         rows = [
-            _row(key, line, parent_ids, returned_payments.get(line["mark"]))
+            _build_line_row(key, line, parent_ids, returned_payments.get(line["mark"]))
             for key, line in statement.sent_back.items()
         ]
         # insert now: the next statement checks which payments are still outstanding
@@ -76,8 +78,8 @@ def import_statement(
 
 
 def write_lines(
-    by: Actor, place: Place, account: PayingAccount, ready: Sequence[Ready], now: datetime
-) -> list[_Written]:
+    by: Actor, place: Place, account: PayingAccount, ready: Sequence[PreparedStatement], now: datetime
+) -> list[_InsertedStatement]:
     """Insert a file's bank statements and their new lines; return each statement's id, new-line count and
     returned-payment lines, which the caller inserts.
 
@@ -86,7 +88,7 @@ def write_lines(
     first_number = queries.next_number(BankStatement, place.id)
     imported_numbers = known_queries.statements(account.id, [prepared.digest for prepared in ready])
     days = [line["booked_on"] for prepared in ready for line in prepared.lines]
-    seen_marks = known_queries.marks(account.id, min(days), max(days)) if days else set()
+    seen_marks = known_queries.line_fingerprints(account.id, min(days), max(days)) if days else set()
     statements: list[tuple[BankStatement, list[Columns]]] = []
     for prepared in ready:
         require(
@@ -101,7 +103,7 @@ def write_lines(
         seen_marks.update(line["mark"] for line in new_lines)
         statements.append(
             (
-                _statement(by, place, account, prepared, first_number + len(statements), repeated, now),
+                _build_statement(by, place, account, prepared, first_number + len(statements), repeated, now),
                 new_lines,
             )
         )
@@ -109,14 +111,14 @@ def write_lines(
         prepared.corrects for prepared in ready
     )
     require(not days or has_new, refusals.NOTHING_NEW, count=len(days))
-    return _keep(statements)
+    return _insert_statements(statements)
 
 
-def _statement(
+def _build_statement(
     by: Actor,
     place: Place,
     account: PayingAccount,
-    prepared: Ready,
+    prepared: PreparedStatement,
     number: int,
     repeated: Money,
     now: datetime,
@@ -139,7 +141,9 @@ def _statement(
     )
 
 
-def _keep(statements: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
+def _insert_statements(
+    statements: Sequence[tuple[BankStatement, Sequence[Columns]]],
+) -> list[_InsertedStatement]:
     """Insert bank statements and their new lines, except lines marked as returned payments.
 
     Returns each statement's id, its number of new lines and those held-back lines by reserved id.
@@ -150,15 +154,17 @@ def _keep(statements: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list
     rows, inserted = [], []
     for statement, new_lines in statements:
         lines, parent_ids = list(zip(new_lines, keys, strict=False)), (statement.id, statement.account_id)
-        rows += [_row(key, line, parent_ids, None) for line, key in lines if not line["sent_back"]]
+        rows += [_build_line_row(key, line, parent_ids, None) for line, key in lines if not line["sent_back"]]
         inserted.append(
-            _Written(statement.id, len(new_lines), {key: line for line, key in lines if line["sent_back"]})
+            _InsertedStatement(
+                statement.id, len(new_lines), {key: line for line, key in lines if line["sent_back"]}
+            )
         )
     bulk.insert_rows(BankLine, _COLUMNS, rows)
     return inserted
 
 
-def _row(
+def _build_line_row(
     line_id: int, line: Columns, parent_ids: tuple[int, int], returned_id: int | None
 ) -> tuple[Any, ...]:
     """Return a parsed bank statement line as a tuple for bulk insertion; `line_id` is its id and `parent_ids` is (statement id,
@@ -170,11 +176,13 @@ def _row(
         returned_id,
         line["amount"].fen,
         line["booked_on"].isoformat(),
-        *_as_it_is(line),
+        *_get_verbatim_values(line),
     )
 
 
-def _came_back(place: Place, return_lines: Sequence[Columns], now: datetime) -> dict[bytes, int]:
+def _identify_returned_payments(
+    place: Place, return_lines: Sequence[Columns], now: datetime
+) -> dict[bytes, int]:
     """Identify the payment that each return line (退汇) refers to, notify its payee, and return line fingerprint ->
     payment id.
 
@@ -183,7 +191,7 @@ def _came_back(place: Place, return_lines: Sequence[Columns], now: datetime) -> 
     if not return_lines:
         return {}
     sent = statement_queries.sent_out(place.path, {line["amount"] for line in return_lines})
-    names = ledger_queries.names({payment.project_id for payment in sent})
+    names = ledger_queries.load_contractor_indexes({payment.project_id for payment in sent})
     reversals = ledger_queries.reversals(place.path, {payment.amount for payment in sent})
     payment_ids = {}
     for line in return_lines:
@@ -203,11 +211,11 @@ def _came_back(place: Place, return_lines: Sequence[Columns], now: datetime) -> 
             ]
         if len(candidates) == 1:
             payment_ids[line["mark"]] = candidates[0].id
-            _tell(candidates[0], now)
+            _notify_payment_returned(candidates[0], now)
     return payment_ids
 
 
-def _tell(payment: statement_queries.SentOut, now: datetime) -> None:
+def _notify_payment_returned(payment: statement_queries.ReleasedPayment, now: datetime) -> None:
     """Notify the contractor that its payment was returned to the paying account."""
     project = projects.by_id(payment.project_id)
     request = projects.payment(project.id, payment.number)

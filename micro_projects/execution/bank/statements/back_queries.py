@@ -20,7 +20,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import aliased
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.places.models import Place
 from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once, get_alias
@@ -50,7 +50,7 @@ PART_BACK = and_(BankMatch.sent_back, BankMatch.posting_id.is_not(None))
 """The SQL condition that a `BankMatch` is for an item paid within an order's lump sum and returned on its own."""
 
 
-class SentOut(NamedTuple):
+class ReleasedPayment(NamedTuple):
     """A payment released in the ledger, which the bank could return."""
 
     id: int
@@ -65,15 +65,22 @@ class SentOut(NamedTuple):
         return rules.payment_code(self.project, self.number)
 
 
-def sent_out(path: str, amounts: Collection[Money]) -> Sequence[SentOut]:
+def sent_out(path: str, amounts: Collection[Money]) -> Sequence[ReleasedPayment]:
     """Return released payments of these amounts in and below an area, except reversed ones and advances to be
     repaid in full.
     """
-    return [SentOut(*row) for row in db.session.execute(*_sent_out(path, list(amounts)))] if amounts else []
+    return (
+        [
+            ReleasedPayment(*row)
+            for row in db.session.execute(*_select_returnable_payments(path, list(amounts)))
+        ]
+        if amounts
+        else []
+    )
 
 
 @built_once
-def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
+def _select_returnable_payments(path: str, amounts: Sequence[Money]) -> Executable:
     """Build the query for released payments of these amounts in and below an area that the bank could return: not
     reversed, and not advances to be repaid in full.
     """
@@ -110,7 +117,7 @@ def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
     )
 
 
-class RefundOut(NamedTuple):
+class PaidRefund(NamedTuple):
     """A refund that the bank paid to a contributor, with its statement line."""
 
     match: BankMatch
@@ -127,13 +134,13 @@ class RefundOut(NamedTuple):
         return rules.refund_code(self.project, self.posting)
 
 
-def refunds_out(path: str, amount: Money) -> Sequence[RefundOut]:
+def refunds_out(path: str, amount: Money) -> Sequence[PaidRefund]:
     """Return up to ten refunds of this amount that are matched to a bank line, in and below an area, newest first."""
-    return [RefundOut(*row) for row in db.session.execute(*_refunds_out(path, amount))]
+    return [PaidRefund(*row) for row in db.session.execute(*_select_paid_refunds(path, amount))]
 
 
 @built_once
-def _refunds_out(path: str, amount: Money) -> Executable:
+def _select_paid_refunds(path: str, amount: Money) -> Executable:
     """Build the query for the ten newest refunds of this amount that are matched to a bank line."""
     debit = aliased(LedgerAccount)
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
@@ -182,10 +189,10 @@ def went_out_with(back: BankLine) -> tuple[BankMatch, BankLine] | None:
     """Return the (match, outgoing line) of the payment that `back` returns, if it was reported unpaid; otherwise
     None.
     """
-    return _went_out([back.returned_id], back).get(back.returned_id) if back.returned_id else None
+    return _find_outgoing_lines([back.returned_id], back).get(back.returned_id) if back.returned_id else None
 
 
-class WentOut(NamedTuple):
+class OutgoingLine(NamedTuple):
     """An outgoing bank line, with the matches and payment ids that an incoming line may be returning."""
 
     line: BankLine
@@ -193,7 +200,7 @@ class WentOut(NamedTuple):
     payments: list[int]
 
 
-def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
+def find_return_candidates(path: str, back: BankLine) -> dict[str, OutgoingLine]:
     """Return, by code, the payments and orders reported unpaid that the unidentified incoming line `back` could be
     returning.
     """
@@ -205,21 +212,25 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
         for payment in sent_out(path, [back.amount])
         if not named_codes or payment.code in named_codes
     }
-    outgoing = _went_out(list(codes), back) if codes else {}
-    single_payments = {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in outgoing.items()}
-    return single_payments | _orders_out(path, back)
+    outgoing = _find_outgoing_lines(list(codes), back) if codes else {}
+    single_payments = {
+        codes[key]: OutgoingLine(line, [match], [key]) for key, (match, line) in outgoing.items()
+    }
+    return single_payments | _find_returned_orders(path, back)
 
 
-def _orders_out(path: str, return_line: BankLine) -> dict[str, WentOut]:
+def _find_returned_orders(path: str, return_line: BankLine) -> dict[str, OutgoingLine]:
     """Return, by code, the lump-sum orders in which several payments reported unpaid add up to the incoming line
     `return_line`.
     """
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
-    statement = _not_paid(path, return_line.amount, -return_line.amount, return_line.booked_on)
+    statement = _select_unpaid_but_matched(
+        path, return_line.amount, -return_line.amount, return_line.booked_on
+    )
     for place, number, ordered, match, line in db.session.execute(*statement):
         parts.setdefault((rules.order_code(place, number), line), []).append((ordered, match))
     return {
-        code: WentOut(
+        code: OutgoingLine(
             line,
             [item_match for _, item_match in pairs],
             [item.payment_id for item, _ in pairs if item.payment_id],
@@ -232,7 +243,7 @@ def _orders_out(path: str, return_line: BankLine) -> dict[str, WentOut]:
 
 
 @built_once
-def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
+def _select_unpaid_but_matched(path: str, came: Money, went: Money, on: date) -> Executable:
     """Build the query for payments and refunds reported unpaid yet matched to an outgoing bank line, which an
     incoming amount `came` may be returning.
 
@@ -256,7 +267,7 @@ def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
     )
 
 
-def called_back() -> ColumnElement[bool]:
+def is_manual_return() -> ColumnElement[bool]:
     """Return the SQL condition that an incoming `BankLine` has no reference and is a return only because finance
     said so.
 
@@ -278,7 +289,9 @@ def called_back() -> ColumnElement[bool]:
     return and_(unmarked, is_back)
 
 
-def _went_out(payments: Sequence[int], return_line: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:
+def _find_outgoing_lines(
+    payments: Sequence[int], return_line: BankLine
+) -> dict[int, tuple[BankMatch, BankLine]]:
     """Return payment id -> (match, outgoing line) for those payments that were reported unpaid but booked no later
     than `return_line`.
     """
@@ -300,7 +313,7 @@ def _went_out(payments: Sequence[int], return_line: BankLine) -> dict[int, tuple
     return {key: (match, line) for key, match, line in db.session.execute(query)}
 
 
-def went_by(order: PaymentOrder, one: RefundOut) -> bool:
+def was_paid_by_order(order: PaymentOrder, one: PaidRefund) -> bool:
     """Return whether a refund's bank line was produced by `order` rather than by an earlier attempt.
 
     It was not if the line predates the order, and may not have been if an earlier order was reported unpaid since.
@@ -314,9 +327,9 @@ def went_by(order: PaymentOrder, one: RefundOut) -> bool:
         OrderedPayment.refund_id == one.ordered.refund_id,
         OrderedPayment.dropped_at >= midnight(one.line.booked_on, ZONE),
         exists().where(
-            JournalEntry.subject_id == OrderedPayment.order_id,
-            JournalEntry.act == "bank.not_paid",
-            JournalEntry.at == OrderedPayment.dropped_at,
+            AuditEntry.subject_id == OrderedPayment.order_id,
+            AuditEntry.act == "bank.not_paid",
+            AuditEntry.at == OrderedPayment.dropped_at,
         ),
     )
     return db.session.scalar(earlier.limit(1)) is None
@@ -326,11 +339,11 @@ def in_doubt(accounts: Collection[int]) -> set[int | None]:
     """Return the ids of contributors' refunds on these paying accounts whose recorded return by the bank was undone
     and whose outgoing line is still unreconciled.
     """
-    return set(db.session.scalars(*_select_in_doubt(list(accounts))))
+    return set(db.session.scalars(*_select_doubtful_refunds(list(accounts))))
 
 
 @built_once
-def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
+def _select_doubtful_refunds(accounts: Sequence[int]) -> Select[int | None]:
     """Build the query for refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
     return_match, active_match = aliased(BankMatch), aliased(BankMatch)
     lines = select(BankLine.id).where(
@@ -350,7 +363,7 @@ def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
     )
 
 
-def said_together(match: BankMatch) -> Sequence[BankMatch]:
+def matches_saved_together(match: BankMatch) -> Sequence[BankMatch]:
     """Return the active bank reconciliation records saved together with `match` to offset an outgoing line against
     its return.
     """
@@ -370,7 +383,7 @@ def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
     if first.sent_back:
         line = db.session.scalar(select(BankMatch.line_id).where(PART_BACK, BankMatch.undone_at == first.at))
         if line is None:
-            return said_together(first)
+            return matches_saved_together(first)
     return_times = db.session.scalars(
         select(BankMatch.undone_at).where(BankMatch.line_id == line, PART_BACK)
     ).all()

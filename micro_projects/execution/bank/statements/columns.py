@@ -60,25 +60,27 @@ COLUMNS: Mapping[str, list[str]] = {
 
 Stored lines were fingerprinted with these, so add further wordings to `guessing` instead.
 """
-_CALLED = """
+_COLUMN_LABELS = """
 on:交易日期 out:借方金额（支出） in:贷方金额（收入） amount:金额（收入和支出在一列） way:借贷标志 balance:余额
 name:对方户名 number:对方账号 other:对方户名和账号 payer:付款人户名 payer_number:付款人账号
 payee:收款人户名 payee_number:收款人账号 text:摘要、用途 serial:流水号 currency:币种 own:本方账号
 """  # zh only
-_RAW = kinds.checked(str)
+_RAW = kinds.make_validated_type(str)
 """Unlike `kinds.TEXT`, corrections to such cells are not remembered."""
 STATEMENT = Table(
     tuple(
         Column(key, name, kinds.TEXT if key == "way" else _RAW)
-        for key, name in (pair.split(":") for pair in _CALLED.split())
+        for key, name in (pair.split(":") for pair in _COLUMN_LABELS.split())
     )
 )
 """The columns to which a user can map a heading by hand."""
-_WORDS = "摘要 用途 附言 备注 交易用途 交易摘要 业务摘要 客户摘要 交易附言 其它摘要 摘要说明"  # zh only
-TEXTS = _WORDS.split()
+_MEMO_HEADINGS = (
+    "摘要 用途 附言 备注 交易用途 交易摘要 业务摘要 客户摘要 交易附言 其它摘要 摘要说明"  # zh only
+)
+TEXTS = _MEMO_HEADINGS.split()
 SAMPLE = "交易日期,借方金额,贷方金额,余额,对方户名,对方账号,摘要,流水号\r\n"  # zh only
 """A blank CSV template for copying a statement from paper."""
-_KNOWN = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
+_KNOWN_HEADINGS = {*TEXTS, *(name for names in COLUMNS.values() for name in names)}
 _OR_PAYER = re.compile("(?<=收)[(（](付)[)）](?=方)")  # zh only
 HEADED_WITHIN = 40
 """The number of leading rows searched for headings."""
@@ -100,7 +102,7 @@ TEN_THOUSANDS = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class StatementTable:
     """A statement table: its rows as text and the positions of its columns."""
 
     above: str
@@ -123,7 +125,7 @@ class Found:
     """Other (`places`, `texts`) with which the same lines may have been imported before."""
 
 
-def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
+def find(book: Workbook, told: Mapping[str, str] | None = None) -> StatementTable:
     """Locate the statement table in a workbook. Raises `Refused` if there is none or more than one.
 
     `told` holds the user's choices, with `STATEMENT` keys.
@@ -131,7 +133,7 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
     closest: list[Headings] = []
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
-        located = [_locate(sheet, choices) for sheet in headings.select_sheets(sheets, choices)]
+        located = [_locate_heading_row(sheet, choices) for sheet in headings.select_sheets(sheets, choices)]
         complete = [header for header in located if _is_complete(header.places) or header.doubts]
         if len(complete) > 1:
             complete = [
@@ -151,10 +153,10 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
             # An HTML export puts the account in a table of its own.
             other_sheets = [sheet for sheet in sheets if sheet is not best.sheet and not sheet.typed]
             with headings.offer_layouts(best.layouts):
-                return _extract(best, other_sheets)
+                return _extract_table(best, other_sheets)
         closest.append(best)
     best = max(closest, key=lambda header: len(header.places))
-    raise Refused(NO_HEADINGS, headings=_list_unknown(best, best.written), layouts=best.layouts)
+    raise Refused(NO_HEADINGS, headings=_list_unknown_headings(best, best.written), layouts=best.layouts)
 
 
 def _is_complete(positions: Mapping[str, int]) -> bool:
@@ -162,23 +164,23 @@ def _is_complete(positions: Mapping[str, int]) -> bool:
     return "on" in positions and guessing.has_amounts(positions)
 
 
-def _list_unknown(header: Headings, among: Collection[int]) -> list[str]:
+def _list_unknown_headings(header: Headings, among: Collection[int]) -> list[str]:
     """Return the headings, of the columns `among`, that are neither read, ignored by hand nor otherwise known."""
     settled = {*header.places.values(), *header.chosen}
     names = (
         name for position, name in header.written.items() if position in among and position not in settled
     )
-    return [name for name in names if normalize_heading(name) not in {"", *NUMBERED, *_KNOWN}]
+    return [name for name in names if normalize_heading(name) not in {"", *NUMBERED, *_KNOWN_HEADINGS}]
 
 
-def _locate(sheet: Sheet, choices: Choices) -> Headings:
+def _locate_heading_row(sheet: Sheet, choices: Choices) -> Headings:
     """Return the sheet's likeliest heading row with its columns."""
     candidates = headings.list_candidates(sheet, Table(()), choices)
     if choices.get_heading_row(sheet) is None:
         rows = (
             row_index
             for row_index in sheet.top_rows
-            if "on" in _places([str(cell) for cell in sheet.rows[row_index]], {})[0]
+            if "on" in _map_known_columns([str(cell) for cell in sheet.rows[row_index]], {})[0]
         )
         candidates += [
             Headings(
@@ -190,14 +192,14 @@ def _locate(sheet: Sheet, choices: Choices) -> Headings:
             )
             for row_index in rows
         ]
-    matched = (_match(header, choices) for header in candidates)
+    matched = (_match_columns(header, choices) for header in candidates)
     return max(
         matched,
         key=lambda header: (_is_complete(header.places), 2 * len(header.places) - len(header.guessed)),
     )
 
 
-def _match(header: Headings, choices: Choices) -> Headings:
+def _match_columns(header: Headings, choices: Choices) -> Headings:
     """Match a candidate heading row's columns: by choice, by known name, by wording, then by their cells."""
     chosen = choices.match_columns(header.sheet.name, header.written)
     sample = header.sheet.rows[header.below : header.below + SAMPLE_ROWS]
@@ -215,7 +217,7 @@ def _match(header: Headings, choices: Choices) -> Headings:
         for index, key in keys_by_wording.items()
         if key in ("out", "in") and normalize_heading(names[index]) in COLUMNS["amount"]
     }
-    positions, texts = _places(
+    positions, texts = _map_known_columns(
         ["" if index in chosen or index in sided else name for index, name in names.items()], {}
     )
     positions |= {f"text:{index}": index for index in texts}
@@ -226,17 +228,17 @@ def _match(header: Headings, choices: Choices) -> Headings:
         for index in keys_by_wording
         if index not in positions.values() and normalize_heading(names[index]) not in NUMBERED
     }
-    rivals = _add_worded(
+    rivals = _add_columns_by_wording(
         header, positions, {index: keys_by_wording[index] for index in sorted(free) if keys_by_wording[index]}
     )
     unknown = {
         index
         for index in free - set(positions.values())
-        if index in sided or normalize_heading(names[index]) not in _KNOWN
+        if index in sided or normalize_heading(names[index]) not in _KNOWN_HEADINGS
     }
     positions |= guessing.guess_from_cells(positions, unknown, cells)
     bare = [index for index in keys_by_wording if normalize_heading(names[index]) == "账号"]  # zh only
-    if bare == [positions.get("number")] and _names_other(
+    if bare == [positions.get("number")] and _has_counterparty_column(
         {key: index for key, index in positions.items() if key != "number"}
     ):
         positions["own"] = positions.pop("number")
@@ -259,7 +261,7 @@ def _match(header: Headings, choices: Choices) -> Headings:
     )
 
 
-def _add_worded(
+def _add_columns_by_wording(
     header: Headings, positions: dict[str, int], keys_by_wording: Mapping[int, str]
 ) -> dict[int, str]:
     """Add to `positions` the columns that their wording identifies; return the money columns that rival each other."""
@@ -283,7 +285,7 @@ def _add_worded(
     return rivals
 
 
-def _extract(header: Headings, other_sheets: Sequence[Sheet]) -> Found:
+def _extract_table(header: Headings, other_sheets: Sequence[Sheet]) -> StatementTable:
     """Return the table below located headings. Raises `Refused` if it is not in yuan or has too many rows."""
     sheet = header.sheet
     for _, position in header.twice:
@@ -294,7 +296,7 @@ def _extract(header: Headings, other_sheets: Sequence[Sheet]) -> Found:
     count = sum(1 for row in sheet.rows[header.below :] if any(row))
     require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
     units = header.below < len(sheet.rows) and is_units(sheet.rows[header.below])
-    rows, notes = _apply_choices(header, [*_filled(sheet, header.below + units)])
+    rows, notes = _apply_choices(header, [*_iter_nonempty_rows(sheet, header.below + units)])
     heading = [str(cell) for cell in sheet.rows[header.first]]
     titles = [
         *(row for other in other_sheets for row in other.rows[:HEADED_WITHIN]),
@@ -303,15 +305,17 @@ def _extract(header: Headings, other_sheets: Sequence[Sheet]) -> Found:
     positions = {key: position for key, position in header.places.items() if ":" not in key}
     texts = sorted(position for key, position in header.places.items() if ":" in key)
     user_mapping = {normalize_heading(name): key for name, key in header.choices.items()}
-    former = [_places(heading, overrides) for overrides in ([{}, user_mapping] if user_mapping else [{}])]
-    return Found(
+    former = [
+        _map_known_columns(heading, overrides) for overrides in ([{}, user_mapping] if user_mapping else [{}])
+    ]
+    return StatementTable(
         "\t".join(as_text(cell) for row in titles for cell in row),
         rows,
         positions,
         texts,
         0 if sheet.typed else len(heading),
         normalize_heading(header.written[positions["on"]]),
-        _list_unknown(
+        _list_unknown_headings(
             header, {position for _, row in rows for position, cell in enumerate(row) if cell.strip("-")}
         ),
         any(_OR_PAYER.search(cell) for cell in heading),
@@ -347,7 +351,7 @@ def _apply_choices(
     return rows, notes
 
 
-def _filled(sheet: Sheet, start: int) -> Iterator[tuple[int, list[str]]]:
+def _iter_nonempty_rows(sheet: Sheet, start: int) -> Iterator[tuple[int, list[str]]]:
     """Yield (1-based row number, cell texts) for the non-empty rows from index `start`."""
     for number, row in enumerate(sheet.rows[start:], start + 1):
         cells = [as_text(cell) for cell in row]
@@ -367,7 +371,9 @@ def as_text(cell: Value) -> str:
     return quoted[1] if quoted else typed
 
 
-def _places(heading: Sequence[str], user_mapping: Mapping[str, str]) -> tuple[dict[str, int], list[int]]:
+def _map_known_columns(
+    heading: Sequence[str], user_mapping: Mapping[str, str]
+) -> tuple[dict[str, int], list[int]]:
     """Return (column key -> index, indexes of memo columns) for a heading row.
 
     Manual mappings in `user_mapping` take priority.
@@ -384,7 +390,9 @@ def _places(heading: Sequence[str], user_mapping: Mapping[str, str]) -> tuple[di
         index = chosen.get(column, next((free.index(name) for name in names if name in free), None))
         if index is not None:
             positions[column] = index
-    if "own" in positions and free[positions["own"]] == "账号" and not _names_other(positions):  # zh only
+    if (
+        "own" in positions and free[positions["own"]] == "账号" and not _has_counterparty_column(positions)
+    ):  # zh only
         positions["number"] = positions.pop("own")  # with no other counterparty column, this must be theirs
     memo_headings = {name for name, key in user_mapping.items() if key == "text"} | {
         *TEXTS
@@ -392,7 +400,7 @@ def _places(heading: Sequence[str], user_mapping: Mapping[str, str]) -> tuple[di
     return positions, [index for index, name in enumerate(normalised) if name in memo_headings]
 
 
-def _names_other(positions: Mapping[str, int]) -> bool:
+def _has_counterparty_column(positions: Mapping[str, int]) -> bool:
     """Return whether a bank statement's recognised columns (key -> index) include the counterparty's name or
     account number.
     """

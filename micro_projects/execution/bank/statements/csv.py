@@ -18,7 +18,12 @@ from micro_projects.execution.bank.rules import digits, says_sent_back
 from micro_projects.execution.bank.statements import columns, labels
 from micro_projects.execution.bank.statements.columns import COLUMNS, HEADED_WITHIN, NO_HEADINGS, TEXTS
 from micro_projects.execution.bank.statements.labels import YUAN
-from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
+from micro_projects.execution.bank.statements.rules import (
+    ParseResult,
+    Statement,
+    StatementLine,
+    require_balanced,
+)
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_, Refusal, Refused, require
 from micro_projects.kernel.text import normalize_width
@@ -76,8 +81,8 @@ _DAY = re.compile(
 )
 _DAY_WITHIN = re.compile(r"(20\d{2})[-/.年]?(\d{1,2})[-/.月]?(\d{1,2})")  # zh only
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?E\+?\d+", re.IGNORECASE)
-_BELOW = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
-_SUMS = ("out", "in", "amount", "balance")
+_NEGATIVE_AMOUNT = re.compile(r"¥?-(\d[\d,.]*)|¥?\(¥?(\d[\d,.]*)\)|¥?(\d[\d,.]*)-")
+_AMOUNT_COLUMNS = ("out", "in", "amount", "balance")
 _OUT = ("转出", "汇出", "取出", "取款", "减少", *"借支付出往D-")  # zh only
 _IN = ("转入", "存入", "汇入", "存款", "增加", *"贷收入进来C+")  # zh only
 _MARK = re.compile(
@@ -92,7 +97,7 @@ class _Row:
     text: str
 
 
-class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
+class _InvalidRow(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, why: str, typed: str = "") -> None:
         """Record an invalid row of a bank statement: `why` is the message, `typed` the offending cell text."""
         super().__init__(why)
@@ -105,7 +110,7 @@ def read(
     opening: Money | None = None,
     closing: Money | None = None,
     told: Mapping[str, str] | None = None,
-) -> Read:
+) -> ParseResult:
     """Parse a CSV or spreadsheet statement; bad rows are returned as faults.
 
     `opening` and `closing` are typed balances for files that have none. `told` maps headings by hand to
@@ -113,15 +118,17 @@ def read(
     """
     table = columns.find(read_workbook(data), told)
     with offer_layouts(table.layouts):
-        result = _read(table, today, opening, closing)
+        result = _parse_table(table, today, opening, closing)
     return replace(result, notes=(*table.notes, *result.notes), unread=table.unread, layouts=table.layouts)
 
 
-def _read(table: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
+def _parse_table(
+    table: columns.StatementTable, today: date, opening: Money | None, closing: Money | None
+) -> ParseResult:
     """Convert a located table into a balance-checked statement, or into a list of faults."""
-    body = [*_without_feet(_rows(table), table.day)]
+    body = [*_skip_footers(_iter_keyed_rows(table), table.day)]
     remarks = [row.line for row in body if _is_remark(row)]
-    rows = _unsigned(_by_mark([row for row in body if not _is_remark(row)]), "out")
+    rows = _strip_minus_signs(_split_by_direction([row for row in body if not _is_remark(row)]), "out")
     transactions = {row.line for row in rows}
     others = (
         row
@@ -131,14 +138,14 @@ def _read(table: columns.Found, today: date, opening: Money | None, closing: Mon
     surrounding_text = "\t".join([table.above, *("\t".join(row) for row in others)])
     currency = labels.find_foreign_currency(surrounding_text)
     require(not currency, FOREIGN, typed=currency[:40])
-    lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
+    lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _lacks_direction(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
     for row in rows:
         if _is_zero(row.cells):
             continue
         try:
-            lines.append(_line(row, today))
-        except _Wrong as error:
+            lines.append(_parse_line(row, today))
+        except _InvalidRow as error:
             faults.append(_build_fault(row, error))
     own_accounts = {digits(row.cells["own"]): row.line for row in reversed(rows) if row.cells.get("own")}
     if len(own_accounts) > 1:
@@ -147,7 +154,7 @@ def _read(table: columns.Found, today: date, opening: Money | None, closing: Mon
     if set(labelled[1:]) - set(labels.find_accounts(table.above)):  # a second account's lines follow
         faults.append(Fault(0, OTHER_OWN))
     if faults:
-        return Read(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
+        return ParseResult(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
     account = next(filter(None, (*own_accounts, *labelled)), "")
     possible = (
         (zero, Note(ZERO_LINES, {"rows": format_rows(zero)})),
@@ -157,20 +164,24 @@ def _read(table: columns.Found, today: date, opening: Money | None, closing: Mon
     )
     notes = tuple(note for applies, note in possible if applies)
     if not lines:
-        return Read((_quiet(table.above, today, opening, closing, account),), notes=notes)
-    ordered, broken = _in_order(lines, _looks_turned(rows, lines[0], lines[-1], opening, closing))
+        return ParseResult(
+            (_build_empty_statement(table.above, today, opening, closing, account),), notes=notes
+        )
+    ordered, broken = _order_by_running_balance(
+        lines, _is_newest_first(rows, lines[0], lines[-1], opening, closing)
+    )
     if broken:
-        return Read(faults=(Fault(broken, BREAKS),))
+        return ParseResult(faults=(Fault(broken, BREAKS),))
     statement = replace(
-        _between(ordered, opening, closing, account),
+        _build_statement(ordered, opening, closing, account),
         either_side=table.either_side,
         former=tuple(_read_as_before(table, ordered)),
     )
-    add_up(statement)
-    return Read((statement,), notes=notes)
+    require_balanced(statement)
+    return ParseResult((statement,), notes=notes)
 
 
-def _build_fault(row: _Row, error: _Wrong) -> Fault:
+def _build_fault(row: _Row, error: _InvalidRow) -> Fault:
     """Return a row's fault, as a question if the user can say what a direction or date means."""
     facts = {"typed": error.typed[:40]} if error.typed else {}
     if error.why == NO_WAY:
@@ -179,18 +190,22 @@ def _build_fault(row: _Row, error: _Wrong) -> Fault:
     return Fault(row.line, error.why, facts, key, error.typed)
 
 
-def _read_as_before(table: columns.Found, lines: Sequence[Line]) -> Iterator[tuple[Line, ...]]:
+def _read_as_before(
+    table: columns.StatementTable, lines: Sequence[StatementLine]
+) -> Iterator[tuple[StatementLine, ...]]:
     """Yield the lines as they read without guessed or mapped columns, so that an earlier import is recognised."""
     for places, texts in table.former:
-        rows = {row.line: row for row in _rows(replace(table, places=places, texts=texts))}
+        rows = {row.line: row for row in _iter_keyed_rows(replace(table, places=places, texts=texts))}
         before = []
         for line in lines:
             row = rows[line.line]
             side = "payee" if line.amount < ZERO else "payer"
-            name, number = _named(row.cells, side, f"{side}_number", number_first=False)
+            name, number = _read_counterparty(row.cells, side, f"{side}_number", number_first=False)
             balance, serial = line.balance if "balance" in places else None, row.cells.get("serial", "")
             before.append(
-                Line(line.line, line.on, line.amount, balance, name, _clean_number(number), row.text, serial)
+                StatementLine(
+                    line.line, line.on, line.amount, balance, name, _clean_number(number), row.text, serial
+                )
             )
         yield tuple(before)
 
@@ -210,19 +225,19 @@ def _is_remark(row: _Row) -> bool:
     return bool(labelled) or not any(re.fullmatch(r"\D{0,4}\d[\d,.E+]*\D{0,2}", cell) for cell in amounts)
 
 
-def _is_split(row: Sequence[str], table: columns.Found, usual: int) -> bool:
+def _is_split(row: Sequence[str], table: columns.StatementTable, usual: int) -> bool:
     """Return whether a stray comma shifted a row's cells, as opposed to commas that merely trail it."""
     if not 0 < table.width < len(row):
         return False
     if any(row[table.width :]):
         return True
-    sums = [table.places[column] for column in _SUMS if column in table.places]
+    sums = [table.places[column] for column in _AMOUNT_COLUMNS if column in table.places]
     thousands = any(re.fullmatch(r"\D?\d{1,3},\d{3}(?:\.\d+)?", ",".join(row[at : at + 2])) for at in sums)
     at = table.places.get("number", len(row))
     return len(row) > usual and (thousands or any(cell[:1].isalpha() for cell in row[at : at + 1]))
 
 
-def _quiet(
+def _build_empty_statement(
     title_text: str, today: date, opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
     """Build a bank statement with no transactions for account number `account_number`, ending on the last date in the title
@@ -239,7 +254,7 @@ def _quiet(
     past_days = sorted(day for day in days if day and day <= today)
     until = past_days[-1] if past_days else today.replace(day=1) - timedelta(days=1)
     statement = Statement((), opening, closing, past_days[0] if past_days else until, until, account_number)
-    add_up(statement)
+    require_balanced(statement)
     return statement
 
 
@@ -257,8 +272,8 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
     return bool(amounts) and all(re.fullmatch(r"[-+]?0+(?:\.0+)?", amount) for amount in amounts)
 
 
-def _between(
-    lines: Sequence[Line], opening: Money | None, closing: Money | None, account_number: str
+def _build_statement(
+    lines: Sequence[StatementLine], opening: Money | None, closing: Money | None, account_number: str
 ) -> Statement:
     """Build the bank statement of account number `account_number` from ordered lines, deriving missing opening and closing
     balances from running ones.
@@ -275,26 +290,26 @@ def _between(
     return Statement(tuple(lines), opening, closing, min(days), max(days), account_number)
 
 
-def _rows(table: columns.Found) -> Iterator[_Row]:
+def _iter_keyed_rows(table: columns.StatementTable) -> Iterator[_Row]:
     """Yield each table row with its cells keyed by column, signs normalised and memo columns joined."""
     lengths = Counter(len(row) for _, row in table.rows)
     usual = next((length for length, count in lengths.most_common(1) if count > 1), 0)
     for number, row in table.rows:
         cells = {column: row[index] if index < len(row) else "" for column, index in table.places.items()}
-        cells |= {column: _signed(cells[column]) for column in _SUMS if column in cells}
+        cells |= {column: _normalise_sign(cells[column]) for column in _AMOUNT_COLUMNS if column in cells}
         memos = dict.fromkeys(row[index] for index in table.texts if index < len(row) and row[index])
         first = next((cell for cell in row if cell), "")
         wide = "1" if _is_split(row, table, usual) else ""
         yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(memos))
 
 
-def _signed(text: str) -> str:
+def _normalise_sign(text: str) -> str:
     """Rewrite a negative number written with brackets, a trailing minus or another dash to use a leading minus."""
-    negative = _BELOW.fullmatch(kinds.compact(text))
+    negative = _NEGATIVE_AMOUNT.fullmatch(kinds.compact(text))
     return "-" + "".join(negative.groups("")) if negative else text
 
 
-def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
+def _skip_footers(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
     """Yield a bank statement's transaction rows, skipping footers and the count row that some banks put below a
     "笔数" label.
 
@@ -304,12 +319,12 @@ def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
     for row in rows:
         first = row.cells["first"]
         counts = before.endswith("笔数") and re.fullmatch("[0-9]{1,5}", first)  # zh only
-        if not _is_foot(row, day) and not (counts and not _DAY.fullmatch(row.cells["on"])):
+        if not _is_footer(row, day) and not (counts and not _DAY.fullmatch(row.cells["on"])):
             yield row
         before = first
 
 
-def _is_foot(row: _Row, day: str) -> bool:
+def _is_footer(row: _Row, day: str) -> bool:
     """Return whether a row is a total, remark, repeated heading or carried-over balance rather than a transaction."""
     if _DAY.fullmatch(row.cells["on"]):
         has_amount = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
@@ -317,7 +332,7 @@ def _is_foot(row: _Row, day: str) -> bool:
     return _FOOT.search(row.cells["first"]) is not None or normalize_heading(row.cells["on"]) == day
 
 
-def _by_mark(rows: list[_Row]) -> list[_Row]:
+def _split_by_direction(rows: list[_Row]) -> list[_Row]:
     """Return bank statement rows with a single amount column split into out and in columns by its debit/credit
     mark.
 
@@ -340,10 +355,10 @@ def _by_mark(rows: list[_Row]) -> list[_Row]:
         replace(row, cells=row.cells | {"out": "", "in": "", side: row.cells["amount"]}) if side else row
         for row, side in zip(rows, sides, strict=True)
     ]
-    return _unsigned(split_rows, "in")
+    return _strip_minus_signs(split_rows, "in")
 
 
-def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
+def _strip_minus_signs(rows: list[_Row], side: str) -> list[_Row]:
     """Strip the minus signs from column `side` if all its amounts are negative, as some banks write them."""
     if not all(
         row.cells[side].startswith("-") for row in rows if re.search("[1-9]", row.cells.get(side, ""))
@@ -355,7 +370,7 @@ def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
     ]
 
 
-def _says_no_way(rows: Sequence[_Row]) -> bool:
+def _lacks_direction(rows: Sequence[_Row]) -> bool:
     """Return whether a bank statement's rows do not show if money came in or went out: one amount column, no
     debit/credit mark and no signed amount.
     """
@@ -365,26 +380,26 @@ def _says_no_way(rows: Sequence[_Row]) -> bool:
     return not any(row["amount"].startswith(("-", "+")) for row in cells)
 
 
-def _line(row: _Row, today: date) -> Line:
-    """Parse one table row into a `Line`. Raises `_Wrong` if it is invalid."""
+def _parse_line(row: _Row, today: date) -> StatementLine:
+    """Parse one table row into a `StatementLine`. Raises `_InvalidRow` if it is invalid."""
     cells = row.cells
     if cells["wide"]:
-        raise _Wrong(TOO_WIDE)
+        raise _InvalidRow(TOO_WIDE)
     if not labels.is_yuan(cells.get("currency", "")):
-        raise _Wrong(NOT_YUAN, cells["currency"])
+        raise _InvalidRow(NOT_YUAN, cells["currency"])
     serial = cells.get("serial", "")
     if _SCIENTIFIC.fullmatch(serial):
-        raise _Wrong(LOST_SERIAL, serial)
-    amount = _amount(cells)
+        raise _InvalidRow(LOST_SERIAL, serial)
+    amount = _read_signed_amount(cells)
     counterparty_columns = ("payee", "payee_number") if amount < ZERO else ("payer", "payer_number")
-    name, number = _named(cells, *counterparty_columns)
+    name, number = _read_counterparty(cells, *counterparty_columns)
     if _SCIENTIFIC.fullmatch(number):
-        raise _Wrong(LOST_NUMBER, number)
-    return Line(
+        raise _InvalidRow(LOST_NUMBER, number)
+    return StatementLine(
         row.line,
-        _day(cells["on"], today),
+        _parse_date(cells["on"], today),
         amount,
-        _sum(cells["balance"]) if cells.get("balance") else None,
+        _parse_amount(cells["balance"]) if cells.get("balance") else None,
         name,
         _clean_number(number),
         row.text,
@@ -393,7 +408,9 @@ def _line(row: _Row, today: date) -> Line:
     )
 
 
-def _named(cells: Mapping[str, str], name: str, number: str, *, number_first: bool = True) -> tuple[str, str]:
+def _read_counterparty(
+    cells: Mapping[str, str], name: str, number: str, *, number_first: bool = True
+) -> tuple[str, str]:
     """Return the counterparty's (name, account number) from a bank statement row's cells.
 
     Falls back to the payer or payee columns keyed `name` and `number`, then to a combined cell.
@@ -407,55 +424,59 @@ def _named(cells: Mapping[str, str], name: str, number: str, *, number_first: bo
     return (match[1], match[2] or "") if match else (cells["other"], "")
 
 
-def _day(text: str, today: date) -> date:
-    """Parse a transaction date. Raises `_Wrong` if it is unreadable, ambiguous or in the future."""
+def _parse_date(text: str, today: date) -> date:
+    """Parse a transaction date. Raises `_InvalidRow` if it is unreadable, ambiguous or in the future."""
     match = _DAY.fullmatch(normalised := normalize("NFKC", text))
     if not match:
-        raise _Wrong(kinds.why_no_day(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
+        raise _InvalidRow(kinds.choose_date_error(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
     try:
         year, month, day = (int(part) for part in match.groups() if part)
         on = date(year, month, day)
     except ValueError as error:
-        raise _Wrong(BAD_DAY, text) from error
+        raise _InvalidRow(BAD_DAY, text) from error
     if on > today:
-        raise _Wrong(LATER, text)
+        raise _InvalidRow(LATER, text)
     return on
 
 
-def _amount(cells: Mapping[str, str]) -> Money:
+def _read_signed_amount(cells: Mapping[str, str]) -> Money:
     """Return the row's signed amount (positive is incoming).
 
-    Raises `_Wrong` if it is missing, in both columns or has no direction.
+    Raises `_InvalidRow` if it is missing, in both columns or has no direction.
     """
     if "out" in cells and "in" in cells:
-        out, in_ = _sum(cells["out"]), _sum(cells["in"])
+        out, in_ = _parse_amount(cells["out"]), _parse_amount(cells["in"])
         if out and in_:
-            raise _Wrong(TWO_SUMS)
+            raise _InvalidRow(TWO_SUMS)
         if not out and not in_:
-            raise _Wrong(NO_SUM)
+            raise _InvalidRow(NO_SUM)
         return in_ - out
-    amount = _sum(cells["amount"])
+    amount = _parse_amount(cells["amount"])
     if not amount:
-        raise _Wrong(NO_SUM)
+        raise _InvalidRow(NO_SUM)
     if "way" in cells:
-        raise _Wrong(NO_WAY)
+        raise _InvalidRow(NO_WAY)
     return amount
 
 
-def _sum(text: str) -> Money:
-    """Parse a signed amount, treating blanks and dashes as zero. Raises `_Wrong` if it is invalid."""
+def _parse_amount(text: str) -> Money:
+    """Parse a signed amount, treating blanks and dashes as zero. Raises `_InvalidRow` if it is invalid."""
     plain = normalize_width(text).replace(" ", "")
     if plain in ("", "-", "--", "—"):
         return ZERO
     try:
         amount = Money.parse(plain.lstrip("+-"))
     except Refused as refused:
-        raise _Wrong(LOST_SUM if _SCIENTIFIC.fullmatch(plain) else BAD_SUM, text) from refused
+        raise _InvalidRow(LOST_SUM if _SCIENTIFIC.fullmatch(plain) else BAD_SUM, text) from refused
     return -amount if plain.startswith("-") else amount
 
 
-def _looks_turned(
-    rows: Sequence[_Row], first: Line, last: Line, opening: Money | None, closing: Money | None
+def _is_newest_first(
+    rows: Sequence[_Row],
+    first: StatementLine,
+    last: StatementLine,
+    opening: Money | None,
+    closing: Money | None,
 ) -> bool:
     """Return whether the file seems to list the newest line first.
 
@@ -464,7 +485,7 @@ def _looks_turned(
     date_texts = {row.line: row.cells["on"] for row in rows}
     has_sequential_serials = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
 
-    def get_recency_key(line: Line) -> tuple[object, ...]:
+    def get_recency_key(line: StatementLine) -> tuple[object, ...]:
         """Return a key by which later bank statement lines compare as greater."""
         opens = line.balance is not None and line.balance - line.amount == opening
         time = [int(part) for part in re.findall(r"\d{1,14}", date_texts[line.line])]
@@ -473,7 +494,9 @@ def _looks_turned(
     return get_recency_key(first) > get_recency_key(last)
 
 
-def _in_order(lines: Sequence[Line], looks_reversed: bool) -> tuple[Sequence[Line], int]:
+def _order_by_running_balance(
+    lines: Sequence[StatementLine], looks_reversed: bool
+) -> tuple[Sequence[StatementLine], int]:
     """Return a bank statement's lines oldest first, and the row number at which the running balance breaks (0 if it
     never does).
 
@@ -485,7 +508,7 @@ def _in_order(lines: Sequence[Line], looks_reversed: bool) -> tuple[Sequence[Lin
         return (ordered[::-1] if newest_first else ordered), 0
     orderings = (lines[::-1], lines) if looks_reversed else (lines, lines[::-1])
     by_day = [sorted(ordering, key=lambda line: line.on) for ordering in orderings]
-    attempts = [(ordering, _broken(ordering)) for ordering in (*orderings, *by_day)]
+    attempts = [(ordering, _find_balance_breaks(ordering)) for ordering in (*orderings, *by_day)]
     consistent = next((ordering for ordering, broken in attempts if not broken), None)
     if consistent is not None:
         return consistent, 0
@@ -493,7 +516,7 @@ def _in_order(lines: Sequence[Line], looks_reversed: bool) -> tuple[Sequence[Lin
     return ordering, broken[0]
 
 
-def _broken(lines: Sequence[Line]) -> list[int]:
+def _find_balance_breaks(lines: Sequence[StatementLine]) -> list[int]:
     """Return the row numbers whose balance does not follow from the previous line's."""
     return [
         after.line

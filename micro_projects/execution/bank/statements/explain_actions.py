@@ -14,10 +14,10 @@ from micro_projects.community.places.models import Place
 from micro_projects.db import bulk
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.seals import Words
+from micro_projects.execution.bank.accounts.seals import LineText
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule
 from micro_projects.execution.bank.statements import explain_queries, review_queries
-from micro_projects.execution.bank.statements.explain_queries import Foreign
+from micro_projects.execution.bank.statements.explain_queries import UnrelatedLine
 from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -61,7 +61,7 @@ def explain_or_propose(
 
     The caller has checked permission.
     """
-    _store(by, place, [_Said(line, ground, reason, None)], now)
+    _store_explanations(by, place, [_Explanation(line, ground, reason, None)], now)
 
 
 def explain_together(
@@ -79,14 +79,14 @@ def explain_together(
     narrow the lookup.
     """
     permit(by, "bank.settle", place.id, place.path)
-    _explain_all(by, place, keys, explain_queries.foreign(place, *only), ground, reason, now)
+    _explain_lines(by, place, keys, explain_queries.list_unrelated_lines(place, *only), ground, reason, now)
 
 
-def _explain_all(
+def _explain_lines(
     by: Actor,
     place: Place,
     keys: Collection[str],
-    candidates: Sequence[Foreign],
+    candidates: Sequence[UnrelatedLine],
     ground: str,
     reason: str,
     now: datetime,
@@ -101,10 +101,10 @@ def _explain_all(
     lines = {candidate.key: candidate.line for candidate in candidates}
     require(set(keys) <= lines.keys(), refusals.NOT_TOGETHER)
     chosen = [lines[key] for key in dict.fromkeys(keys)]
-    _keep(by, place, [_Said(line, ground, reason, rule) for line in chosen], now)
+    _store_and_audit(by, place, [_Explanation(line, ground, reason, rule) for line in chosen], now)
 
 
-class _Said(NamedTuple):
+class _Explanation(NamedTuple):
     """An explanation of one line, given by hand or by a saved rule."""
 
     line: BankLine
@@ -113,11 +113,11 @@ class _Said(NamedTuple):
     rule: BankRule | None
 
 
-def _keep(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime) -> int:
+def _store_and_audit(by: Actor, place: Place, explanations: Sequence[_Explanation], now: datetime) -> int:
     """Store explanations of bank lines that have no ledger posting, write the audit entry and return how many took
     effect without review.
     """
-    count = _store(by, place, explanations, now)
+    count = _store_explanations(by, place, explanations, now)
     journal.write_audit_entry(
         by,
         "bank.explain",
@@ -129,7 +129,7 @@ def _keep(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime)
     return count
 
 
-def _store(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime) -> int:
+def _store_explanations(by: Actor, place: Place, explanations: Sequence[_Explanation], now: datetime) -> int:
     """Store explanations of bank lines that have no ledger posting and return how many took effect.
 
     Those in a month whose explained total exceeds the limit wait for a second person's review.
@@ -152,7 +152,7 @@ def _store(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime
     return len(matches)
 
 
-def remember(
+def save_rule(
     by: Actor,
     place: Place,
     keys: Collection[str],
@@ -172,11 +172,11 @@ def remember(
     counterparty, memo = (text.strip() for text in like)
     is_specific = rules.plain_name(counterparty) or len(rules.plain_name(memo)) >= rules.FEWEST_SIGNS
     require(is_specific, refusals.RULE_TOO_WIDE)
-    waiting = explain_queries.foreign(place, *only)
+    waiting = explain_queries.list_unrelated_lines(place, *only)
     candidates = [
         candidate
         for candidate in waiting
-        if rules.is_like(counterparty, memo, candidate.words.name, candidate.words.text)
+        if rules.matches_pattern(counterparty, memo, candidate.words.name, candidate.words.text)
     ]
     unselected = {candidate.key for candidate in candidates[: rules.MOST_TOGETHER]} - set(keys)
     require(not (keys and unselected), refusals.RULE_TAKES_MORE, count=len(unselected))
@@ -186,7 +186,7 @@ def remember(
         number=explain_queries.next_number(place.id),
         ground=ground,
         wrapped=wrapped,
-        sealed=seals.seal(wrapped, seals.RULE, Words(counterparty, "", memo)),
+        sealed=seals.seal(wrapped, seals.RULE, LineText(counterparty, "", memo)),
         reason=reason,
         by_id=by.id,
         at=now,
@@ -195,25 +195,27 @@ def remember(
     )
     db.session.add(rule)
     db.session.flush()
-    _explain_all(by, place, keys, candidates, ground, reason, now, rule)
+    _explain_lines(by, place, keys, candidates, ground, reason, now, rule)
     journal.write_audit_entry(by, "bank.remember", None, now, place=place.id, rule=rule.number)
     chosen = set(keys)
-    explain_remembered(by, place, now, [candidate for candidate in waiting if candidate.key not in chosen])
+    apply_saved_rules(by, place, now, [candidate for candidate in waiting if candidate.key not in chosen])
     return rule
 
 
-def explain_remembered(
-    by: Actor, place: Place, now: datetime, waiting: Sequence[Foreign] | None = None
+def apply_saved_rules(
+    by: Actor, place: Place, now: datetime, waiting: Sequence[UnrelatedLine] | None = None
 ) -> int:
     """Apply the area's saved explanation rules to its unreconciled bank lines (or to `waiting`) and return how many
     were explained without review.
 
     The caller has checked permission.
     """
-    saved_rules = explain_queries.remembered(place.id)
+    saved_rules = explain_queries.list_saved_rules(place.id)
     if waiting is None:
         waiting = (
-            explain_queries.foreign(place, explain_queries.naming([saved.like.name for saved in saved_rules]))
+            explain_queries.list_unrelated_lines(
+                place, explain_queries.has_counterparty([saved.like.name for saved in saved_rules])
+            )
             if saved_rules
             else []
         )
@@ -223,11 +225,11 @@ def explain_remembered(
     ]
     undone = explain_queries.undone([line.id for line, matching_rule in fitting if matching_rule])
     explanations = [
-        _Said(line, matching_rule.rule.ground, matching_rule.rule.reason, matching_rule.rule)
+        _Explanation(line, matching_rule.rule.ground, matching_rule.rule.reason, matching_rule.rule)
         for line, matching_rule in fitting
         if matching_rule is not None and line.id not in undone
     ]
-    return _keep(by, place, explanations, now) if explanations else 0
+    return _store_and_audit(by, place, explanations, now) if explanations else 0
 
 
 def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:

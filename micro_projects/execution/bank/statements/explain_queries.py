@@ -13,8 +13,8 @@ from micro_projects.db.expressions import starts_with
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import queries, rules
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.queries import working
-from micro_projects.execution.bank.accounts.seals import Words
+from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
+from micro_projects.execution.bank.accounts.seals import LineText
 from micro_projects.execution.bank.models import BankLine, BankMatch, BankRule, PayeeAccount
 from micro_projects.execution.bank.refusals import NO_SUCH
 from micro_projects.execution.bank.statements import ledger_queries, review_queries
@@ -22,7 +22,7 @@ from micro_projects.execution.bank.statements import queries as statement_querie
 from micro_projects.execution.bank.statements.models import BankReview
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
-from micro_projects.execution.funds.strikes.queries import may_be
+from micro_projects.execution.funds.strikes.queries import could_match_line
 from micro_projects.execution.funds.strikes.standing_queries import struck_sums
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -32,12 +32,12 @@ MOST_NAMED = 2000
 """The maximum number of line ids listed in one SQL statement."""
 
 
-class Foreign(NamedTuple):
+class UnrelatedLine(NamedTuple):
     """An unreconciled bank line with no ledger counterpart, with its decrypted text."""
 
     line: BankLine
     statement: int
-    words: Words
+    words: LineText
 
     @property
     def key(self) -> str:
@@ -45,7 +45,7 @@ class Foreign(NamedTuple):
         return f"{self.statement}-{self.line.number}"
 
 
-def foreign(place: Place, *conditions: ColumnElement[bool]) -> list[Foreign]:
+def list_unrelated_lines(place: Place, *conditions: ColumnElement[bool]) -> list[UnrelatedLine]:
     """Return the area's unreconciled bank statement lines that cannot be project money, oldest first; `only` adds
     filters.
 
@@ -58,12 +58,14 @@ def foreign(place: Place, *conditions: ColumnElement[bool]) -> list[Foreign]:
     if not rows:
         return []
     movements = ledger_queries.movements(place.path)
-    lump_sums = [order for account_id in ids for order in ledger_queries.whole_orders(account_id, movements)]
+    lump_sums = [
+        order for account_id in ids for order in ledger_queries.lump_sum_orders(account_id, movements)
+    ]
     sums = {movement.amount for movement in movements + lump_sums}
-    contractor_indexes = _firms(place.path)
+    contractor_indexes = _load_contractor_indexes(place.path)
     decryptors = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
     candidates = [
-        Foreign(row.line, row.statement, decryptors[row.wrapped](row.line.sealed))
+        UnrelatedLine(row.line, row.statement, decryptors[row.wrapped](row.line.sealed))
         for row in rows
         if not row.line.codes
         and row.line.returned_id is None
@@ -72,16 +74,16 @@ def foreign(place: Place, *conditions: ColumnElement[bool]) -> list[Foreign]:
     ]
     if not any(candidate.line.amount > ZERO for candidate in candidates):
         return candidates
-    refunds, reversed_income = _refunds(place.path), struck_sums(place.path)
+    refunds, reversed_income = _load_refunded_names(place.path), struck_sums(place.path)
     return [
         candidate
         for candidate in candidates
-        if not _came_back(candidate.words, refunds.get(candidate.line.amount, []))
-        and not any(may_be(candidate.line, amount, at) for amount, at in reversed_income)
+        if not _is_possible_returned_refund(candidate.words, refunds.get(candidate.line.amount, []))
+        and not any(could_match_line(candidate.line, amount, at) for amount, at in reversed_income)
     ]
 
 
-def _refunds(path: str) -> dict[Money, list[str]]:
+def _load_refunded_names(path: str) -> dict[Money, list[str]]:
     """Return the names of refunded contributors in and below an area, keyed by refund amount."""
     query = (
         select(PledgeMove.amount, Pledge.name)
@@ -95,7 +97,7 @@ def _refunds(path: str) -> dict[Money, list[str]]:
     return names
 
 
-def _came_back(line_text: Words, refunded: Sequence[str]) -> bool:
+def _is_possible_returned_refund(line_text: LineText, refunded: Sequence[str]) -> bool:
     """Return whether a line could be a returned refund to one of the `refunded` names: its memo says so or it names
     one.
     """
@@ -104,7 +106,7 @@ def _came_back(line_text: Words, refunded: Sequence[str]) -> bool:
     )
 
 
-def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
+def build_line_filter(fitting: Sequence[UnrelatedLine], read: Sequence[UnrelatedLine]) -> ColumnElement[bool]:
     """Return an SQL condition selecting the bank lines in `fitting` plus any imported after those in `read`; always
     true if there are too many to list.
 
@@ -116,23 +118,23 @@ def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[
     return or_(BankLine.id.in_([item.line.id for item in fitting]), BankLine.id > newest)
 
 
-def naming(names: Sequence[str]) -> ColumnElement[bool]:
+def has_counterparty(names: Sequence[str]) -> ColumnElement[bool]:
     """Return the SQL condition that a line's counterparty is one of `names`; an empty name matches anyone."""
     if not all(map(rules.plain_name, names)):
         return true()
     return BankLine.name_index.in_([seals.name_index(name) for name in names])
 
 
-def _firms(path: str) -> frozenset[bytes]:
+def _load_contractor_indexes(path: str) -> frozenset[bytes]:
     """Return the blind indexes of the names and account numbers of contractors that worked in an area."""
-    rows = db.session.execute(*_firms_in(path)).all()
+    rows = db.session.execute(*_select_area_contractors(path)).all()
     return frozenset([*(seals.name_index(row[0]) for row in rows), *(row[1] for row in rows if row[1])])
 
 
 @built_once
-def _firms_in(path: str) -> Executable:
+def _select_area_contractors(path: str) -> Executable:
     """Build the query for the names and account indexes of contractors that worked in an area."""
-    engagements = working(starts_with(SubjectRow.path, path))
+    engagements = select_engaged_contractors(starts_with(SubjectRow.path, path))
     return (
         select(Contractor.name, PayeeAccount.number_index)
         .join(engagements, engagements.c.contractor_id == Contractor.id)
@@ -157,26 +159,28 @@ def undone(line_ids: Sequence[int]) -> set[int]:
     return set(db.session.scalars(query)) & set(line_ids) if line_ids else set()
 
 
-class Remembered(NamedTuple):
+class SavedRule(NamedTuple):
     """A saved rule with its decrypted pattern and the number of lines it explains."""
 
     rule: BankRule
-    like: Words
+    like: LineText
     lines: int
 
-    def fits(self, words: Words) -> bool:
+    def fits(self, words: LineText) -> bool:
         """Return whether the rule matches a line with this counterparty and memo."""
-        return rules.is_like(self.like.name, self.like.text, words.name, words.text)
+        return rules.matches_pattern(self.like.name, self.like.text, words.name, words.text)
 
 
-def remembered(place_id: int, *, ended: bool = False) -> list[Remembered]:
+def list_saved_rules(place_id: int, *, ended: bool = False) -> list[SavedRule]:
     """Return an area's saved explanation rules, newest first, including deactivated ones if `ended`."""
     lines = select(func.count()).where(BankMatch.rule_id == BankRule.id, BankMatch.undone_at.is_(None))
     query = select(BankRule, lines.correlate(BankRule).scalar_subquery()).where(BankRule.place_id == place_id)
     if not ended:
         query = query.where(BankRule.ended_at.is_(None))
     rows = db.session.execute(query.order_by(BankRule.number.desc()))
-    return [Remembered(row[0], seals.likeness(row[0].wrapped, row[0].sealed), row[1]) for row in rows]
+    return [
+        SavedRule(row[0], seals.decrypt_rule_pattern(row[0].wrapped, row[0].sealed), row[1]) for row in rows
+    ]
 
 
 def rule(place_id: int, number: int) -> BankRule:

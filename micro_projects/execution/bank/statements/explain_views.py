@@ -15,9 +15,9 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import ExplainTogether, FindLike
+from micro_projects.execution.bank.forms import ExplainTogether, FindLinesForm
 from micro_projects.execution.bank.statements import explain_actions, explain_queries, review_queries
-from micro_projects.execution.bank.statements.explain_queries import Foreign
+from micro_projects.execution.bank.statements.explain_queries import UnrelatedLine
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -35,20 +35,21 @@ def explain_lines(place: str) -> Any:
 
     The `look` button only searches.
     """
-    area, search_form, form = get_permitted_place(place, "bank.settle"), FindLike(), ExplainTogether()
-    candidates = explain_queries.foreign(area)
+    area, search_form, form = get_permitted_place(place, "bank.settle"), FindLinesForm(), ExplainTogether()
+    candidates = explain_queries.list_unrelated_lines(area)
     if request.method != "POST":
-        _begin_like(search_form, candidates, request.args.get("like", ""))
+        _prefill_search(search_form, candidates, request.args.get("like", ""))
     counterparty, memo = search_form.who.data or "", search_form.words.data or ""
     matching = [
         candidate
         for candidate in candidates
-        if rules.is_like(counterparty, memo, candidate.words.name, candidate.words.text)
+        if rules.matches_pattern(counterparty, memo, candidate.words.name, candidate.words.text)
     ]
     form.lines.choices = [
-        SelectChoice(candidate.key, _said(candidate)) for candidate in matching[: rules.MOST_TOGETHER]
+        SelectChoice(candidate.key, _format_line_label(candidate))
+        for candidate in matching[: rules.MOST_TOGETHER]
     ]
-    line_filter = explain_queries.among(matching, candidates)
+    line_filter = explain_queries.build_line_filter(matching, candidates)
     is_search = request.method != "POST" or "look" in request.form
     if is_search and (counterparty or memo):
         form.lines.data = [candidate.key for candidate in matching[: rules.MOST_TOGETHER]]
@@ -59,7 +60,7 @@ def explain_lines(place: str) -> Any:
         """
         keys, arguments = form.lines.data or [], (form.ground.data, form.reason.data or "", now, line_filter)
         if form.remember.data:
-            explain_actions.remember(get_actor(), area, keys, (counterparty, memo), *arguments)
+            explain_actions.save_rule(get_actor(), area, keys, (counterparty, memo), *arguments)
         else:
             explain_actions.explain_together(get_actor(), area, keys, *arguments)
 
@@ -82,7 +83,7 @@ def explain_lines(place: str) -> Any:
     )
 
 
-def _begin_like(search_form: FindLike, candidates: Sequence[Foreign], key: str) -> None:
+def _prefill_search(search_form: FindLinesForm, candidates: Sequence[UnrelatedLine], key: str) -> None:
     """Prefill the search form from the line with this key: its counterparty and the longest non-numeric word of its
     memo.
     """
@@ -92,7 +93,7 @@ def _begin_like(search_form: FindLike, candidates: Sequence[Foreign], key: str) 
         search_form.words.data = max(re.split(r"[\W\d_]+", candidate.words.text), key=len)
 
 
-def _said(candidate: Foreign) -> str:
+def _format_line_label(candidate: UnrelatedLine) -> str:
     """Return a bank line's checkbox label: date, direction, amount, counterparty and memo."""
     text = " · ".join(part for part in (candidate.words.name, candidate.words.text) if part)
     sum_ = money(Money(abs(candidate.line.amount.fen)))
@@ -109,13 +110,13 @@ def line_rules(place: str) -> Any:
     return render_template(
         "execution/bank/statements/rules.html",
         place=area,
-        rules=explain_queries.remembered(area.id, ended=True),
+        rules=explain_queries.list_saved_rules(area.id, ended=True),
         grounds=rules.GROUNDS,
-        may_settle=_may_settle(area),
+        may_settle=_can_reconcile(area),
     )
 
 
-def _may_settle(place: Place) -> bool:
+def _can_reconcile(place: Place) -> bool:
     """Return whether the current user may reconcile the area's bank lines."""
     return may(get_actor(), "bank.settle", place.id, place.path)
 

@@ -11,19 +11,19 @@ from typing import Any
 from micro_projects.community.people import queries as people
 from micro_projects.execution.bank import refusals, rules
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.seals import Words
+from micro_projects.execution.bank.accounts.seals import LineText
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.statements import csv as csv_statement
 from micro_projects.execution.bank.statements import known_queries, ledger_queries, queries
 from micro_projects.execution.bank.statements import xml as xml_statement
 from micro_projects.execution.bank.statements.rules import (
-    Line,
-    Read,
+    ParseResult,
     Statement,
+    StatementLine,
     digest_after,
-    former_marks,
-    is_of,
-    marks,
+    legacy_fingerprints,
+    line_fingerprints,
+    matches_account_number,
 )
 from micro_projects.kernel.money import Money
 from micro_projects.kernel.refusal import require
@@ -31,7 +31,7 @@ from micro_projects.tables import marked_up
 
 
 @dataclass(frozen=True, slots=True)
-class Ready:
+class PreparedStatement:
     """A parsed statement with its lines encrypted, ready to insert."""
 
     statement: Statement
@@ -49,19 +49,19 @@ def read(
     opening: Money | None,
     closing: Money | None,
     told: Mapping[str, str] | None = None,
-) -> Read:
+) -> ParseResult:
     """Parse an uploaded statement as camt.053 XML or as a table. `told` maps table headings to columns by hand."""
     start = data[:2000].replace(b"\0", b"").lstrip(b"\xef\xbb\xbf\xff\xfe \r\n\t")
-    if start.startswith(b"<") and not marked_up.is_one(start.decode("latin-1")):
+    if start.startswith(b"<") and not marked_up.is_markup(start.decode("latin-1")):
         return xml_statement.read(data)
     return csv_statement.read(data, today, opening, closing, told)
 
 
-def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
+def prepare(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[PreparedStatement]:
     """Encrypt and fingerprint parsed statements for import. Raises `Refused` if one belongs to another account."""
-    is_own(account, found)
+    require_same_account(account, found)
     movements = ledger_queries.movements(account.path)  # compile these queries before taking the write lock
-    ledger_queries.whole_orders(account.id, movements)
+    ledger_queries.lump_sum_orders(account.id, movements)
     prepared = []
     for n, statement in enumerate(found):
         wrapped = people.vault().new_key()
@@ -69,18 +69,18 @@ def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> li
         day = b"" if statement.lines else statement.until.isoformat().encode()
         digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256]) + day).digest()
         lines = [
-            _columns(wrapped, line, mark, number)
+            _build_line_columns(wrapped, line, mark, number)
             for number, (line, mark) in enumerate(
-                zip(statement.lines, _marks(account, statement), strict=True), 1
+                zip(statement.lines, _compute_line_fingerprints(account, statement), strict=True), 1
             )
         ]
         # balances are typed only for single statements
-        import_digest = _anew(account, statement, digest) if len(found) == 1 else digest
-        prepared.append(Ready(statement, import_digest, wrapped, lines, import_digest != digest))
+        import_digest = _choose_import_digest(account, statement, digest) if len(found) == 1 else digest
+        prepared.append(PreparedStatement(statement, import_digest, wrapped, lines, import_digest != digest))
     return prepared
 
 
-def _anew(account: PayingAccount, statement: Statement, digest: bytes) -> bytes:
+def _choose_import_digest(account: PayingAccount, statement: Statement, digest: bytes) -> bytes:
     """Return the duplicate-detection digest under which to import a bank statement file: its latest one, or a new
     one if the opening balance was corrected.
 
@@ -92,28 +92,31 @@ def _anew(account: PayingAccount, statement: Statement, digest: bytes) -> bytes:
         last, digest = (digest, opening), digest_after(digest)
     if last[1] in (None, statement.opening):
         return last[0]
-    return digest if known(account, [statement]) == len(statement.lines) else first
+    return digest if count_imported_lines(account, [statement]) == len(statement.lines) else first
 
 
-def known(account: PayingAccount, found: Sequence[Statement]) -> int:
+def count_imported_lines(account: PayingAccount, found: Sequence[Statement]) -> int:
     """Return how many of the statements' lines were already imported."""
     return len(
-        queries.known_marks(account.id, [mark for statement in found for mark in _marks(account, statement)])
+        queries.known_marks(
+            account.id,
+            [mark for statement in found for mark in _compute_line_fingerprints(account, statement)],
+        )
     )
 
 
-def _marks(account: PayingAccount, statement: Statement) -> list[bytes]:
+def _compute_line_fingerprints(account: PayingAccount, statement: Statement) -> list[bytes]:
     """Return the keyed fingerprint that identifies each line of a bank statement across imports, using a legacy
     fingerprint where the line is already stored under one.
     """
     index = people.vault().index
     fingerprints, *former = [
         [index(seals.LINE, mark) for mark in variant]
-        for variant in (marks(statement.lines), *former_marks(statement))
+        for variant in (line_fingerprints(statement.lines), *legacy_fingerprints(statement))
     ]
     if not former:
         return fingerprints
-    stored = known_queries.marks(account.id, statement.since, statement.until)
+    stored = known_queries.line_fingerprints(account.id, statement.since, statement.until)
     taken = stored.intersection(fingerprints)
     for variant in former:
         for position, mark in enumerate(variant):
@@ -135,7 +138,7 @@ def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], ch
     matching = (
         account
         for account in (selected, *accounts)
-        if all(is_of(statement.account, numbers[account.id]) for statement in found)
+        if all(matches_account_number(statement.account, numbers[account.id]) for statement in found)
     )
     number = numbers[next(matching, selected).id]
     same_number = {account.id: account for account in accounts if numbers[account.id] == number}
@@ -144,22 +147,24 @@ def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], ch
     ]
 
 
-def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:
+def require_same_account(account: PayingAccount, found: Sequence[Statement]) -> None:
     """Raise `Refused` if any of the statements belongs to a different account."""
     details = seals.details(account.wrapped, seals.OWN, account.sealed)
     for statement in found:
         file_tail = seals.tail(statement.account)
         require(
-            is_of(statement.account, details.number),
+            matches_account_number(statement.account, details.number),
             refusals.OTHER_ACCOUNT,
             tail=file_tail,
             ours=account.tail,
         )
 
 
-def _columns(wrapped: bytes, line: Line, fingerprint: bytes, number: int) -> dict[str, Any]:
+def _build_line_columns(
+    wrapped: bytes, line: StatementLine, fingerprint: bytes, number: int
+) -> dict[str, Any]:
     """Return a parsed line's `BankLine` column values, with its text encrypted and blind-indexed."""
-    line_text = Words(line.name, line.number, line.text, line.serial)
+    line_text = LineText(line.name, line.number, line.text, line.serial)
     return {
         "number": number,
         "mark": fingerprint,

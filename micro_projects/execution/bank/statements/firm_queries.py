@@ -9,7 +9,7 @@ from sqlalchemy import exists, or_, select
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.expressions import starts_with
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.queries import working
+from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
 from micro_projects.execution.bank.models import BankLine, PayeeAccount
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.contracts.models import Contract
@@ -26,15 +26,15 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
     """Return whether a bank line refers, by name, account or payment, to one of the contractors `firms` in or below
     an area.
     """
-    engagements = working(starts_with(SubjectRow.path, path))
+    engagements = select_engaged_contractors(starts_with(SubjectRow.path, path))
     local_ids = select(engagements.c.contractor_id).where(engagements.c.contractor_id.in_(firms))
     query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(local_ids))
     rows = db.session.execute(query.outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id))
     indexes = {index for name, number in rows for index in (seals.name_index(name), number) if index}
-    return bool(indexes & {line.name_index, line.number_index}) or _names_payment(firms, line)
+    return bool(indexes & {line.name_index, line.number_index}) or _cites_payment_to(firms, line)
 
 
-def _names_payment(contractor_ids: Collection[int], line: BankLine) -> bool:
+def _cites_payment_to(contractor_ids: Collection[int], line: BankLine) -> bool:
     """Return whether a bank statement line cites or returns a payment to one of the contractors with ids `contractor_ids`."""
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(

@@ -39,8 +39,8 @@ _WORDING = {
     "text": ".*(?:摘要|用途|附言|备注|留言|说明|事由|描述|注释|详情|remark|memo|description|narrative).*",  # zh only
 }
 _DAY = re.compile(r"20\d\d(?:[-/.年]\d{1,2}[-/.月]\d{1,2}|[01]\d[0-3]\d(?!\d))")  # zh only
-_FIRM = re.compile("(?:公司|中心|办事处|委员?会|商行|[局所厂店社部])$")  # zh only
-_WAYS = {-1: re.compile(f"{_OUT}|[支付出]|dr?"), 1: re.compile(f"{_IN}|[收入进]|cr?")}  # zh only
+_COMPANY_NAME = re.compile("(?:公司|中心|办事处|委员?会|商行|[局所厂店社部])$")  # zh only
+_DIRECTION_MARKS = {-1: re.compile(f"{_OUT}|[支付出]|dr?"), 1: re.compile(f"{_IN}|[收入进]|cr?")}  # zh only
 MONEY = ("out", "in", "amount", "balance")
 MOST_NUMERIC = 8
 
@@ -75,7 +75,7 @@ def guess_from_cells(places: Mapping[str, int], free: Collection[int], cells: Ce
     if places.keys().isdisjoint(("name", "other", "payee", "payer")):
         # A single firm on every line may be the account's holder.
         fits["name"] = [
-            index for index, values in filled.items() if len(set(filter(_FIRM.search, values))) > 1
+            index for index, values in filled.items() if len(set(filter(_COMPANY_NAME.search, values))) > 1
         ]
     guessed = {key: indexes[0] for key, indexes in fits.items() if len(indexes) == 1 and key not in places}
     guessed |= {f"text:{index}": index for index, values in filled.items() if any(map(codes_in, values))}
@@ -89,7 +89,7 @@ def guess_from_cells(places: Mapping[str, int], free: Collection[int], cells: Ce
 
 def _read_sign(mark: str) -> int:
     """Return -1 for a debit mark, 1 for a credit mark, else 0."""
-    return next((sign for sign, pattern in _WAYS.items() if pattern.fullmatch(mark.casefold())), 0)
+    return next((sign for sign, pattern in _DIRECTION_MARKS.items() if pattern.fullmatch(mark.casefold())), 0)
 
 
 def _prove_by_balance(

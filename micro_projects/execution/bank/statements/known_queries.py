@@ -30,7 +30,7 @@ def last_used(account_ids: Sequence[int]) -> int | None:
     return db.session.scalar(query.order_by(BankStatement.id.desc()).limit(1))
 
 
-def marks(account_id: int, since: date, until: date) -> set[bytes]:
+def line_fingerprints(account_id: int, since: date, until: date) -> set[bytes]:
     """Return the fingerprints of the account's lines booked from `since` to `until` inclusive."""
     query = select(BankLine.mark).where(
         BankLine.account_id == account_id, BankLine.booked_on.between(since, until)

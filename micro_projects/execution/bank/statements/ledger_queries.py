@@ -16,7 +16,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once
 from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
-from micro_projects.execution.bank.accounts.queries import working
+from micro_projects.execution.bank.accounts.queries import select_engaged_contractors
 from micro_projects.execution.bank.models import (
     BankLine,
     BankMatch,
@@ -39,7 +39,7 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 
 
-class Outer(NamedTuple):
+class BankPosting(NamedTuple):
     """A posting that must appear on a bank statement; `shown` is whether it has been matched."""
 
     id: int
@@ -61,7 +61,7 @@ class Outer(NamedTuple):
 
 
 @cache
-def at_bank() -> ColumnElement[Money]:
+def amount_at_bank() -> ColumnElement[Money]:
     """Return the SQL expression for a `Posting`'s amount at the bank. A repaid advance arrives as one sum that
     includes the contributors' shares posted after it.
 
@@ -96,7 +96,7 @@ def at_bank() -> ColumnElement[Money]:
 
 
 @cache
-def _outer() -> Select[*tuple[Any, ...]]:
+def _select_bank_postings() -> Select[*tuple[Any, ...]]:
     """Build the base query for ledger postings that pass through the bank account, oldest first, excluding
     cancelled ones.
 
@@ -113,7 +113,7 @@ def _outer() -> Select[*tuple[Any, ...]]:
             cycle.code,
             Posting.number,
             Posting.act,
-            at_bank(),
+            amount_at_bank(),
             Posting.at,
             Posting.subject_id,
             SubjectRow.code,
@@ -138,80 +138,84 @@ def _outer() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _outers(query: Executable, values: Mapping[str, Any]) -> list[Outer]:
+def _load_bank_postings(query: Executable, values: Mapping[str, Any]) -> list[BankPosting]:
     """Execute a query for ledger postings that pass through the bank account and return them with outgoing amounts
     negated.
     """
     rows: Iterable[Any] = db.session.execute(query, values)
-    return [Outer._make((*row[:4], -row[4] if row[14] else row[4], *row[5:14])) for row in rows]
+    return [BankPosting._make((*row[:4], -row[4] if row[14] else row[4], *row[5:14])) for row in rows]
 
 
-def of_cycle(cycle_id: int) -> list[Outer]:
+def of_cycle(cycle_id: int) -> list[BankPosting]:
     """Return all of a cycle's postings that pass through the bank account."""
-    return _outers(*_of_cycle(cycle_id))
+    return _load_bank_postings(*_select_cycle_postings(cycle_id))
 
 
 @built_once
-def _of_cycle(cycle_id: int) -> Executable:
+def _select_cycle_postings(cycle_id: int) -> Executable:
     """Build the query for a cycle's postings that pass through the bank account."""
-    return _outer().where(Posting.cycle_id == cycle_id)
+    return _select_bank_postings().where(Posting.cycle_id == cycle_id)
 
 
 @built_once
-def _not_shown(path: str) -> Executable:
+def _select_all_unmatched(path: str) -> Executable:
     """Build the query for ledger postings in and below an area that pass through the bank account but are not yet
     matched to a statement line.
     """
-    return _open(path)
+    return _select_unmatched_postings(path)
 
 
 @built_once
-def _reversals(path: str, amounts: Sequence[Money]) -> Executable:
+def _select_unmatched_reversals(path: str, amounts: Sequence[Money]) -> Executable:
     """Build the query for unmatched payment reversals of these amounts in and below an area."""
-    return _open(path).where(Posting.act == "reverse", Posting.amount.in_(amounts))
+    return _select_unmatched_postings(path).where(Posting.act == "reverse", Posting.amount.in_(amounts))
 
 
-def _open(path: str) -> Select[*tuple[Any, ...]]:
+def _select_unmatched_postings(path: str) -> Select[*tuple[Any, ...]]:
     """Build the query for postings in and below an area that no bank line is matched to."""
     cycle = aliased(SubjectRow)
     cycles = select(cycle.id).where(cycle.place_id.in_(places.ids_below(path)), cycle.kind == "cycle")
-    return _outer().where(Posting.cycle_id.in_(cycles), ~SHOWN)
+    return _select_bank_postings().where(Posting.cycle_id.in_(cycles), ~SHOWN)
 
 
 def movements(path: str) -> list[Movement]:
     """Return the ledger movements in and below an area that no statement shows yet, with their payees' blind
     indexes.
     """
-    rows = _outers(*_not_shown(path))
-    contractor_indexes = names({row.subject_id for row in rows if row.refund_id is None})
-    contributor_indexes = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
-    return grouped(rows, contractor_indexes, contributor_indexes)
+    rows = _load_bank_postings(*_select_all_unmatched(path))
+    contractor_indexes = load_contractor_indexes({row.subject_id for row in rows if row.refund_id is None})
+    contributor_indexes = _load_contributor_indexes(
+        {row.pledge_id for row in rows if row.pledge_id is not None}
+    )
+    return group_into_movements(rows, contractor_indexes, contributor_indexes)
 
 
 def reversals(path: str, amounts: Collection[Money]) -> list[Movement]:
     """Return the unmatched payment reversals of these amounts in and below an area."""
-    rows = _outers(*_reversals(path, list(amounts))) if amounts else []
-    return grouped(rows, names({row.subject_id for row in rows}), {})
+    rows = _load_bank_postings(*_select_unmatched_reversals(path, list(amounts))) if amounts else []
+    return group_into_movements(rows, load_contractor_indexes({row.subject_id for row in rows}), {})
 
 
 Names = Mapping[int, frozenset[bytes]]
 
 
-def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement]:
+def group_into_movements(rows: Sequence[BankPosting], firms: Names, others: Names) -> list[Movement]:
     """Merge ledger postings of one operation and moment into the movements that the bank books as single amounts;
     each refund and repayment stays separate.
 
     `firms` and `others` give the payees' hashed names and account numbers, by project and by pledge.
     """
-    groups: dict[tuple[Any, ...], list[Outer]] = {}
+    groups: dict[tuple[Any, ...], list[BankPosting]] = {}
     for row in rows:
         voucher = row.id if row.act == "reclaim" else row.payment_id or row.refund_id
         key = (row.cycle, row.act, row.subject_id, voucher, row.at, row.amount > Money(0))
         groups.setdefault(key, []).append(row)
-    return [_movement(group, firms, others) for group in groups.values()]
+    return [_build_movement(group, firms, others) for group in groups.values()]
 
 
-def _movement(group: Sequence[Outer], contractor_indexes: Names, contributor_indexes: Names) -> Movement:
+def _build_movement(
+    group: Sequence[BankPosting], contractor_indexes: Names, contributor_indexes: Names
+) -> Movement:
     """Build one `Movement` from postings that the bank books as a single amount."""
     first, code = group[0], ""
     payee_indexes = contractor_indexes.get(first.subject_id, frozenset())
@@ -236,7 +240,7 @@ def _movement(group: Sequence[Outer], contractor_indexes: Names, contributor_ind
     )
 
 
-def _contributors(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
+def _load_contributor_indexes(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
     """Return the blind indexes of contributors' names and account numbers, by pledge id."""
     query = (
         select(Pledge.id, Pledge.name, PayeeAccount.number_index)
@@ -245,18 +249,20 @@ def _contributors(pledge_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
         )
         .where(Pledge.id.in_(pledge_ids))
     )
-    return _indexes(db.session.execute(query) if pledge_ids else ())
+    return _group_indexes_by_owner(db.session.execute(query) if pledge_ids else ())
 
 
-def names(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
+def load_contractor_indexes(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
     """Return the blind indexes of contractors' names and account numbers, by project id."""
-    return _indexes(db.session.execute(*_names(list(project_ids))) if project_ids else ())
+    return _group_indexes_by_owner(
+        db.session.execute(*_select_contractor_names(list(project_ids))) if project_ids else ()
+    )
 
 
 @built_once
-def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
+def _select_contractor_names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
     """Build the query for (project id, contractor name, account index) for these projects."""
-    engagements = working(SubjectRow.id.in_(project_ids))
+    engagements = select_engaged_contractors(SubjectRow.id.in_(project_ids))
     return (
         select(engagements.c.project_id, Contractor.name, PayeeAccount.number_index)
         .select_from(engagements)
@@ -268,7 +274,7 @@ def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
     )
 
 
-def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
+def _group_indexes_by_owner(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
     """Group (owner id, name, account index) rows into a set of blind indexes per owner."""
     by_owner: dict[int, set[bytes]] = {}
     for owner_id, name, number in rows:
@@ -276,7 +282,7 @@ def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
     return {owner_id: frozenset(indexes) for owner_id, indexes in by_owner.items()}
 
 
-def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
+def lump_sum_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
     """Return the lump sums that the bank may have booked for the account's payment orders whose payments are all
     among the unmatched ledger movements `open_`.
 
@@ -291,7 +297,7 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
     }
     orders: dict[str, list[tuple[Movement | None, datetime | None]]] = {}
     for place, number, payment, refund, dropped_at, was_sent in db.session.execute(
-        *_whole_orders(account_id)
+        *_select_sent_order_items(account_id)
     ):
         part = (paid.get((payment, refund)), None if was_sent else dropped_at)
         orders.setdefault(rules.order_code(place, number), []).append(part)
@@ -322,7 +328,9 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
 
 
 @built_once
-def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, datetime | None, bool]:
+def _select_sent_order_items(
+    account_id: int,
+) -> Select[str, int, int | None, int | None, datetime | None, bool]:
     """Build the query for the items of a paying account's orders sent to the bank.
 
     Rows are (area code, order number, payment id, refund id, when it was dropped from the order, whether the money

@@ -15,12 +15,12 @@ from micro_projects.execution.bank import rules
 from micro_projects.execution.bank.accounts import seals
 from micro_projects.execution.bank.models import BankLine
 from micro_projects.execution.bank.orders import attempt_queries
-from micro_projects.execution.bank.rules import Movement, Shown
+from micro_projects.execution.bank.rules import MatchableLine, Movement
 from micro_projects.execution.bank.statements import ledger_queries, review_queries
 from micro_projects.execution.bank.statements import queries as statement_queries
-from micro_projects.execution.bank.statements.back_queries import RefundOut
+from micro_projects.execution.bank.statements.back_queries import PaidRefund
 from micro_projects.execution.bank.statements.models import BankReview
-from micro_projects.execution.bank.statements.queries import BankRow, Matched
+from micro_projects.execution.bank.statements.queries import BankRow, MatchDetails
 from micro_projects.execution.funds.rules import ACCOUNTS, ACT_WORDS
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import N_
@@ -32,7 +32,7 @@ ACTS = ACT_WORDS | {"open": ACCOUNTS["grant"], "refund": N_("退回出资")}
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class LineDisplay:
     """A bank line prepared for display."""
 
     statement: int
@@ -58,14 +58,14 @@ def fault(one: Fault) -> str:
     return str(_("第%(line)d行：%(why)s", line=one.line, why=why % facts if facts else why))
 
 
-def choice(one: Movement, line: Shown) -> str:
+def choice(one: Movement, line: MatchableLine) -> str:
     """Return the label for a candidate ledger movement, with a warning if the line's counterparty is not the payee."""
     label = movement(one)
     payee_differs = bool(one.code) and not one.parts and line.names and not line.names & one.names
     return label + str(_("。注意：对方户名和账号都不是收款人的")) if payee_differs else label
 
 
-def came_back(one: RefundOut) -> str:
+def came_back(one: PaidRefund) -> str:
     """Return the label of the reconciliation option that an incoming bank line is this contributor's refund coming
     back.
     """
@@ -97,7 +97,7 @@ def movement(one: Movement) -> str:
     return str(_("%(act)s：%(title)s（分录%(key)s）", act=act, title=one.title or one.key, key=one.key))
 
 
-def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
+def prepare_lines(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[LineDisplay]:
     """Prepare bank lines for display with their reconciliation status.
 
     Counterparty, memo and notes are included only if `clear`.
@@ -112,7 +112,9 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
         path, {key: rules.payment_code(*code_parts) for key, code_parts in returned_payments.items()}
     )
     returns = {
-        key: _returned(*code_parts, was_resent=rules.payment_code(*code_parts) in resent_codes)
+        key: _describe_returned_payment(
+            *code_parts, was_resent=rules.payment_code(*code_parts) in resent_codes
+        )
         for key, code_parts in returned_payments.items()
     }
     reviews = review_queries.find_latest_reviews([row.line.id for row in rows])
@@ -129,7 +131,7 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
     result = []
     for row in rows:
         matched, review = matches.get(row.line.id, []), reviews.get(row.line.id)
-        display = _told(row, matched, open_movements, returns, clear)
+        display = _build_line_display(row, matched, open_movements, returns, clear)
         if review and review.decided_at is None:
             display = replace(
                 display, state=_("等第二人复核"), tone="running", what=_(rules.GROUNDS[review.ground]), url=""
@@ -139,7 +141,9 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
     return result
 
 
-def _write_notes(matched: list[Matched], review: BankReview | None, names: Mapping[int, str]) -> list[str]:
+def _write_notes(
+    matched: list[MatchDetails], review: BankReview | None, names: Mapping[int, str]
+) -> list[str]:
     """Return a bank line's display notes: who explained it and why, and who confirmed or rejected the explanation."""
 
     def cite_reason(author: int, reason: str) -> str:
@@ -161,7 +165,7 @@ def _write_notes(matched: list[Matched], review: BankReview | None, names: Mappi
 
 def read_text(row: BankRow) -> str:
     """Decrypt a line's counterparty, the end of their account number and the bank's text."""
-    line_text = seals.words(row.wrapped, row.line.sealed)
+    line_text = seals.decrypt_line_text(row.wrapped, row.line.sealed)
     parts = (
         line_text.name,
         line_text.number and _("尾号%(tail)s", tail=seals.tail(line_text.number)),
@@ -170,7 +174,7 @@ def read_text(row: BankRow) -> str:
     return " · ".join(part for part in parts if part)
 
 
-def _returned(code: str, number: int, *, was_resent: bool) -> tuple[str, str]:
+def _describe_returned_payment(code: str, number: int, *, was_resent: bool) -> tuple[str, str]:
     """Return (instruction for finance, URL of the reversal page) for payment `number` of project `code`, which the
     bank returned.
 
@@ -185,18 +189,20 @@ def _returned(code: str, number: int, *, was_resent: bool) -> tuple[str, str]:
     return instruction, f"/projects/{code}/payments/{number}/reverse"
 
 
-def _told(
+def _build_line_display(
     row: BankRow,
-    matched: list[Matched],
+    matched: list[MatchDetails],
     open_movements: list[Movement],
     returns: dict[int, tuple[str, str]],
     decrypt: bool,
-) -> Told:
+) -> LineDisplay:
     """Build the display row for one bank line, decrypting its text only if `decrypt`."""
     line = row.line
-    state, tone, description, url = _decided(matched) if matched else _waiting(row, open_movements, returns)
+    state, tone, description, url = (
+        _describe_reconciled(matched) if matched else _describe_unreconciled(row, open_movements, returns)
+    )
     text = read_text(row) if decrypt else ""
-    return Told(
+    return LineDisplay(
         row.statement,
         line.number,
         line.booked_on,
@@ -210,7 +216,7 @@ def _told(
     )
 
 
-def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
+def _describe_reconciled(matched: list[MatchDetails]) -> tuple[str, str, str, str]:
     """Return (status label, colour tone, description, URL) for a bank line that is matched to the ledger or
     explained.
     """
@@ -228,7 +234,7 @@ def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
     return _("已对上"), "done", _("；").join(dict.fromkeys(descriptions)), url
 
 
-def _waiting(
+def _describe_unreconciled(
     row: BankRow, open_movements: list[Movement], returns: dict[int, tuple[str, str]]
 ) -> tuple[str, str, str, str]:
     """Return (status label, colour tone, hint, URL) for an unreconciled bank line.
@@ -242,7 +248,7 @@ def _waiting(
     if returned and line.amount > ZERO:
         hint = _("退给出资方的款（%(code)s）又回到账户，请您认定", code=returned)
         return _("款项退回"), "action", hint, ""
-    if rules.candidates(statement_queries.compared(line), open_movements):
+    if rules.candidates(statement_queries.to_matchable(line), open_movements):
         return _("待核对"), "action", _("账上有金额相同的，请您认定"), ""
     cited = next((candidate for candidate in open_movements if candidate.code in line.codes.split()), None)
     if cited is not None:

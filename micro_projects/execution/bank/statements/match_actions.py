@@ -25,7 +25,10 @@ from micro_projects.execution.bank.statements import (
 )
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.funds.pledges.models import Pledge
-from micro_projects.execution.procurement.tie_queries import require_untied_from_payees, tied_firms
+from micro_projects.execution.procurement.tie_queries import (
+    find_tied_contractor_ids,
+    require_untied_from_payees,
+)
 from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -53,19 +56,21 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     lump_sums = [
         order
         for account_id in accounts
-        for order in ledger_queries.whole_orders(account_id, movements, sure=True)
+        for order in ledger_queries.lump_sum_orders(account_id, movements, sure=True)
     ]
     amounts = {movement.amount for movement in movements + lump_sums}
     rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=amounts)}
-    lines = [statement_queries.compared(line) for line in rows.values()]
-    unique_matches = rules.pairs(lines, movements + lump_sums, statement_queries.told_apart(accounts))
-    _match(by, [(line.id, movement) for line, movement in unique_matches], "", now)
+    lines = [statement_queries.to_matchable(line) for line in rows.values()]
+    unique_matches = rules.find_unique_matches(
+        lines, movements + lump_sums, statement_queries.undone_pairs(accounts)
+    )
+    _store_matches(by, [(line.id, movement) for line, movement in unique_matches], "", now)
     if unique_matches:
         review_actions.supersede_pending(by, [line.id for line, _ in unique_matches], now)
         journal.write_audit_entry(
             by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in unique_matches]
         )
-    return len(unique_matches) + explain_actions.explain_remembered(by, place, now)
+    return len(unique_matches) + explain_actions.apply_saved_rules(by, place, now)
 
 
 def open_movements(account: PayingAccount) -> list[Movement]:
@@ -74,11 +79,11 @@ def open_movements(account: PayingAccount) -> list[Movement]:
     # a closed account may have been registered again
     accounts = queries.accounts(account.place_id) if account.closed_at else [account]
     return movements + [
-        order for paying in accounts for order in ledger_queries.whole_orders(paying.id, movements)
+        order for paying in accounts for order in ledger_queries.lump_sum_orders(paying.id, movements)
     ]
 
 
-def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
+def _store_matches(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
     """Store matches of bank lines to ledger movements, given as (line id, movement), and notify the payees.
 
     A non-empty `reason` marks them as manual.
@@ -103,18 +108,22 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
     with inbox.batch_notifications():
         for part in parts:
             if part.refund_id is not None:
-                _tell_back(part, now)
+                _notify_refund_paid(part, now)
             elif part.payment_id in payees and part.amount < ZERO:
-                _tell(part, payees[part.payment_id], notifications.SENT, now)
-            elif part.payment_id and part.amount < ZERO and (payee := _confirmed_before(part.payment_id)):
-                _tell(part, payee, notifications.SENT_AGAIN, now)
+                _notify_payment_made(part, payees[part.payment_id], notifications.SENT, now)
+            elif (
+                part.payment_id
+                and part.amount < ZERO
+                and (payee := _find_payee_confirmed_early(part.payment_id))
+            ):
+                _notify_payment_made(part, payee, notifications.SENT_AGAIN, now)
 
 
-def _confirmed_before(payment_id: int) -> int | None:
+def _find_payee_confirmed_early(payment_id: int) -> int | None:
     """Return the contractor representative's id if receipt was confirmed before this payment's line was imported,
     otherwise None. Such a confirmation refers to another attempt.
     """
-    status = payment_queries.way(payment_id)
+    status = payment_queries.bank_status(payment_id)
     if (
         status is None
         or status.is_reversed
@@ -125,14 +134,14 @@ def _confirmed_before(payment_id: int) -> int | None:
     return status.firm_person if status.received_at < status.imported_at else None
 
 
-def _tell(movement: Movement, payee: int, msgid: str, now: datetime) -> None:
+def _notify_payment_made(movement: Movement, payee: int, msgid: str, now: datetime) -> None:
     """Send the contractor the notification `msgid` about a payment that the bank has made."""
     code, _, number = movement.code.rpartition("-P")
     sentence = build_message(msgid, title=movement.title, number=int(number), amount=-movement.amount)
     inbox.send_notification([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
-def _tell_back(movement: Movement, now: datetime) -> None:
+def _notify_refund_paid(movement: Movement, now: datetime) -> None:
     """Notify the staff member who agreed the pledge that the bank has paid its refund."""
     pledge = queries.pledge_of(movement.refund_id)
     code, _, _ = movement.code.rpartition("-R")
@@ -154,7 +163,7 @@ def settle(
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(not statement_queries.matches([line.id]), refusals.DECIDED_ALREADY)
-    tied_contractor_ids = tied_firms(by.id, now)
+    tied_contractor_ids = find_tied_contractor_ids(by.id, now)
     require(
         not (tied_contractor_ids and firm_queries.is_named(tied_contractor_ids, line, account.path)),
         TIED_TO_FIRM,
@@ -164,17 +173,17 @@ def settle(
         explain_actions.explain_or_propose(by, place, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
         match, outgoing_line = require_found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
-        _out_and_back(by, [match], outgoing_line, line, reason, now)
+        _record_return(by, [match], outgoing_line, line, reason, now)
     elif choice.startswith(RETURN_OF):
         candidates = attempt_queries.may_have_come_back(place.path, line)
         outgoing = require_found(candidates.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
         require_untied_from_payees(by.id, outgoing.payments, now)
-        _out_and_back(by, outgoing.matches, outgoing.line, line, reason, now)
+        _record_return(by, outgoing.matches, outgoing.line, line, reason, now)
         with inbox.batch_notifications():
             for refund in back_queries.refunds_waiting(outgoing.matches):
-                _tell_came_back(*refund, now)
+                _notify_refund_returned(*refund, now)
     elif choice.startswith(CAME_BACK):
-        _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
+        _record_refund_return(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
         equal = (
             candidate
@@ -187,11 +196,11 @@ def settle(
             not (tied_contractor_ids and firm_queries.paid_back(tied_contractor_ids, movement.postings)),
             TIED_TO_FIRM,
         )
-        _match(by, [(line.id, movement)], reason, now)
+        _store_matches(by, [(line.id, movement)], reason, now)
     journal.write_audit_entry(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
 
-def _out_and_back(
+def _record_return(
     by: Actor,
     matches: Sequence[BankMatch],
     outgoing: BankLine,
@@ -212,7 +221,9 @@ def _out_and_back(
         explain_actions.explain(by, line, "bank_error", reason, now, sent_back=True)
 
 
-def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
+def _record_refund_return(
+    by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime
+) -> None:
     """Record that a bank line returns the contributor's refund `code`.
 
     Unless it was already ordered again, the refund is released for a new payment order and the staff member who
@@ -220,19 +231,19 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
     """
     refunds = {refund.code: refund for refund in back_queries.refunds_out(place.path, line.amount)}
     refund = require_found(refunds.get(code), refusals.NOT_EQUAL)
-    _out_and_back(by, [refund.match], refund.line, line, reason, now)
+    _record_return(by, [refund.match], refund.line, line, reason, now)
     if refund.ordered is not None:
         order = db.session.get_one(PaymentOrder, refund.ordered.order_id)
-        if not back_queries.went_by(order, refund):
+        if not back_queries.was_paid_by_order(order, refund):
             return  # already ordered again and possibly in transit
         if order.state == "made":  # the bank evidently received it
             journal.apply_transition(order, rules.ORDER, "send", by=by, at=now)
         refund.ordered.dropped_at, refund.ordered.unpaid = now, reason
         db.session.flush()
-    _tell_came_back(refund.pledge, refund.project, refund.title, line.amount, now)
+    _notify_refund_returned(refund.pledge, refund.project, refund.title, line.amount, now)
 
 
-def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
+def _notify_refund_returned(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
     """Notify the staff member who agreed the pledge that its refund came back."""
     message = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
     inbox.send_notification([pledge.agreed_by], message, f"/projects/{project}/sources", now)
@@ -245,7 +256,7 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     matched = require_found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
     matches = back_queries.undone_together([item.match for item in matched])
     require_untied_from_payees(by.id, back_queries.paid_by(matches), now)
-    tied_contractor_ids = tied_firms(by.id, now)
+    tied_contractor_ids = find_tied_contractor_ids(by.id, now)
     require(
         not (
             tied_contractor_ids

@@ -5,7 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, false, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from micro_projects.db.indexes import index_of_given, limit_column_statistics
+from micro_projects.db.indexes import index_not_null, limit_column_statistics
 from micro_projects.db.triggers import add_check_trigger, append_only, never_deleted
 from micro_projects.execution.bank.rules import GROUNDS, OUTSIDE, SENT_BACK
 from micro_projects.extensions import Base
@@ -107,7 +107,7 @@ class BankMatch(Base):
 
     __tablename__ = "bank_match"
     __table_args__ = (
-        index_of_given("ix_bank_match_rule_id", "rule_id"),
+        index_not_null("ix_bank_match_rule_id", "rule_id"),
         Index(
             "uq_bank_match_posting",
             "posting_id",

@@ -19,16 +19,20 @@ from micro_projects.execution.bank.models import (
 )
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.refusals import NO_SUCH
-from micro_projects.execution.bank.rules import Shown
-from micro_projects.execution.bank.statements.back_queries import SentOut as SentOut
+from micro_projects.execution.bank.rules import MatchableLine
+from micro_projects.execution.bank.statements.back_queries import ReleasedPayment as ReleasedPayment
 from micro_projects.execution.bank.statements.back_queries import sent_out as sent_out
+from micro_projects.execution.bank.statements.ledger_queries import BankPosting as BankPosting
 from micro_projects.execution.bank.statements.ledger_queries import Names as Names
-from micro_projects.execution.bank.statements.ledger_queries import Outer as Outer
-from micro_projects.execution.bank.statements.ledger_queries import grouped as grouped
+from micro_projects.execution.bank.statements.ledger_queries import (
+    group_into_movements as group_into_movements,
+)
+from micro_projects.execution.bank.statements.ledger_queries import (
+    load_contractor_indexes as load_contractor_indexes,
+)
+from micro_projects.execution.bank.statements.ledger_queries import lump_sum_orders as lump_sum_orders
 from micro_projects.execution.bank.statements.ledger_queries import movements as movements
-from micro_projects.execution.bank.statements.ledger_queries import names as names
 from micro_projects.execution.bank.statements.ledger_queries import of_cycle as of_cycle
-from micro_projects.execution.bank.statements.ledger_queries import whole_orders as whole_orders
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.models import LedgerAccount, Posting
 from micro_projects.execution.payments.models import PaymentRequest
@@ -94,7 +98,7 @@ class BankRow(NamedTuple):
 
 
 @cache
-def _lines() -> Select[*tuple[Any, ...]]:
+def _select_lines() -> Select[*tuple[Any, ...]]:
     """Build the base query for (bank line, its statement's wrapped encryption key, statement number)."""
     return select(BankLine, BankStatement.wrapped, BankStatement.number).join(
         BankStatement, BankStatement.id == BankLine.statement_id
@@ -122,13 +126,13 @@ def undecided_of(
 
     `of` restricts the amounts; `only` adds filters.
     """
-    query = _lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after, *only)
+    query = _select_lines().where(BankLine.account_id.in_(accounts), unmatched(), BankLine.id > after, *only)
     if of is not None:
         query = query.where(BankLine.amount.in_(of))
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.id).limit(limit))]
 
 
-def told_apart(accounts: Collection[int]) -> set[tuple[int, int]]:
+def undone_pairs(accounts: Collection[int]) -> set[tuple[int, int]]:
     """Return the (bank line id, ledger posting id) pairs on these accounts whose match was undone, so that
     automatic matching skips them.
     """
@@ -157,26 +161,28 @@ def matched_before(lines: Collection[int]) -> set[int | None]:
 
 def lines_of(statement_id: int, after: int = 0, limit: int = 31) -> Sequence[BankRow]:
     """Return a page of a statement's lines, starting after line number `after`."""
-    query = _lines().where(BankLine.statement_id == statement_id, BankLine.number > after)
+    query = _select_lines().where(BankLine.statement_id == statement_id, BankLine.number > after)
     return [BankRow(*row) for row in db.session.execute(query.order_by(BankLine.number).limit(limit))]
 
 
 def line(place_id: int, statement_: int, number: int) -> BankRow:
     """Return a bank line by area, statement number and line number. Raises `Refused` (404) if there is none."""
-    return BankRow(*require_found(db.session.execute(*_line(place_id, statement_, number)).first(), NO_SUCH))
+    return BankRow(
+        *require_found(db.session.execute(*_select_line(place_id, statement_, number)).first(), NO_SUCH)
+    )
 
 
 @built_once
-def _line(place_id: int, statement_: int, number: int) -> Executable:
+def _select_line(place_id: int, statement_: int, number: int) -> Executable:
     """Build the query for one bank line by area, statement number and line number."""
-    return _lines().where(
+    return _select_lines().where(
         BankStatement.place_id == place_id, BankStatement.number == statement_, BankLine.number == number
     )
 
 
-def compared(row: BankLine) -> Shown:
+def to_matchable(row: BankLine) -> MatchableLine:
     """Convert a stored bank line to the form that the matching rules use."""
-    return Shown(
+    return MatchableLine(
         row.id,
         row.amount,
         row.booked_on,
@@ -186,7 +192,7 @@ def compared(row: BankLine) -> Shown:
     )
 
 
-class Matched(NamedTuple):
+class MatchDetails(NamedTuple):
     """An active match with details of its posting."""
 
     match: BankMatch
@@ -198,18 +204,18 @@ class Matched(NamedTuple):
     """Whether the posting is a refund to a contributor."""
 
 
-def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
+def matches(line_ids: Sequence[int]) -> dict[int, list[MatchDetails]]:
     """Return the active reconciliation results (ledger matches or explanations) by bank line id, omitting
     unreconciled lines.
     """
-    by_line: dict[int, list[Matched]] = {}
-    for row in db.session.execute(*_matches(line_ids)) if line_ids else ():
-        by_line.setdefault(row[0].line_id, []).append(Matched(*row))
+    by_line: dict[int, list[MatchDetails]] = {}
+    for row in db.session.execute(*_select_active_matches(line_ids)) if line_ids else ():
+        by_line.setdefault(row[0].line_id, []).append(MatchDetails(*row))
     return by_line
 
 
 @built_once
-def _matches(line_ids: Sequence[int]) -> Executable:
+def _select_active_matches(line_ids: Sequence[int]) -> Executable:
     """Build the query for these bank lines' active reconciliation results.
 
     Rows are (match, posting type, project or cycle code, project title, payment number, whether it is a refund).

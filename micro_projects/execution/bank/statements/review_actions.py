@@ -14,8 +14,8 @@ from micro_projects.execution.bank import refusals
 from micro_projects.execution.bank.statements import firm_queries, review_queries
 from micro_projects.execution.bank.statements.models import BankMatch, BankReview
 from micro_projects.execution.bank.statements.queries import BankRow
-from micro_projects.execution.bank.statements.review_queries import Pending
-from micro_projects.execution.procurement.tie_queries import tied_firms
+from micro_projects.execution.bank.statements.review_queries import PendingReview
+from micro_projects.execution.procurement.tie_queries import find_tied_contractor_ids
 from micro_projects.execution.project.refusals import TIED_TO_FIRM
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,7 +26,7 @@ from micro_projects.web.access import permit
 def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> None:
     """Confirm, as the second person, these pending explanations of bank lines unrelated to projects, all or none."""
     pending = _load_for_review(by, place, review_ids, now)
-    accounts.require_own_hand(by, now)
+    accounts.require_independent_signer(by, now)
     reviews = [item.review for item in pending]
     matches = [
         BankMatch(
@@ -69,7 +69,9 @@ def reject_explanations(
     )
 
 
-def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: datetime) -> list[Pending]:
+def _load_for_review(
+    by: Actor, place: Place, review_ids: Collection[int], now: datetime
+) -> list[PendingReview]:
     """Return the pending explanations of bank lines with these ids.
 
     Raises `Refused` if the actor may not review them, wrote one or has a conflict of interest, or if one is no
@@ -80,7 +82,7 @@ def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: 
     pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))
     require(len(pending) == len(set(review_ids)), refusals.REVIEW_CLOSED)
     require(all(item.review.by_id != by.id for item in pending), refusals.OWN_EXPLANATION)
-    if contractor_ids := tied_firms(by.id, now):
+    if contractor_ids := find_tied_contractor_ids(by.id, now):
         require(
             not any(firm_queries.is_named(contractor_ids, item.row.line, place.path) for item in pending),
             TIED_TO_FIRM,

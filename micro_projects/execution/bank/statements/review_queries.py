@@ -99,14 +99,14 @@ def list_lines(place_id: int, line_ids: Collection[int]) -> list[BankRow]:
     return [BankRow(*row) for row in db.session.execute(query)]
 
 
-class Pending(NamedTuple):
+class PendingReview(NamedTuple):
     """An explanation that waits for a second person, with its line."""
 
     review: BankReview
     row: BankRow
 
 
-def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pending]:
+def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[PendingReview]:
     """Return an area's oldest explanations of bank lines that await a second person's review (up to
     `rules.MOST_TOGETHER`), each with its line.
     """
@@ -118,7 +118,7 @@ def list_pending(place_id: int, *conditions: ColumnElement[bool]) -> list[Pendin
         .order_by(BankReview.id)
         .limit(rules.MOST_TOGETHER)
     )
-    return [Pending(review, BankRow(*row)) for *row, review in db.session.execute(query)]
+    return [PendingReview(review, BankRow(*row)) for *row, review in db.session.execute(query)]
 
 
 def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
@@ -127,7 +127,7 @@ def find_latest_reviews(line_ids: Collection[int]) -> dict[int, BankReview]:
     return {review.line_id: review for review in db.session.scalars(query)} if line_ids else {}
 
 
-class ToReview(NamedTuple):
+class PendingReviewCount(NamedTuple):
     """How many explanations wait at a place, and how many of them were written by somebody else."""
 
     place: str
@@ -136,7 +136,7 @@ class ToReview(NamedTuple):
     by_others: int
 
 
-def count_pending(by: Actor) -> list[ToReview]:
+def count_pending(by: Actor) -> list[PendingReviewCount]:
     """Count the explanations of bank lines awaiting review in each of the actor's areas: in total, and those
     written by others.
 
@@ -153,4 +153,4 @@ def count_pending(by: Actor) -> list[ToReview]:
         .group_by(Place.name, Place.code)
         .order_by(Place.code)
     )
-    return [ToReview(*row) for row in db.session.execute(query)]
+    return [PendingReviewCount(*row) for row in db.session.execute(query)]

@@ -16,7 +16,7 @@ from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.forms import ReviewExplanations
 from micro_projects.execution.bank.statements import line_words, review_actions, review_queries
 from micro_projects.execution.bank.statements.models import BankReview
-from micro_projects.execution.bank.statements.review_queries import Pending
+from micro_projects.execution.bank.statements.review_queries import PendingReview
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
 from micro_projects.web.access import allow, may
@@ -48,7 +48,7 @@ def review_explanations(place: str) -> Any:
         pending = review_queries.list_pending(area.id, BankReview.by_id != get_actor().id)
         names = people.names([item.review.by_id for item in pending])
         form.reviews.choices = [
-            SelectChoice(str(item.review.id), _describe(item, names.get(item.review.by_id, "")))
+            SelectChoice(str(item.review.id), _format_review_label(item, names.get(item.review.by_id, "")))
             for item in pending
         ]
         if request.method != "POST":
@@ -71,7 +71,7 @@ def _read_ids(field: str) -> list[int]:
     return [key for key in ids if 0 < key < 2**31]
 
 
-def _describe(pending: Pending, author: str) -> str:
+def _format_review_label(pending: PendingReview, author: str) -> str:
     """Return the checkbox label for a pending explanation: the bank line, its author and the reason."""
     line = pending.row.line
     facts = {
@@ -107,7 +107,7 @@ def explained_lines(place: str) -> Any:
         "execution/bank/statements/explained.html",
         place=area,
         month=month,
-        rows=line_words.told(area.path, rows.rows, clear=may_settle),
+        rows=line_words.prepare_lines(area.path, rows.rows, clear=may_settle),
         next_key=rows.next_key,
         may_settle=may_settle,
     )
@@ -131,5 +131,5 @@ def read_lines(place: str) -> Any:
     return render_template(
         "execution/bank/statements/details.html",
         place=area,
-        rows=line_words.told(area.path, rows, clear=True),
+        rows=line_words.prepare_lines(area.path, rows, clear=True),
     )

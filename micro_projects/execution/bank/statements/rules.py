@@ -23,7 +23,7 @@ NOT_BALANCED = Refusal(
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class StatementLine:
     """A parsed statement line (流水). Positive amounts are incoming."""
 
     line: int
@@ -45,7 +45,7 @@ class Line:
 class Statement:
     """A parsed statement: an account's lines, oldest first, between two balances."""
 
-    lines: tuple[Line, ...]
+    lines: tuple[StatementLine, ...]
     opening: Money
     closing: Money
     since: date
@@ -53,13 +53,13 @@ class Statement:
     account: str = ""
     """The account number as written in the file, possibly masked with asterisks."""
     either_side: bool = False
-    """Whether it has combined payee/payer columns, which older releases did not read (see `former_marks`)."""
-    former: tuple[tuple[Line, ...], ...] = field(default=(), compare=False)
+    """Whether it has combined payee/payer columns, which older releases did not read (see `legacy_fingerprints`)."""
+    former: tuple[tuple[StatementLine, ...], ...] = field(default=(), compare=False)
     """The same lines as they read without guessed or manually mapped columns."""
 
 
 @dataclass(frozen=True, slots=True)
-class Read:
+class ParseResult:
     """The result of parsing a file. If there are faults, nothing is imported."""
 
     statements: tuple[Statement, ...] = ()
@@ -71,7 +71,7 @@ class Read:
     layouts: Sequence[Layout] = field(default=(), compare=False)
 
 
-def add_up(statement: Statement) -> None:
+def require_balanced(statement: Statement) -> None:
     """Raise `Refused` (422) unless the opening balance plus all lines equals the closing balance."""
     total = Money.sum(line.amount for line in statement.lines)
     require(
@@ -83,7 +83,7 @@ def add_up(statement: Statement) -> None:
     )
 
 
-def is_of(given: str, number: str) -> bool:
+def matches_account_number(given: str, number: str) -> bool:
     """Return whether the account number `given` in a file, which may be masked or empty, is consistent with
     `number`.
     """
@@ -93,7 +93,7 @@ def is_of(given: str, number: str) -> bool:
     return number.startswith(visible_parts[0]) and number.endswith(visible_parts[-1])
 
 
-def marks(lines: Sequence[Line]) -> list[str]:
+def line_fingerprints(lines: Sequence[StatementLine]) -> list[str]:
     """Return a fingerprint for each line that is the same in every file containing it.
 
     Uses date, amount and the bank's serial number or, without one, all other fields. Identical lines are numbered
@@ -118,24 +118,24 @@ def marks(lines: Sequence[Line]) -> list[str]:
     return fingerprints
 
 
-def former_marks(of: Statement) -> list[list[str]]:
+def legacy_fingerprints(of: Statement) -> list[list[str]]:
     """Return alternative fingerprint lists under which older releases may have stored these lines, having missed or
     misread the counterparty.
     """
-    plain = [marks(lines) for lines in of.former if lines != of.lines]
+    plain = [line_fingerprints(lines) for lines in of.former if lines != of.lines]
     if not of.either_side or all(line.serial for line in of.lines):
         return plain
     nameless = [replace(line, name="") for line in of.lines]
     others = [(nameless, ""), (nameless, of.account), (of.lines, "")]
     return [
-        marks(nameless),
-        *(marks([replace(line, number=number) for line in lines]) for lines, number in others),
+        line_fingerprints(nameless),
+        *(line_fingerprints([replace(line, number=number) for line in lines]) for lines, number in others),
         *plain,
     ]
 
 
 @dataclass(frozen=True, slots=True)
-class Covered:
+class CoveredPeriod:
     """The date range and balances of one imported statement."""
 
     since: date
@@ -151,7 +151,7 @@ def digest_after(digest: bytes) -> bytes:
     return hashlib.sha256(digest).digest()
 
 
-def gap_after(statements: Sequence[Covered], since: date = date.min) -> date | None:
+def gap_after(statements: Sequence[CoveredPeriod], since: date = date.min) -> date | None:
     """Return the last day covered before the first gap in an account's bank statements, or None if there is no gap.
 
     A gap is where the next statement does not open with the previous closing balance. Gaps that end before `since`

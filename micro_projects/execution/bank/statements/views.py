@@ -15,7 +15,7 @@ from micro_projects.community.places.models import Place
 from micro_projects.execution.bank import queries, refusals, rules
 from micro_projects.execution.bank.answering import get_permitted_place, handle_bank_form
 from micro_projects.execution.bank.blueprint import bp
-from micro_projects.execution.bank.forms import Reason, Settle, Upload
+from micro_projects.execution.bank.forms import Reason, ReconcileLineForm, Upload
 from micro_projects.execution.bank.models import PayingAccount
 from micro_projects.execution.bank.orders import attempt_queries
 from micro_projects.execution.bank.statements import actions as statement_actions
@@ -23,7 +23,7 @@ from micro_projects.execution.bank.statements import back_queries, line_words, m
 from micro_projects.execution.bank.statements import file as statement_file
 from micro_projects.execution.bank.statements import queries as statement_queries
 from micro_projects.execution.bank.statements.columns import SAMPLE, STATEMENT
-from micro_projects.execution.bank.statements.rules import Read
+from micro_projects.execution.bank.statements.rules import ParseResult
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused, require_found
 from micro_projects.web.access import allow, may
@@ -48,7 +48,7 @@ MOST_FAULTS = 100
 """The maximum number of invalid rows listed. Any invalid row rejects the whole file."""
 
 
-def _accounts(place: Place) -> Sequence[PayingAccount]:
+def _require_paying_accounts(place: Place) -> Sequence[PayingAccount]:
     """Return the area's paying accounts, newest first. Raises `Refused` if it has none."""
     return require_found(queries.accounts(place.id) or None, refusals.NO_PAYING_ACCOUNT)
 
@@ -58,7 +58,7 @@ def _accounts(place: Place) -> Sequence[PayingAccount]:
 def new_statement(place: str) -> Any:
     """Show the upload form; on POST, list invalid rows, preview the statement (`look`), or import and match it."""
     area, form = get_permitted_place(place, "bank.import_statement"), Upload()
-    accounts = _accounts(area)
+    accounts = _require_paying_accounts(area)
     account = accounts[0]
     form.account.choices = [
         SelectChoice(
@@ -68,11 +68,11 @@ def new_statement(place: str) -> Any:
         for paying in accounts
     ]
     if request.method != "POST":
-        return _upload_page(area, account, form)
+        return _render_upload_page(area, account, form)
     if ("token" not in request.form and not form.validate()) or not all(
         field.validate(form) for field in (form.opening, form.closing)
     ):
-        return _upload_page(area, account, form), 422
+        return _render_upload_page(area, account, form), 422
     data, token = pending_files.read_upload(form.file, f"bank:{area.code}")
     column_choices = read_column_choices(STATEMENT)
     try:
@@ -82,22 +82,22 @@ def new_statement(place: str) -> Any:
             faults = format_faults(
                 parsed.faults, next((layout.sheet for layout in parsed.layouts if layout.kind), "")
             )
-            return _upload_page(
+            return _render_upload_page(
                 area, account, form, faults, build_column_questions(STATEMENT, parsed, column_choices), token
             ), 422
         account = statement_file.account_of(accounts, parsed.statements, form.account.data or "")
         if request.form.get("look"):
-            statement_file.is_own(account, parsed.statements)
-            return _look(
+            statement_file.require_same_account(account, parsed.statements)
+            return _render_preview(
                 area, account, form, parsed, token, build_column_questions(STATEMENT, parsed, column_choices)
             )
-        prepared = statement_file.ready(account, data, parsed.statements)
+        prepared = statement_file.prepare(account, data, parsed.statements)
         with begin_write() as at:
             number = statement_actions.import_statement(get_actor(), area, account, prepared, at).number
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         questions = build_column_questions(STATEMENT, refused, column_choices)
-        return _upload_page(area, account, form, (), questions, token), refused.refusal.status
+        return _render_upload_page(area, account, form, (), questions, token), refused.refusal.status
     pending_files.drop(token)
     remember_choices(STATEMENT, column_choices)
     return redirect(url_for("bank.statement", place=place, number=number), 303)
@@ -113,11 +113,11 @@ def statement_sample(place: str) -> Response:
     return response
 
 
-def _look(
+def _render_preview(
     place: Place,
     account: PayingAccount,
     form: Upload,
-    parsed: Read,
+    parsed: ParseResult,
     token: str,
     questions: ColumnQuestions | None,
 ) -> str:
@@ -130,18 +130,18 @@ def _look(
         form=form,
         token=token,
         asked=questions,
-        balances=_balances(form),
+        balances=_list_resubmit_fields(form),
         statements=parsed.statements,
         first=lines[:FIRST],
         count=len(lines),
-        known=statement_file.known(account, parsed.statements),
+        known=statement_file.count_imported_lines(account, parsed.statements),
         came=Money.sum(line.amount for line in lines if line.amount > ZERO),
         went=-Money.sum(line.amount for line in lines if line.amount < ZERO),
         notes=[note(warning) for warning in parsed.notes],
     )
 
 
-def _balances(form: Upload) -> list[tuple[str, str]]:
+def _list_resubmit_fields(form: Upload) -> list[tuple[str, str]]:
     """Return the typed balances and chosen account as (field name, value) pairs for resubmission."""
     fields = [
         (field.name, field.data.plain()) for field in (form.opening, form.closing) if field.data is not None
@@ -149,7 +149,7 @@ def _balances(form: Upload) -> list[tuple[str, str]]:
     return [*fields, (form.account.name, form.account.data)] if form.account.data else fields
 
 
-def _upload_page(
+def _render_upload_page(
     place: Place,
     account: PayingAccount,
     form: Upload,
@@ -166,7 +166,7 @@ def _upload_page(
         faults=faults[:MOST_FAULTS],
         count=len(faults),
         asked=questions,
-        balances=_balances(form),
+        balances=_list_resubmit_fields(form),
         token=token,
     )
 
@@ -184,16 +184,16 @@ def statement(place: str, number: int) -> Any:
         "execution/bank/statements/statement.html",
         place=area,
         statement=bank_statement,
-        rows=_told(area, rows.rows),
+        rows=_prepare_lines(area, rows.rows),
         next_key=rows.next_key,
         may_settle=may(get_actor(), "bank.settle", area.id, area.path),
     )
 
 
-def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.Told]:
+def _prepare_lines(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.LineDisplay]:
     """Prepare bank lines for display, decrypting their text only if the current user may reconcile them."""
     decrypt = may(get_actor(), "bank.settle", place.id, place.path)
-    return line_words.told(place.path, rows, clear=decrypt)
+    return line_words.prepare_lines(place.path, rows, clear=decrypt)
 
 
 @bp.get("/c/<place>/bank/lines")
@@ -201,12 +201,12 @@ def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_
 def undecided(place: str) -> Any:
     """List the area's unreconciled bank lines."""
     area = get_permitted_place(place, "bank.look")
-    accounts = [account.id for account in _accounts(area)]
+    accounts = [account.id for account in _require_paying_accounts(area)]
     rows = page(statement_queries.undecided_of(accounts, after_id(), SIZE + 1), lambda row: row.line.id)
     return render_template(
         "execution/bank/statements/undecided.html",
         place=area,
-        rows=_told(area, rows.rows),
+        rows=_prepare_lines(area, rows.rows),
         next_key=rows.next_key,
         matched=request.args.get("matched", type=int),
         may_settle=may(get_actor(), "bank.settle", area.id, area.path),
@@ -219,7 +219,7 @@ def match(place: str) -> Any:
     """Run automatic matching again and redirect to the unreconciled lines."""
     area = get_permitted_place(place, "bank.match")
     with begin_write() as at:
-        matched = match_actions.match_lines(get_actor(), area, _accounts(area)[0], at)
+        matched = match_actions.match_lines(get_actor(), area, _require_paying_accounts(area)[0], at)
     return redirect(url_for("bank.undecided", place=place, matched=matched), 303)
 
 
@@ -227,10 +227,10 @@ def match(place: str) -> Any:
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> Any:
     """Show or process the form for matching or explaining one bank line."""
-    area, form = get_permitted_place(place, "bank.settle"), Settle()
+    area, form = get_permitted_place(place, "bank.settle"), ReconcileLineForm()
     row = statement_queries.line(area.id, number, line)
-    account = next(paying for paying in _accounts(area) if paying.id == row.line.account_id)
-    matchable = statement_queries.compared(row.line)
+    account = next(paying for paying in _require_paying_accounts(area) if paying.id == row.line.account_id)
+    matchable = statement_queries.to_matchable(row.line)
     candidates = rules.candidates(matchable, match_actions.open_movements(account))
     form.what.choices = [
         SelectChoice(movement.key, line_words.choice(movement, matchable)) for movement in candidates[:10]
@@ -257,12 +257,12 @@ def settle(place: str, number: int, line: int) -> Any:
         ),
         lambda: url_for("bank.undecided", place=place),
         place=area,
-        told=_told(area, [row])[0],
+        told=_prepare_lines(area, [row])[0],
         limit=review_queries.get_limit(),
     )
 
 
-def _taken_for(line_id: int) -> int:
+def _get_match_version(line_id: int) -> int:
     """Return the id of the line's newest active match, or 0, for use as an optimistic-locking version."""
     return max(
         (details.match.id for details in statement_queries.matches([line_id]).get(line_id, ())), default=0
@@ -276,11 +276,11 @@ def undo_match(place: str, number: int, line: int) -> Any:
     area, form = get_permitted_place(place, "bank.undo_match"), Reason()
     row = statement_queries.line(area.id, number, line)
     back_url = url_for("bank.statement", place=place, number=number)
-    record_version(_taken_for(row.line.id))
+    record_version(_get_match_version(row.line.id))
 
     def undo(at: datetime) -> None:
         """Undo the bank line's reconciliation, unless it has changed since the form was shown."""
-        if version := _taken_for(row.line.id):
+        if version := _get_match_version(row.line.id):
             require_unchanged(version)
         match_actions.undo_match(get_actor(), area, row.line, form.reason.data or "", at)
 

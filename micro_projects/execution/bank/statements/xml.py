@@ -13,7 +13,12 @@ from decimal import Decimal
 from micro_projects.execution.bank.rules import digits, says_sent_back
 from micro_projects.execution.bank.statements.columns import MOST
 from micro_projects.execution.bank.statements.csv import ZERO_LINES
-from micro_projects.execution.bank.statements.rules import Line, Read, Statement, add_up
+from micro_projects.execution.bank.statements.rules import (
+    ParseResult,
+    Statement,
+    StatementLine,
+    require_balanced,
+)
 from micro_projects.execution.bank.statements.xml_reading import Element, parse
 from micro_projects.kernel import text
 from micro_projects.kernel.money import Money
@@ -53,7 +58,7 @@ _MOST_FEN = 10**15
 _ENTRY = re.compile(rb"<(?:\w+:)?Ntry[\s>]")
 
 
-class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
+class _InvalidElement(Exception):  # noqa: N818 - becomes a line of the answer
     def __init__(self, at: Element, why: str, typed: str = "") -> None:
         """Record an error at element `at` of an XML bank statement: `why` is the message, `typed` the offending
         text.
@@ -62,7 +67,7 @@ class _Wrong(Exception):  # noqa: N818 - becomes a line of the answer
         self.fault = Fault(at.line, why, {"typed": typed[:40]})
 
 
-def read(data: bytes) -> Read:
+def read(data: bytes) -> ParseResult:
     """Parse a camt.053 file into statements, oldest first, or into faults.
 
     Raises `Refused` if it is too large, not camt.053 or unbalanced.
@@ -75,54 +80,56 @@ def read(data: bytes) -> Read:
     require(namespace.removeprefix(NAMESPACE) in VERSIONS, NOT_CAMT)
     statements, faults, zero_lines = [], [], []
     for statement in root.all("BkToCstmrStmt/Stmt"):
-        lines: list[Line] = []
+        lines: list[StatementLine] = []
         for entry in statement.all("Ntry"):
             try:
-                lines += _lines(entry)
-            except _Wrong as error:
+                lines += _parse_entry(entry)
+            except _InvalidElement as error:
                 faults.append(error.fault)
         zero_lines += [str(line.line) for line in lines if not line.amount]
         try:
-            statements.append(_statement(statement, [line for line in lines if line.amount]))
-        except _Wrong as error:
+            statements.append(_parse_statement(statement, [line for line in lines if line.amount]))
+        except _InvalidElement as error:
             faults.append(error.fault)
     if faults:
-        return Read(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
+        return ParseResult(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
     require(statements, NOT_CAMT)
     for parsed in statements:
         require(re.search("[0-9]{4}", parsed.account), NO_ACCOUNT)
-        add_up(parsed)
+        require_balanced(parsed)
     notes = (Note(ZERO_LINES, {"rows": "、".join(zero_lines)}),) if zero_lines else ()
-    return Read(tuple(sorted(statements, key=lambda parsed: (parsed.since, parsed.until))), notes=notes)
+    return ParseResult(
+        tuple(sorted(statements, key=lambda parsed: (parsed.since, parsed.until))), notes=notes
+    )
 
 
-def _statement(element: Element, lines: list[Line]) -> Statement:
+def _parse_statement(element: Element, lines: list[StatementLine]) -> Statement:
     """Build a `Statement` from a ``Stmt`` element and its parsed lines.
 
-    Raises `_Wrong` if a balance is missing or invalid.
+    Raises `_InvalidElement` if a balance is missing or invalid.
     """
-    opening, closing = _balances(list(element.all("Bal")))
+    opening, closing = _find_balances(list(element.all("Bal")))
     if opening is None or closing is None:
-        raise _Wrong(
+        raise _InvalidElement(
             element, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING
         )
     days = [line.on for line in lines]
-    ends = _day(closing, "Dt/Dt", "Dt/DtTm")
+    ends = _parse_date(closing, "Dt/Dt", "Dt/DtTm")
     lacks_start = re.match(
         r"$|[01]\d{3}-", element.said("FrToDt/FrDtTm")
     )  # dates before 2000 are placeholders
-    since = ends if lacks_start else _day(element, "FrToDt/FrDtTm")
+    since = ends if lacks_start else _parse_date(element, "FrToDt/FrDtTm")
     return Statement(
         tuple(sorted(lines, key=lambda line: line.on)),
-        _amount(opening),
-        _amount(closing),
+        _parse_amount(opening),
+        _parse_amount(closing),
         min([*days, ends, since]),
         max([*days, ends]),
         digits(element.said("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
     )
 
 
-def _balances(balances: list[Element]) -> tuple[Element | None, Element | None]:
+def _find_balances(balances: list[Element]) -> tuple[Element | None, Element | None]:
     """Return the (opening, closing) balance elements, falling back to interim balances; None where missing."""
     by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(balances)}
     interim = [balance for balance in balances if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
@@ -133,63 +140,66 @@ def _balances(balances: list[Element]) -> tuple[Element | None, Element | None]:
     return opening, closing or (interim[-1] if interim else None)
 
 
-def _amount(element: Element, default: Element | None = None) -> Money:
+def _parse_amount(element: Element, default: Element | None = None) -> Money:
     """Return a camt.053 bank statement element's signed amount (positive is incoming), taking the direction from
     `default` if it has none.
 
-    Raises `_Wrong` unless it is CNY in whole fen.
+    Raises `_InvalidElement` unless it is CNY in whole fen.
     """
     amount_element = next(iter([*element.all("Amt"), *element.all("AmtDtls/TxAmt/Amt")]), None)
     if amount_element is None:
-        raise _Wrong(element, BAD_AMOUNT)
+        raise _InvalidElement(element, BAD_AMOUNT)
     try:
         fen = Decimal(amount_element.text) * 100
         whole_fen = int(fen) if 0 <= fen < _MOST_FEN else -1
     except (ArithmeticError, ValueError) as error:
-        raise _Wrong(amount_element, BAD_AMOUNT, amount_element.text) from error
+        raise _InvalidElement(amount_element, BAD_AMOUNT, amount_element.text) from error
     if whole_fen != fen or amount_element.attributes.get("Ccy") != "CNY":
-        raise _Wrong(
+        raise _InvalidElement(
             amount_element, BAD_AMOUNT, f"{amount_element.attributes.get('Ccy', '')} {amount_element.text}"
         )
     direction = element.said("CdtDbtInd") or (default.said("CdtDbtInd") if default else "")
     if direction not in ("CRDT", "DBIT"):
-        raise _Wrong(element, BAD_AMOUNT, f"{direction} {amount_element.text}")
+        raise _InvalidElement(element, BAD_AMOUNT, f"{direction} {amount_element.text}")
     return Money(whole_fen if direction == "CRDT" else -whole_fen)
 
 
-def _day(element: Element, *paths: str) -> date:
-    """Parse the first date found at one of `paths`. Raises `_Wrong` if it is missing, invalid or a placeholder."""
+def _parse_date(element: Element, *paths: str) -> date:
+    """Parse the first date found at one of `paths`. Raises `_InvalidElement` if it is missing, invalid or a placeholder."""
     raw = element.said(*paths)
     try:
         day = date.fromisoformat(raw[:10])
     except ValueError as error:
-        raise _Wrong(element, BAD_DATE, raw) from error
+        raise _InvalidElement(element, BAD_DATE, raw) from error
     if not 2000 <= day.year < 2200:  # a placeholder for "no date"
-        raise _Wrong(element, BAD_DATE, raw)
+        raise _InvalidElement(element, BAD_DATE, raw)
     return day
 
 
-def _lines(entry: Element) -> Iterator[Line]:
+def _parse_entry(entry: Element) -> Iterator[StatementLine]:
     """Yield the bank statement lines of a camt.053 entry (``Ntry``): one per transaction if a batch itemises its
     amounts, otherwise one; none unless it is booked.
     """
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
-    on, total = _day(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"), _amount(entry)
+    on, total = (
+        _parse_date(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"),
+        _parse_amount(entry),
+    )
     details = list(entry.all("NtryDtls/TxDtls"))
     if len(details) > 1 and all(
         any([*detail.all("Amt"), *detail.all("AmtDtls/TxAmt/Amt")]) for detail in details
     ):
-        amounts = [_amount(detail, entry) for detail in details]
+        amounts = [_parse_amount(detail, entry) for detail in details]
         if Money.sum(amounts) == total:
             for detail, amount in zip(details, amounts, strict=True):
-                yield _line(entry, detail, on, amount)
+                yield _build_line(entry, detail, on, amount)
             return
-    yield _line(entry, details[0] if len(details) == 1 else None, on, total)
+    yield _build_line(entry, details[0] if len(details) == 1 else None, on, total)
 
 
-def _line(entry: Element, detail: Element | None, on: date, amount: Money) -> Line:
-    """Build a `Line` with counterparty, memo and serial number from an entry and its optional transaction details."""
+def _build_line(entry: Element, detail: Element | None, on: date, amount: Money) -> StatementLine:
+    """Build a `StatementLine` with counterparty, memo and serial number from an entry and its optional transaction details."""
     element = detail or entry
     counterparty = "Cdtr" if amount < Money(0) else "Dbtr"
     memo_parts = [
@@ -201,7 +211,7 @@ def _line(entry: Element, detail: Element | None, on: date, amount: Money) -> Li
     ]
     returned = entry.said("RvslInd") == "true" or any(element.all("RtrInf"))
     memo = text.clean_line(" ".join(dict.fromkeys(part for part in memo_parts if part)))
-    return Line(
+    return StatementLine(
         element.line,
         on,
         amount,

@@ -67,10 +67,10 @@ def parse(data: bytes) -> tuple[str, Element]:
     Raises `Refused` if it is malformed, too large, too deep or has a DOCTYPE.
     """
     require(data.count(b"</") + data.count(b"/>") <= MOST, TOO_MUCH)
-    data, encoding = _decoded(data)
+    data, encoding = _transcode_to_utf8(data)
     reader = expat.ParserCreate(encoding, namespace_separator=" ")
     reader.buffer_text = True
-    tree = _Tree(reader)
+    tree = _TreeBuilder(reader)
     reader.StartDoctypeDeclHandler = tree.refuse
     reader.StartElementHandler, reader.EndElementHandler = tree.start, tree.end
     reader.CharacterDataHandler = tree.say
@@ -82,7 +82,7 @@ def parse(data: bytes) -> tuple[str, Element]:
     return tree.namespace, tree.root
 
 
-def _decoded(data: bytes) -> tuple[bytes, str | None]:
+def _transcode_to_utf8(data: bytes) -> tuple[bytes, str | None]:
     """Return (data, encoding override), transcoding GB-encoded XML to UTF-8 because Expat cannot read it."""
     declared = re.match(rb"""<\?xml[^>]{0,80}encoding=["'](gb[\w\-]+)["']""", data, re.IGNORECASE)
     if not declared:
@@ -93,7 +93,7 @@ def _decoded(data: bytes) -> tuple[bytes, str | None]:
         raise Refused(NOT_XML, line=1) from error
 
 
-class _Tree:
+class _TreeBuilder:
     """Expat handlers that build the `Element` tree."""
 
     def __init__(self, reader: expat.XMLParserType) -> None:

@@ -23,9 +23,9 @@ MOST = 50
 """The maximum number of rows on a page. Downloads contain all rows."""
 
 
-def span() -> tuple[date, date]:
+def requested_date_range() -> tuple[date, date]:
     """Return the (first, last) day from the ``since`` and ``until`` query arguments, defaulting to this month."""
-    start, end = months.of(now())
+    start, end = months.month_range(now())
     default = start.astimezone(ZONE).date(), end.astimezone(ZONE).date() - timedelta(days=1)
     try:
         requested = [date.fromisoformat(request.args.get(name, "")) for name in ("since", "until")]
@@ -40,7 +40,7 @@ def instants(since: date, until: date) -> tuple[datetime, datetime]:
     return midnight(since, ZONE), midnight(until, ZONE) + timedelta(days=1)
 
 
-def sent(form: str, name: str, headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> Response:
+def send_table(form: str, name: str, headings: Sequence[str], rows: Iterable[Sequence[Cell]]) -> Response:
     """Return a table as an uncached download in format `form`, a key of `FILES`."""
     write, media = FILES[form]
     response = Response(write(headings, rows), mimetype=media)

@@ -14,11 +14,11 @@ from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import PAID_OUT
 from micro_projects.execution.bank.rules import payment_code
 from micro_projects.execution.bank.vouchers.recovery_queries import list_recovery_vouchers
-from micro_projects.execution.bank.vouchers.rules import Paid
+from micro_projects.execution.bank.vouchers.rules import PostedPayment
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
-from micro_projects.execution.funds.models import LedgerAccount, Posting, Strike
+from micro_projects.execution.funds.models import IncomeReversal, LedgerAccount, Posting
 from micro_projects.execution.payments.advance_models import AdvanceOwed
 from micro_projects.execution.payments.advance_queries import unearned_fen
 from micro_projects.execution.payments.models import PaymentRequest
@@ -30,23 +30,27 @@ from micro_projects.kernel.money import Money
 from micro_projects.web.formatting import ZONE
 
 
-def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
+def paid(path: str, since: datetime, until: datetime) -> Sequence[PostedPayment]:
     """Return the payments, reversals and repayments posted in [`since`, `until`) in and below an area, oldest
     first.
     """
-    rows: list[Any] = [*db.session.execute(*_posted(path, since, until))]
-    rows += db.session.execute(*_paid_back(path, since, until))
-    for at, *row in db.session.execute(*_struck(path)):  # both the original entry and its counter-entry
+    rows: list[Any] = [*db.session.execute(*_select_posted_payments(path, since, until))]
+    rows += db.session.execute(*_select_repaid_advances(path, since, until))
+    for at, *row in db.session.execute(
+        *_select_reversed_repayments(path)
+    ):  # both the original entry and its counter-entry
         pair = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
         rows += [entry for entry in pair if since <= entry[2] < until]
     rows.sort(key=lambda row: row[2])
     codes = budget.of_payments([row[0].id for row in rows], {row[3] for row in rows}) if rows else {}
-    vouchers = [_paid(row, codes) for row in rows] + list_recovery_vouchers(path, since, until)
+    vouchers = [_build_voucher_payment(row, codes) for row in rows] + list_recovery_vouchers(
+        path, since, until
+    )
     return sorted(vouchers, key=lambda voucher: voucher.on)
 
 
 @built_once
-def _posted(path: str, since: datetime, until: datetime) -> Executable:
+def _select_posted_payments(path: str, since: datetime, until: datetime) -> Executable:
     """Build the query for contractor payments and reversals posted in a period in and below an area.
 
     Rows are (payment request, posting type, time, cycle id, project code, title, contractor name, credit code, net
@@ -81,7 +85,7 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
 
 
 @built_once
-def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
+def _select_repaid_advances(path: str, since: datetime, until: datetime) -> Executable:
     """Build the query for advances that contractors repaid in a period in and below an area, for accounting
     vouchers.
 
@@ -111,7 +115,7 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
 
 
 @built_once
-def _struck(path: str) -> Executable:
+def _select_reversed_repayments(path: str) -> Executable:
     """Build the query for advance repayments in and below an area that were recorded in error and cancelled, for
     accounting vouchers.
 
@@ -122,31 +126,39 @@ def _struck(path: str) -> Executable:
     last = select(func.max(other.id)).where(
         other.contract_id == Contract.id, other.kind == "advance", other.released_at <= Posting.at
     )
-    last = last.where((other.state == "released") | (other.state_since >= Strike.decided_at))
-    columns = (literal("strike"), Strike.decided_at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
+    last = last.where((other.state == "released") | (other.state_since >= IncomeReversal.decided_at))
+    columns = (
+        literal("strike"),
+        IncomeReversal.decided_at,
+        SubjectRow.cycle_id,
+        SubjectRow.code,
+        Project.title,
+    )
     contractor_columns = (Contractor.name, Contractor.credit_code)
     return (
-        select(Posting.at, PaymentRequest, *columns, *contractor_columns, Strike.amount, literal(0))
-        .select_from(Strike)
-        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
-        .join(Contract, Contract.id == Strike.contract_id)
+        select(Posting.at, PaymentRequest, *columns, *contractor_columns, IncomeReversal.amount, literal(0))
+        .select_from(IncomeReversal)
+        .join(
+            Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
+        )
+        .join(Contract, Contract.id == IncomeReversal.contract_id)
         .join(Project, Project.id == Contract.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
         .join(PaymentRequest, PaymentRequest.id == last.correlate_except(other).scalar_subquery())
-        .where(Strike.confirmed.is_(True), starts_with(SubjectRow.path, path))
-        .order_by(Strike.id)
+        .where(IncomeReversal.confirmed.is_(True), starts_with(SubjectRow.path, path))
+        .order_by(IncomeReversal.id)
     )
 
 
-def _paid(row: Any, codes: Any) -> Paid:
-    """Convert a row of a ledger payment query to the `Paid` record for an accounting voucher, attaching the
+def _build_voucher_payment(row: Any, codes: Any) -> PostedPayment:
+    """Convert a row of a ledger payment query to the `PostedPayment` record for an accounting voucher, attaching the
     payment's budget codes or else the cycle's.
     """
     request, action, at, cycle_id, project, title, contractor, credit_code, paid_out, retention = row
     codes_by_cycle = codes.get(request.id) or codes.get(None, {})
     prefix = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(action, "付")  # zh only
-    return Paid(
+    return PostedPayment(
         payment_code(project, request.number),
         (project, request.number),
         at.astimezone(ZONE).date(),
@@ -154,8 +166,8 @@ def _paid(row: Any, codes: Any) -> Paid:
         contractor,
         credit_code,
         request.invoice_number,
-        _money(paid_out),
-        _money(retention),
+        _to_money(paid_out),
+        _to_money(retention),
         request.kind in KEPT,
         codes_by_cycle.get(cycle_id),
         cycle_id,
@@ -163,6 +175,6 @@ def _paid(row: Any, codes: Any) -> Paid:
     )
 
 
-def _money(value: Any) -> Money:
+def _to_money(value: Any) -> Money:
     """Return an SQL result as `Money`, treating a plain number as fen."""
     return value if isinstance(value, Money) else Money(int(value))

@@ -9,7 +9,7 @@ from sqlalchemy import func, or_, select
 from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.execution.bank.vouchers.rules import Paid
+from micro_projects.execution.bank.vouchers.rules import PostedPayment
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
@@ -22,7 +22,7 @@ from micro_projects.kernel.money import ZERO
 from micro_projects.web.formatting import ZONE
 
 
-def list_recovery_vouchers(path: str, since: datetime, until: datetime) -> list[Paid]:
+def list_recovery_vouchers(path: str, since: datetime, until: datetime) -> list[PostedPayment]:
     """Return an area's recoveries and their reversals in [`since`, `until`), classified like the last payment."""
     reversal = aliased(Posting)
     last_payment = select(func.coalesce(func.max(PaymentRequest.id), 0)).where(
@@ -47,7 +47,7 @@ def list_recovery_vouchers(path: str, since: datetime, until: datetime) -> list[
     codes = budget.of_payments([row.payment_id for row in rows], {row.cycle_id for row in rows})
     vouchers = []
     for row in rows:
-        voucher = Paid(
+        voucher = PostedPayment(
             code=row.code,
             url=(row.code, 0),
             on=row.at.astimezone(ZONE).date(),

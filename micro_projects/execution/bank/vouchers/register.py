@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from micro_projects.execution.invoices.queries import Registered
+from micro_projects.execution.invoices.queries import RegisterRow
 from micro_projects.tables.writing import Cell
 
 _INVOICE = "发票号码 开票日期 销售方 销售方代码 价税合计 税额"  # zh only
@@ -10,7 +10,7 @@ _CLAIM = "项目编号 项目 请款 进展 登记方式"  # zh only
 HEADINGS = (*_INVOICE.split(), *_CLAIM.split())
 
 
-def registered(one: Registered, state: str) -> list[Cell]:
+def build_row(one: RegisterRow, state: str) -> list[Cell]:
     """Return an invoice's row of the invoice register export: number, date, seller, amounts, project, request,
     `state` and how it was entered. Unknown values are blank.
     """

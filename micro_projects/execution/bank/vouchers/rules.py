@@ -23,7 +23,7 @@ HEADINGS = (*_BOOKED.split(), *_CLASSED.split())
 
 
 @dataclass(frozen=True, slots=True)
-class Paid:
+class PostedPayment:
     """A payment as posted in the ledger; negative for a reversal or repaid advance."""
 
     code: str
@@ -49,7 +49,7 @@ class Paid:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class VoucherLine:
     """One line of a voucher."""
 
     book: str
@@ -60,23 +60,23 @@ class Line:
     """Whether the line carries the budget classification codes."""
 
 
-def lines(one: Paid) -> list[Line]:
+def lines(one: PostedPayment) -> list[VoucherLine]:
     """Return a payment's debit and credit lines in both sets of accounts.
 
     A reversal has the same lines, negated (红字).
     """
     if one.from_kept:
-        owed = Line(ACCOUNTS, KEPT, debit=-one.kept)
-        booked = [owed, Line(ACCOUNTS, BANK, credit=one.paid)]
+        owed = VoucherLine(ACCOUNTS, KEPT, debit=-one.kept)
+        booked = [owed, VoucherLine(ACCOUNTS, BANK, credit=one.paid)]
     else:
-        cost = Line(ACCOUNTS, COST, debit=one.paid + one.kept, is_spent=True)
-        retention_lines = [Line(ACCOUNTS, KEPT, credit=one.kept)] if one.kept else []
-        booked = [cost, Line(ACCOUNTS, BANK, credit=one.paid), *retention_lines]
-    spent = Line(BUDGET, SPENT, debit=one.paid, is_spent=True)
-    return [*booked, spent, Line(BUDGET, LEFT, credit=one.paid)]
+        cost = VoucherLine(ACCOUNTS, COST, debit=one.paid + one.kept, is_spent=True)
+        retention_lines = [VoucherLine(ACCOUNTS, KEPT, credit=one.kept)] if one.kept else []
+        booked = [cost, VoucherLine(ACCOUNTS, BANK, credit=one.paid), *retention_lines]
+    spent = VoucherLine(BUDGET, SPENT, debit=one.paid, is_spent=True)
+    return [*booked, spent, VoucherLine(BUDGET, LEFT, credit=one.paid)]
 
 
-def rows(payments: Sequence[Paid]) -> Iterator[list[Cell]]:
+def rows(payments: Sequence[PostedPayment]) -> Iterator[list[Cell]]:
     """Yield one export row per debit or credit line of these payments' accounting vouchers, leaving zero amounts
     blank.
     """

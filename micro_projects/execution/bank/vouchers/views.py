@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from micro_projects.execution.bank.answering import get_permitted_place
 from micro_projects.execution.bank.blueprint import bp
 from micro_projects.execution.bank.vouchers import queries, register, rules
-from micro_projects.execution.bank.vouchers.pages import MOST, instants, sent, span
+from micro_projects.execution.bank.vouchers.pages import MOST, instants, requested_date_range, send_table
 from micro_projects.execution.budget import queries as budget
 from micro_projects.execution.budget.rules import NOT_CODED
 from micro_projects.execution.invoices import queries as invoices
@@ -26,7 +26,7 @@ from micro_projects.web.context import get_actor
 @allow("bank.voucher")
 def vouchers(place: str) -> Any:
     """Show a period's payments with their budget codes, and the grants that fund them."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
     payments = queries.paid(area.path, *instants(since, until))
     return render_template(
         "execution/bank/vouchers/vouchers.html",
@@ -47,19 +47,19 @@ def vouchers(place: str) -> Any:
 @allow("bank.voucher")
 def voucher_file(place: str, form: str) -> Response:
     """Send a period's vouchers as XLSX or CSV. Raises `Refused` if a payment has no budget codes."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
     payments = queries.paid(area.path, *instants(since, until))
     uncoded = [payment for payment in payments if payment.codes is None]
     require(not uncoded, NOT_CODED, count=len(uncoded))
     name = f"{area.code}-{since:%Y%m%d}-{until:%Y%m%d}"
-    return sent(form, name, rules.HEADINGS, rules.rows(payments))
+    return send_table(form, name, rules.HEADINGS, rules.rows(payments))
 
 
 @bp.get("/c/<place>/bank/invoices")
 @allow("bank.voucher")
 def invoice_register(place: str) -> Any:
     """Show the invoices submitted in a period."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
     entries = invoices.register(area.path, *instants(since, until))
     valid_amounts = [entry.request.amount for entry in entries if entry.request.state not in VOID_PAYMENTS]
     return render_template(
@@ -79,7 +79,7 @@ def invoice_register(place: str) -> Any:
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
     """Send a period's invoice register as XLSX or CSV."""
-    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), requested_date_range()
     entries = invoices.register(area.path, *instants(since, until))
-    rows = (register.registered(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries)
-    return sent(form, f"{area.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)
+    rows = (register.build_row(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries)
+    return send_table(form, f"{area.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)

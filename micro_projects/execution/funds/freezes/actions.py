@@ -78,10 +78,10 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Confirm and publish a recorded freeze; from then on no money can leave the affected accounts."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
-    confirming_office = offices.second(by, cycle.path, "district", row.asked_by)
+    confirming_office = offices.confirming_office(by, cycle.path, "district", row.asked_by)
     row.confirmed_by, row.confirmed_at = by.id, now
     journal.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
-    _disclose(cycle, row, confirming_office, now)
+    _disclose_freeze_change(cycle, row, confirming_office, now)
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
@@ -89,7 +89,7 @@ def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
     message = build_message(notifications.FREEZE_DECLINED, document=row.document)
-    notifications.sent_back(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
+    notifications.notify_rejected(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
 
 
 def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime) -> None:
@@ -107,26 +107,26 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
-    confirming_office = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)
+    confirming_office = offices.confirming_office(by, cycle.path, "district", row.thaw_asked_by or 0)
     row.thawed_by = by.id
     journal.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
-    _disclose(cycle, row, confirming_office, now)
+    _disclose_freeze_change(cycle, row, confirming_office, now)
     cycle_rounds = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
     if cycle_rounds and cycle_rounds[-1].state == "void":
         actions.release_voided(by, cycle_rounds[-1].subject, now)
 
 
-def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
+def reject_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Reject a request to lift a freeze and notify the requester; the funds stay frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
     message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
-    notifications.sent_back(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
+    notifications.notify_rejected(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by, row.thaw_document = None, ""
     journal.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
 
-def _disclose(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:
+def _disclose_freeze_change(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:
     """Publish that funds were frozen or unfrozen; `confirming_office` is the role that confirmed it."""
     owner, thawed = db.session.get_one(SubjectRow, row.owner_id), row.state == "thawed"
     document = row.thaw_document if thawed else row.document

@@ -17,7 +17,7 @@ from micro_projects.extensions import db
 from micro_projects.kernel.refusal import require_found
 
 
-class Frozen(NamedTuple):
+class FreezeRow(NamedTuple):
     """A freeze with the kind and code of the cycle or project it applies to."""
 
     freeze: MoneyFreeze
@@ -25,15 +25,15 @@ class Frozen(NamedTuple):
     code: str
 
 
-def of_cycle(cycle_id: int) -> Sequence[Frozen]:
+def of_cycle(cycle_id: int) -> Sequence[FreezeRow]:
     """Return a cycle's court or audit freezes of funds, except declined ones, newest first, each with what it
     covers.
     """
-    return [Frozen(*row) for row in db.session.execute(*_of_cycle(cycle_id))]
+    return [FreezeRow(*row) for row in db.session.execute(*_select_cycle_freezes(cycle_id))]
 
 
 @built_once
-def _of_cycle(cycle_id: int) -> Select[MoneyFreeze, str, str]:
+def _select_cycle_freezes(cycle_id: int) -> Select[MoneyFreeze, str, str]:
     """Build the query for a cycle's freezes that were not declined, with what each covers, newest first."""
     return (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
@@ -43,7 +43,7 @@ def _of_cycle(cycle_id: int) -> Select[MoneyFreeze, str, str]:
     )
 
 
-def one(cycle_id: int, number: int) -> Frozen:
+def by_number(cycle_id: int, number: int) -> FreezeRow:
     """Return a cycle's freeze of funds by number, with what it covers. Raises `Refused` (404) if there is none."""
     query = (
         select(MoneyFreeze, SubjectRow.kind, SubjectRow.code)
@@ -51,7 +51,7 @@ def one(cycle_id: int, number: int) -> Frozen:
         .where(MoneyFreeze.cycle_id == cycle_id, MoneyFreeze.number == number)
     )
     row = db.session.execute(query).first()
-    return Frozen(*require_found(row, NO_FREEZE))
+    return FreezeRow(*require_found(row, NO_FREEZE))
 
 
 def in_force(*owner_ids: Any) -> ColumnElement[bool]:
@@ -66,13 +66,13 @@ def was_in_force(at: Any, *owner_ids: Any) -> ColumnElement[bool]:
     return query.where(MoneyFreeze.confirmed_at < at, MoneyFreeze.state_since >= at).exists()
 
 
-def over(*owner_ids: int) -> Sequence[MoneyFreeze]:
+def list_in_force(*owner_ids: int) -> Sequence[MoneyFreeze]:
     """Return the court or audit freezes in force on the funds of any of these cycles or projects, oldest first."""
-    return db.session.scalars(*_over(owner_ids)).all()
+    return db.session.scalars(*_select_freezes_in_force(owner_ids)).all()
 
 
 @built_once
-def _over(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
+def _select_freezes_in_force(owner_ids: Sequence[int]) -> Select[MoneyFreeze]:
     """Build the query for the court or audit freezes in force on the funds of the given cycles or projects."""
     query = select(MoneyFreeze).where(MoneyFreeze.owner_id.in_(owner_ids), MoneyFreeze.state.in_(IN_FORCE))
     return query.order_by(MoneyFreeze.id)
@@ -94,7 +94,7 @@ def next_number(cycle_id: int) -> int:
     return (db.session.scalar(query) or 0) + 1
 
 
-class Waiting(NamedTuple):
+class PendingFreeze(NamedTuple):
     """A freeze or unfreeze awaiting confirmation, with its cycle's code, path and year."""
 
     freeze: MoneyFreeze
@@ -103,15 +103,15 @@ class Waiting(NamedTuple):
     year: int
 
 
-def waiting() -> Sequence[Waiting]:
+def waiting() -> Sequence[PendingFreeze]:
     """Return all requests to freeze or unfreeze funds that await confirmation, oldest first, each with its cycle's
     code, path and year.
     """
-    return [Waiting(*row) for row in db.session.execute(*_waiting())]
+    return [PendingFreeze(*row) for row in db.session.execute(*_select_pending_freezes())]
 
 
 @built_once
-def _waiting() -> Executable:
+def _select_pending_freezes() -> Executable:
     """Build the query for requests to freeze or unfreeze funds that await confirmation, with their cycle's code,
     path and year.
     """

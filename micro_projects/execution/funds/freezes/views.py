@@ -15,7 +15,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import answer, build_breadcrumbs, titles
+from micro_projects.execution.funds.answering import build_breadcrumbs, handle_funds_form, titles
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import AskFreeze, AskThaw
 from micro_projects.execution.funds.freezes import actions, queries, rules
@@ -36,7 +36,7 @@ def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
-    scopes = {cycle.code: _describe_scope(cycle)} | titles(cycle.id)
+    scopes = {cycle.code: _describe_freeze_scope(cycle)} | titles(cycle.id)
     form.of.choices = [SelectChoice(code, label) for code, label in scopes.items()]
 
     def record_freeze(now: datetime) -> int:
@@ -46,7 +46,7 @@ def new_freeze(place: str, year: Slug) -> Any:
         owner = cycle.subject if form.of.data == cycle.code else project(form.of.data)
         return actions.ask(get_actor(), cycle, owner, form.ground.data, form.document.data or "", now).number
 
-    return answer(
+    return handle_funds_form(
         form,
         record_freeze,
         url_for("funds.money", place=place, year=year),
@@ -63,7 +63,7 @@ def new_freeze(place: str, year: Slug) -> Any:
 def freeze(place: str, year: Slug, number: int) -> Any:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
     community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
-    row, kind, code = queries.one(cycle.id, number)
+    row, kind, code = queries.by_number(cycle.id, number)
     is_staff = may(actor, "funds.confirm_freeze", cycle.place_id, cycle.path)
     require(is_staff or row.confirmed_by is not None, rules.NO_FREEZE)
     record_version(row.thaw_document)
@@ -74,23 +74,23 @@ def freeze(place: str, year: Slug, number: int) -> Any:
         row=row,
         kind=kind,
         code=code,
-        scope=_("项目%(code)s", code=code) if kind == "project" else _describe_scope(cycle),
+        scope=_("项目%(code)s", code=code) if kind == "project" else _describe_freeze_scope(cycle),
         year=year,
-        confirms=is_staff and actor is not None and _confirms(actor, cycle, row),
+        confirms=is_staff and actor is not None and _can_confirm(actor, cycle, row),
         asks=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
         works=is_staff,
         rules=rules,
     )
 
 
-def _describe_scope(cycle: Cycle) -> str:
+def _describe_freeze_scope(cycle: Cycle) -> str:
     """Return what a freeze of this cycle covers: the year's money only if there is no other batch."""
     if len(cycles.list_batches(cycle.place_id, cycle.year)) > 1:
         return str(_("第%(batch)d批的全部资金（其他批次要分别冻结）", batch=cycle.batch))
     return str(_("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(cycle.slug)))
 
 
-def _confirms(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
+def _can_confirm(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
     """Return whether `actor` may confirm this pending request to freeze or unfreeze funds."""
     asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
     is_pending = row.state in rules.WAITING
@@ -102,9 +102,9 @@ def _confirms(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
 def ask_thaw(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for recording the document that lifts a freeze."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskThaw()
-    row = queries.one(cycle.id, number).freeze
+    row = queries.by_number(cycle.id, number).freeze
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
-    return answer(
+    return handle_funds_form(
         form,
         lambda now: actions.ask_thaw(get_actor(), cycle, row, form.document.data or "", now),
         url_for("funds.freeze", place=place, year=year, number=number),
@@ -118,7 +118,7 @@ def ask_thaw(place: str, year: Slug, number: int) -> Any:
 STEPS: dict[str, Callable[[Actor, Cycle, MoneyFreeze, datetime], None]] = {
     "confirm": actions.confirm,
     "decline": actions.decline,
-    "keep": actions.keep,
+    "keep": actions.reject_thaw,
     "lift": actions.thaw,
 }
 
@@ -129,7 +129,7 @@ def decide_freeze(place: str, year: Slug, number: int, step: str) -> Any:
     """Confirm or reject a recorded freeze or its lifting, according to `step`, and redirect back."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        row = queries.one(cycle.id, number).freeze
+        row = queries.by_number(cycle.id, number).freeze
         if row.state == "thaw_asked":
             require_unchanged(row.thaw_document)
         STEPS[step](get_actor(), cycle, row, at)

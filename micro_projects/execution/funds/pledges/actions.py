@@ -19,7 +19,7 @@ from micro_projects.execution.funds.pledges import queries
 from micro_projects.execution.funds.pledges import rules as pledge_rules
 from micro_projects.execution.funds.pledges.models import Pledge, PledgeMove
 from micro_projects.execution.funds.strikes.rules import OPEN
-from micro_projects.execution.funds.strikes.standing_queries import doubted
+from micro_projects.execution.funds.strikes.standing_queries import pending_reversal_number
 from micro_projects.execution.project import procedure_actions
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -66,10 +66,12 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "funds.agree", _ref(project), now, number=row.number, fen=row.amount.fen)
+    journal.write_audit_entry(
+        by, "funds.agree", _to_subject(project), now, number=row.number, fen=row.amount.fen
+    )
     message = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
     facts = {"amount": row.amount.fen, "on_condition": row.condition, "reference": row.document}
-    _disclose(project, "money.pledged", message, facts | _whose(row), now)
+    _disclose_about_project(project, "money.pledged", message, facts | _build_contributor_facts(row), now)
     return row
 
 
@@ -78,13 +80,13 @@ def require_unsigned(project: SubjectRow) -> None:
     require(ledger.balance(project.id, "committed") > ZERO, pledge_rules.SIGNED)
 
 
-def _whose(row: Pledge) -> dict[str, Any]:
+def _build_contributor_facts(row: Pledge) -> dict[str, Any]:
     """Return the log facts identifying a pledge; an individual's name is marked so that it can be redacted."""
     name = mark_person_name(row.name_told) if row.party == "person" else row.name
     return {"name": name, "number": row.number, "party": row.party}
 
 
-def _disclose(
+def _disclose_about_project(
     project: SubjectRow, kind: str, message: Sentence, facts: dict[str, Any], now: datetime
 ) -> None:
     """Append an entry about a project's pledges to the public log."""
@@ -94,13 +96,13 @@ def _disclose(
         place_id=project.place_id,
         path=project.path,
         at=now,
-        ref=_ref(project),
+        ref=_to_subject(project),
         code=project.code,
         facts=facts,
     )
 
 
-def _ref(project: SubjectRow) -> Subject:
+def _to_subject(project: SubjectRow) -> Subject:
     """Return the reference that identifies the project in the audit trail and public log."""
     return Subject(project.kind, project.id)
 
@@ -108,17 +110,19 @@ def _ref(project: SubjectRow) -> Subject:
 def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime) -> None:
     """Cancel a pledge and publish the reason. Raises `Refused` if money has already been received."""
     permit(by, "funds.agree", project.place_id, project.path)
-    row, arrived, _ = queries.one(project.id, number)
+    row, arrived, _ = queries.by_number(project.id, number)
     require(row.ended_at is None, pledge_rules.ENDED)
     require(not arrived, pledge_rules.MONEY_ARRIVED)
     require(reason.strip(), rules.REASON_NEEDED)
     row.ended_at, row.ended_reason = now, reason.strip()
     db.session.flush()
-    journal.write_audit_entry(by, "funds.end_pledge", _ref(project), now, number=number)
+    journal.write_audit_entry(by, "funds.end_pledge", _to_subject(project), now, number=number)
     message = build_message(
         ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason
     )
-    _disclose(project, "money.pledge_ended", message, {"number": number, "reason": row.ended_reason}, now)
+    _disclose_about_project(
+        project, "money.pledge_ended", message, {"number": number, "reason": row.ended_reason}, now
+    )
 
 
 def contribute(
@@ -130,20 +134,28 @@ def contribute(
     """
     permit(by, "funds.contribute", project.place_id, project.path)
     require_unsigned(project)
-    row, arrived, _ = queries.one(project.id, number)
+    row, arrived, _ = queries.by_number(project.id, number)
     require(row.ended_at is None, pledge_rules.ENDED)
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     within = arrived + amount <= row.amount
     require(within, pledge_rules.OVER_PLEDGED, agreed=row.amount, arrived=arrived, amount=amount)
     require(not queries.has_arrived(row.id, amount, reference.strip()), pledge_rules.ARRIVED_ALREADY)
-    move = _moved(row.id, "contribute", amount, reference.strip(), now)
+    move = _record_pledge_move(row.id, "contribute", amount, reference.strip(), now)
     message = build_message(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]
-    post(by, "contribute", project, moves, message, now, facts=_whose(row) | {"reference": move.reference})
+    post(
+        by,
+        "contribute",
+        project,
+        moves,
+        message,
+        now,
+        facts=_build_contributor_facts(row) | {"reference": move.reference},
+    )
     procedure_actions.apply_limit(by, project.id, now)
 
 
-def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:
+def _record_pledge_move(pledge_id: int, act: str, amount: Money, reference: str, now: datetime) -> PledgeMove:
     """Store and return a receipt or refund of money under a pledge."""
     move = PledgeMove(pledge_id=pledge_id, act=act, amount=amount, reference=reference, at=now)
     db.session.add(move)
@@ -151,7 +163,7 @@ def _moved(pledge_id: int, act: str, amount: Money, reference: str, now: datetim
     return move
 
 
-def back(
+def split_refund(
     project: SubjectRow, act: str, amounts: Sequence[tuple[str, Money]], now: datetime
 ) -> tuple[list[Move], dict[str, Any]]:
     """Split a project's unused money between the cycle's unallocated funds and the project's contributors, and
@@ -162,7 +174,7 @@ def back(
     """
     pledges = [totals for totals in queries.of_project(project.id) if totals.balance]
     if pledges and act in ("contract", "terminate"):  # A contribution can no longer be reversed after these.
-        number = doubted(project)
+        number = pending_reversal_number(project)
         require(number is None, OPEN, number=number)
     public = max(Money.sum(ledger.balances(project.id).values()), ZERO)
     shares = [public, *(totals.balance for totals in pledges)]
@@ -173,7 +185,14 @@ def back(
         moves.append(Move(kind, "pool", pool))
         for totals, part in zip(pledges, others, strict=True):
             if part:
-                moves.append(Move(kind, "contributed", part, _moved(totals.pledge.id, act, part, "", now).id))
+                moves.append(
+                    Move(
+                        kind,
+                        "contributed",
+                        part,
+                        _record_pledge_move(totals.pledge.id, act, part, "", now).id,
+                    )
+                )
                 refunded[totals.pledge.number] += part.fen
         shares = [share - part for share, part in zip(shares, (pool, *others), strict=True)]
     refund_facts = [{"fen": fen, "number": number} for number, fen in sorted(refunded.items())]

@@ -21,7 +21,7 @@ STANDS = unstruck(PledgeMove.act, PledgeMove.id)
 """A SQL condition that a `PledgeMove` has not been reversed."""
 
 
-class Pledged(NamedTuple):
+class PledgeTotals(NamedTuple):
     """A pledge with the totals received and refunded."""
 
     pledge: Pledge
@@ -41,13 +41,13 @@ class Pledged(NamedTuple):
         return self.balance
 
 
-def of_project(project_id: int) -> Sequence[Pledged]:
+def of_project(project_id: int) -> Sequence[PledgeTotals]:
     """Return a project's pledges by number, with the totals received and refunded."""
     rows = [
-        (row[0], _money(row[1]), _money(row[2]))
+        (row[0], _to_money(row[1]), _to_money(row[2]))
         for row in db.session.execute(*_select_of_project(project_id))
     ]
-    return [Pledged(pledge, received, total_moved - received) for pledge, received, total_moved in rows]
+    return [PledgeTotals(pledge, received, total_moved - received) for pledge, received, total_moved in rows]
 
 
 @built_once
@@ -63,7 +63,7 @@ def _select_of_project(project_id: int) -> Select[Pledge, Money, Money]:
     )
 
 
-def _money(value: object) -> Money:
+def _to_money(value: object) -> Money:
     """Convert a SQL sum in fen to `Money`, treating NULL as zero."""
     if isinstance(value, Money):
         return value
@@ -77,7 +77,7 @@ def contributed(project_id: Any) -> ScalarSelect[Any]:
     return arrived.scalar_subquery()
 
 
-def one(project_id: int, number: int) -> Pledged:
+def by_number(project_id: int, number: int) -> PledgeTotals:
     """Return a project's pledge by number, with its totals. Raises `Refused` (404) if there is none."""
     return require_found(
         next((totals for totals in of_project(project_id) if totals.pledge.number == number), None), NO_PLEDGE

@@ -13,9 +13,9 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.letters import hookspecs as letter_hooks
 from micro_projects.execution import hookspecs as project_hooks
 from micro_projects.execution.funds import queries as ledger
-from micro_projects.execution.funds.answering import answer
+from micro_projects.execution.funds.answering import handle_funds_form
 from micro_projects.execution.funds.blueprint import bp
-from micro_projects.execution.funds.forms import AgreePledge, Because, RecordContribution
+from micro_projects.execution.funds.forms import AgreePledge, ReasonForm, RecordContribution
 from micro_projects.execution.funds.pledges import actions, queries
 from micro_projects.execution.funds.pledges.rules import PARTIES
 from micro_projects.kernel.money import ZERO, Money
@@ -40,7 +40,7 @@ def sources(code: str) -> Any:
     return render_template(
         "execution/funds/sources.html",
         project=project,
-        title=_title(project),
+        title=_get_project_title(project),
         public=Money.sum(balances.values()),
         others=Money.sum(totals.balance for totals in pledges),
         pledged=pledges,
@@ -52,23 +52,23 @@ def sources(code: str) -> Any:
     )
 
 
-def _title(project: SubjectRow) -> str:
+def _get_project_title(project: SubjectRow) -> str:
     """Return the project's title."""
     return str(letter_hooks.describe_subjects("project", [project.id])[project.id].title)
 
 
-def _answer(
+def _handle_pledge_form(
     code: str, act: str, form: Form, action: Callable[[SubjectRow, datetime], Any], **context: Any
 ) -> Any:
     """Check the permission `act`, then show or process a pledge form and redirect to the funding sources page."""
     project = queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
-    return answer(
+    return handle_funds_form(
         form,
         lambda now: action(project, now),
         url_for("funds.sources", code=code),
         trail=[
-            (_title(project), f"/projects/{code}"),
+            (_get_project_title(project), f"/projects/{code}"),
             (_("资金来源"), url_for("funds.sources", code=code)),
         ],
         **context,
@@ -88,7 +88,7 @@ def new_pledge(code: str) -> Any:
         terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
         actions.agree(get_actor(), project, terms, now)
 
-    return _answer(
+    return _handle_pledge_form(
         code,
         "funds.agree",
         form,
@@ -110,7 +110,7 @@ def contribute(code: str, number: int) -> Any:
         amount, reference = form.amount.data or ZERO, form.reference.data or ""
         actions.contribute(get_actor(), project, number, amount, reference, now)
 
-    return _answer(
+    return _handle_pledge_form(
         code,
         "funds.contribute",
         form,
@@ -125,13 +125,13 @@ def contribute(code: str, number: int) -> Any:
 @allow("funds.agree")
 def end_pledge(code: str, number: int) -> Any:
     """Show and handle the form for cancelling a pledge under which nothing was received."""
-    form = Because()
+    form = ReasonForm()
 
     def cancel_pledge(project: SubjectRow, now: datetime) -> None:
         """End the pledge with the submitted reason."""
         actions.end(get_actor(), project, number, form.reason.data or "", now)
 
-    return _answer(
+    return _handle_pledge_form(
         code,
         "funds.agree",
         form,

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
 
 
-class Moved(NamedTuple):
+class FlowTotal(NamedTuple):
     """The total in fen of a subject's postings of one kind between two account kinds."""
 
     subject: str
@@ -22,7 +22,7 @@ class Moved(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class OfProject:
+class ProjectTotals:
     """A project's totals in fen: `public` + `others` = `paid` + `retention` + `back` + `balance`."""
 
     code: str
@@ -49,7 +49,7 @@ class Statement:
 
     by_act: Sequence[tuple[str, str, str, int]]
     """(transaction kind, source, destination, total), in the order of `FLOWS`."""
-    projects: Sequence[OfProject]
+    projects: Sequence[ProjectTotals]
     balances: dict[str, int]
     """Balances by account kind; those of source accounts are negative."""
 
@@ -89,20 +89,20 @@ class Statement:
         with reversed postings and their reversals netted out.
         """
         sums: Counter[tuple[str, str, str]] = Counter()
-        for total in (_in_red(Moved("", *line)) for line in self.by_act):
+        for total in (_negate_if_reversal(FlowTotal("", *line)) for line in self.by_act):
             sums[total.act, total.gives, total.receives] += total.fen
         return [(*flow, fen) for flow, fen in sums.items() if fen]
 
 
-def _in_red(total: Moved) -> Moved:
+def _negate_if_reversal(total: FlowTotal) -> FlowTotal:
     """Convert a total of ledger reversal postings into a negative amount of the flow they undo; return other totals
     unchanged.
     """
     act = STRUCK.get((total.gives, total.receives)) if total.act == "strike" else None
-    return Moved(total.subject, act, total.receives, total.gives, -total.fen) if act else total
+    return FlowTotal(total.subject, act, total.receives, total.gives, -total.fen) if act else total
 
 
-def add_up(moved: Iterable[Moved]) -> Statement:
+def add_up(moved: Iterable[FlowTotal]) -> Statement:
     """Build a cycle's financial statement, with totals by flow, project and account, from summed ledger postings."""
     acts: Counter[tuple[str, str, str]] = Counter()
     balances = dict.fromkeys(ACCOUNTS, 0)
@@ -113,18 +113,18 @@ def add_up(moved: Iterable[Moved]) -> Statement:
         balances[total.receives] += total.fen
         kind, _, code = total.subject.partition(":")
         if kind == "project":
-            _add(projects.setdefault(code, Counter()), _in_red(total))
+            _add_to_project_totals(projects.setdefault(code, Counter()), _negate_if_reversal(total))
     return Statement(
         [(*flow, acts[flow]) for flow in FLOWS if acts[flow]],
         [
-            OfProject(code, sums["public"], sums["others"], sums["paid"], sums["retention"], sums["back"])
+            ProjectTotals(code, sums["public"], sums["others"], sums["paid"], sums["retention"], sums["back"])
             for code, sums in sorted(projects.items())
         ],
         balances,
     )
 
 
-def _add(sums: Counter[str], total: Moved) -> None:
+def _add_to_project_totals(sums: Counter[str], total: FlowTotal) -> None:
     """Add a movement of money to a project's public, other, returned, paid and retention totals."""
     into_project, out_of_project = total.receives in OF_PROJECT - SOURCES, total.gives in OF_PROJECT - SOURCES
     if into_project and not out_of_project:

@@ -70,13 +70,13 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
     )
     following = closing_queries.running_after(cycle.place_id, cycle.year)
     if following is not None:
-        bring(following, by, now)
+        bring_forward(following, by, now)
     _close_year(by, cycle, now)
 
 
-def bring(cycle: Cycle, by: Actor, now: datetime) -> None:
+def bring_forward(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post into an open cycle all money carried over from its community's earlier years and not yet received."""
-    for carry_over in closing_queries.waiting(cycle.place_id, cycle.year):
+    for carry_over in closing_queries.pending_carry_overs(cycle.place_id, cycle.year):
         message = build_message(BROUGHT, before=carry_over.code, amount=carry_over.amount, year=cycle.year)
         moves = [Move("brought", "pool", carry_over.amount)]
         facts = {"carried_from": carry_over.code}
@@ -109,7 +109,7 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
     }
     message = build_message(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
     entry = disclose_about(cycle, "money.month", message, at=now, facts=facts)
-    _close(cycle, "month", since, until, entry)
+    _record_closing(cycle, "month", since, until, entry)
     journal.write_audit_entry(by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month)
 
 
@@ -125,7 +125,7 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     since = closing_queries.first_posting(cycle.id)
     if since is None:
         return  # The cycle has no postings.
-    statement = add_up(closing_queries.moved(cycle.id))
+    statement = add_up(closing_queries.flow_totals(cycle.id))
     totals = compute_totals(statement)
     message = build_message(
         YEAR,
@@ -137,11 +137,11 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     )
     facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **statement.told()}
     entry = disclose_about(cycle, "money.year", message, at=now, facts=facts)
-    _close(cycle, "year", since, now, entry)
+    _record_closing(cycle, "year", since, now, entry)
     journal.write_audit_entry(by, "funds.close_year", cycle.ref, now, year=cycle.year)
 
 
-def _close(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:
+def _record_closing(cycle: Cycle, kind: str, since: datetime, until: datetime, entry: LogEntry) -> None:
     """Record that an accounting period is closed, linked to the log entry that published its statement."""
     row = Closing(
         cycle_id=cycle.id,

@@ -14,49 +14,49 @@ from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Log
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import Moved
+from micro_projects.execution.funds.statement.adding_up import FlowTotal
 from micro_projects.execution.funds.statement.closing_models import Closing
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
 
-class Closed(NamedTuple):
+class ClosedPeriod(NamedTuple):
     """A closed period with the code of the log that contains its statement."""
 
     closing: Closing
     log: str
 
 
-def closings(cycle_id: int) -> Sequence[Closed]:
+def closings(cycle_id: int) -> Sequence[ClosedPeriod]:
     """Return a cycle's closed months and year, newest first."""
-    return [Closed(*row) for row in db.session.execute(*_closings(cycle_id))]
+    return [ClosedPeriod(*row) for row in db.session.execute(*_select_closings(cycle_id))]
 
 
 @built_once
-def _closings(cycle_id: int) -> Select[Closing, str]:
+def _select_closings(cycle_id: int) -> Select[Closing, str]:
     """Build the query for a cycle's closed periods with their log codes, latest first."""
     query = select(Closing, Log.code).join(Log, Log.id == Closing.log_id).where(Closing.cycle_id == cycle_id)
     return query.order_by(Closing.ends_at.desc(), Closing.kind.desc())
 
 
-def moved(cycle_id: int) -> list[Moved]:
+def flow_totals(cycle_id: int) -> list[FlowTotal]:
     """Return a cycle's postings summed by subject, transaction kind and accounts."""
-    return moved_until(cycle_id, None)[0]
+    return flow_totals_split_at(cycle_id, None)[0]
 
 
-def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], list[Moved]]:
+def flow_totals_split_at(cycle_id: int, until: datetime | None) -> tuple[list[FlowTotal], list[FlowTotal]]:
     """Return a cycle's summed postings as two lists: up to and including `until`, and after it."""
-    before: list[Moved] = []
-    after: list[Moved] = []
-    rows = db.session.execute(*_moved(cycle_id, until, whole=until is None))
+    before: list[FlowTotal] = []
+    after: list[FlowTotal] = []
+    rows = db.session.execute(*_select_flow_totals(cycle_id, until, whole=until is None))
     for is_later, kind, code, act, source, destination, fen in rows:
-        total = Moved(f"{kind}:{code}", act, source, destination, _fen(fen))
+        total = FlowTotal(f"{kind}:{code}", act, source, destination, _to_fen(fen))
         (after if is_later else before).append(total)
     return before, after
 
 
 @built_once
-def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tuple[Any, ...]]:
+def _select_flow_totals(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tuple[Any, ...]]:
     """Build the query summing a cycle's ledger postings.
 
     Rows are (whether after `until`, subject kind, subject code, transaction kind, source account, destination
@@ -82,7 +82,7 @@ def _moved(cycle_id: int, until: datetime | None, *, whole: bool) -> Select[*tup
     )
 
 
-def _fen(value: object) -> int:
+def _to_fen(value: object) -> int:
     """Return a `Money` or numeric amount as integer fen."""
     return value.fen if isinstance(value, Money) else int(value)  # type: ignore[call-overload]
 
@@ -94,11 +94,11 @@ def first_posting(cycle_id: int) -> datetime | None:
 
 def project_ids(cycle_id: int) -> dict[str, int]:
     """Return the ids of a cycle's projects, keyed by code."""
-    return {row[0]: row[1] for row in db.session.execute(*_project_ids(cycle_id))}
+    return {row[0]: row[1] for row in db.session.execute(*_select_project_ids(cycle_id))}
 
 
 @built_once
-def _project_ids(cycle_id: int) -> Select[str, int]:
+def _select_project_ids(cycle_id: int) -> Select[str, int]:
     """Build the query for the code and id of each of a cycle's projects."""
     query = select(SubjectRow.code, SubjectRow.id).where(
         SubjectRow.cycle_id == cycle_id, SubjectRow.kind == "project"
@@ -106,7 +106,7 @@ def _project_ids(cycle_id: int) -> Select[str, int]:
     return query.order_by(SubjectRow.code)
 
 
-class Carried(NamedTuple):
+class CarryOver(NamedTuple):
     """Money carried over by an ended cycle that no later cycle has received yet."""
 
     cycle_id: int
@@ -114,7 +114,7 @@ class Carried(NamedTuple):
     amount: Money
 
 
-def waiting(place_id: int, before: int) -> Sequence[Carried]:
+def pending_carry_overs(place_id: int, before: int) -> Sequence[CarryOver]:
     """Return a community's pending carry-overs from cycles earlier than the year `before`."""
     brought = get_alias(Posting, "brought")
     taken = select(brought.id).where(brought.act == "bring", brought.voucher_id == LedgerAccount.cycle_id)
@@ -131,7 +131,7 @@ def waiting(place_id: int, before: int) -> Sequence[Carried]:
         )
         .order_by(Cycle.ordinal)
     )
-    return [Carried(*row) for row in db.session.execute(query)]
+    return [CarryOver(*row) for row in db.session.execute(query)]
 
 
 def ended_open() -> Sequence[Cycle]:

@@ -9,7 +9,7 @@ from sqlalchemy import Select, func, select
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.funds.models import LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -17,9 +17,9 @@ from micro_projects.kernel.money import ZERO, Money
 
 def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
     """Return each cycle's money totals by source and use, keyed by cycle id, in one query."""
-    flows: dict[int, list[Moved]] = {cycle_id: [] for cycle_id in cycle_ids}
+    flows: dict[int, list[FlowTotal]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, act, source, destination, amount in db.session.execute(*_select_sums(cycle_ids)):
-        flows[cycle_id].append(Moved("", act, source, destination, amount.fen))
+        flows[cycle_id].append(FlowTotal("", act, source, destination, amount.fen))
     return {cycle_id: compute_totals(add_up(rows)) for cycle_id, rows in flows.items()}
 
 

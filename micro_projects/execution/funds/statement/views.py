@@ -20,9 +20,9 @@ from micro_projects.execution.funds.statement.adding_up import Statement, add_up
 from micro_projects.execution.funds.statement.words import (
     came_in,
     describe_unconfirmed,
+    describe_use,
     received,
     used,
-    where,
 )
 from micro_projects.kernel.batch import Slug
 from micro_projects.kernel.money import Money
@@ -33,13 +33,13 @@ from micro_projects.web.pdf import documents
 from micro_projects.web.pdf.documents import Document
 
 
-def _read(place: str, year: Slug) -> dict[str, Any]:
+def _load_statement_context(place: str, year: Slug) -> dict[str, Any]:
     """Return the template context of a cycle's financial statement: as published for a closed year, otherwise as of
     now.
     """
     community, cycle = places.place(place), cycles.cycle(place, year)
     closed = next((period for period in queries.closings(cycle.id) if period.closing.kind == "year"), None)
-    before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)
+    before, after = queries.flow_totals_split_at(cycle.id, closed.closing.ends_at if closed else None)
     balances = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
     return {
         "place": community,
@@ -58,13 +58,13 @@ def _read(place: str, year: Slug) -> dict[str, Any]:
 @allow("funds.read")
 def statement(place: str, year: Slug) -> Any:
     """Show a cycle's annual financial statement."""
-    context = _read(place, year)
+    context = _load_statement_context(place, year)
     figures: Statement = context["made"]
     return render_template(
         "execution/funds/statement.html",
         **context,
         trail=build_breadcrumbs(context["place"], year),
-        where=where(figures, year),
+        where=describe_use(figures, year),
         used=used(figures),
         total=received(figures),
         came_in=came_in(figures),
@@ -79,10 +79,12 @@ def statement(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def statement_pdf(place: str, year: Slug) -> Any:
     """Return a cycle's annual financial statement as a PDF."""
-    return documents.send_pdf(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
+    return documents.send_pdf(
+        lambda: _build_statement_document(_load_statement_context(place, year), year), f"{place}-{year}-money"
+    )
 
 
-def _document(context: dict[str, Any], year: Slug) -> Document:
+def _build_statement_document(context: dict[str, Any], year: Slug) -> Document:
     """Build the printable financial statement of a cycle, final or to date."""
     figures: Statement = context["made"]
     sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(figures))
@@ -115,7 +117,7 @@ def _document(context: dict[str, Any], year: Slug) -> Document:
     closed, at = context["closed"], context["at"]
     log_reference = _("公开日志%(log)s第%(n)d条", log=closed.log, n=closed.closing.index) if closed else ""
     pieces = [
-        documents.lead(where(figures, year)),
+        documents.lead(describe_use(figures, year)),
         *([documents.prose(context["unconfirmed"])] if context["unconfirmed"] else []),
         documents.facts([(_("截至"), day(at)), (_("公开记录"), log_reference)]),
         documents.table(_("收入来源"), sums, [*came_in(figures), total]),

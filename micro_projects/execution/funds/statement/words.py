@@ -64,7 +64,7 @@ def _list_transfers(totals: Totals) -> list[tuple[str, Money]]:
     return [(_("其他批次转入"), totals.from_batches)] if totals.from_batches else []
 
 
-def where(made: Statement, year: Slug) -> str:
+def describe_use(made: Statement, year: Slug) -> str:
     """Return a sentence stating the year's total income and how it is currently used."""
     parts = used(made)
     if not parts and split_slug(year)[1] > 1:
@@ -84,7 +84,7 @@ def where(made: Statement, year: Slug) -> str:
     )
 
 
-def picture(made: Statement) -> dict[str, Any] | None:
+def flow_chart_data(made: Statement) -> dict[str, Any] | None:
     """Return the data for the money flow chart (sources, stages, returns), or None if there is no income."""
     totals = compute_totals(made)
     if not totals.total:

@@ -12,10 +12,10 @@ from micro_projects.community.people import queries as people
 from micro_projects.cycles.models import Cycle
 from micro_projects.disclosure.facts.own_parts import mark_person_name, mark_user_text
 from micro_projects.execution.funds.actions import Move, post
-from micro_projects.execution.funds.models import Strike
+from micro_projects.execution.funds.models import IncomeReversal
 from micro_projects.execution.funds.rules import REASON_NEEDED
 from micro_projects.execution.funds.strikes import queries, rules
-from micro_projects.execution.funds.strikes.queries import Typed
+from micro_projects.execution.funds.strikes.queries import IncomeEntry
 from micro_projects.execution.payments import advance_actions
 from micro_projects.execution.payments.recovery_queries import find_finding_code
 from micro_projects.execution.project.refusals import HAS_INTEREST
@@ -44,7 +44,7 @@ DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s�
 def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
     """Propose reversing the income entry that starts at posting `number`; nothing is posted until confirmed."""
     permit(by, "funds.propose_strike", cycle.place_id, cycle.path)
-    entry = queries.one(cycle.id, number)
+    entry = queries.income_entry(cycle.id, number)
     require(entry.open is None, rules.OPEN_ALREADY, number=number)
     if refused := queries.obstacle(cycle, entry):
         raise refused
@@ -55,7 +55,7 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
         if first.act == "reclaim" and not find_finding_code(first.id)
         else None
     )
-    reversal = Strike(
+    reversal = IncomeReversal(
         cycle_id=cycle.id,
         number=number,
         last_number=entry.parts[-1].posting.number,
@@ -74,11 +74,11 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     journal.write_audit_entry(
         by, "funds.propose_strike", cycle.ref, now, posting=number, fen=entry.amount.fen
     )
-    if confirmers := queries.to_ask(reversal, entry.first.subject, now):
-        _tell(confirmers, TO_CONFIRM, cycle, entry, now)
+    if confirmers := queries.find_confirmers(reversal, entry.first.subject, now):
+        _notify_about_reversal(confirmers, TO_CONFIRM, cycle, entry, now)
     else:
         admins = {holder.person_id for holder in people.holders(cycle.path, now, ("admin",))}
-        _tell({by.id, *admins}, NOBODY, cycle, entry, now)
+        _notify_about_reversal({by.id, *admins}, NOBODY, cycle, entry, now)
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
@@ -87,22 +87,22 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     If the entry recorded a repaid advance, that advance is owed again.
     """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
-    entry = queries.one(cycle.id, number)
+    entry = queries.income_entry(cycle.id, number)
     reversal = require_found(entry.open, rules.NOT_OPEN)
-    require(not queries.stands_aside(by.id, entry, now), HAS_INTEREST)
+    require(not queries.is_recused(by.id, entry, now), HAS_INTEREST)
     require(queries.may_confirm(by, cycle, entry, now), rules.OTHER_PERSON)
-    accounts.require_own_hand(by, now)
+    accounts.require_independent_signer(by, now)
     if refused := queries.obstacle(cycle, entry):
         raise refused
     reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
     db.session.flush()
-    _post(by, reversal, entry, now)
+    _post_reversal(by, reversal, entry, now)
     if reversal.contract_id is not None:
         advance_actions.owe_again(reversal.contract_id, now)
-    _tell({reversal.proposed_by}, CONFIRMED, cycle, entry, now)
+    _notify_about_reversal({reversal.proposed_by}, CONFIRMED, cycle, entry, now)
 
 
-def _post(by: Actor, reversal: Strike, entry: Typed, now: datetime) -> None:
+def _post_reversal(by: Actor, reversal: IncomeReversal, entry: IncomeEntry, now: datetime) -> None:
     """Write the opposite ledger postings that reverse the income entry `entry`, and publish them.
 
     They are written last to first, so money passed to the treasury is back in the cycle's funds before it is taken
@@ -132,7 +132,7 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     remains valid.
     """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
-    entry = queries.one(cycle.id, number)
+    entry = queries.income_entry(cycle.id, number)
     reversal = require_found(entry.open, rules.NOT_OPEN)
     require(queries.may_decline(by, cycle, entry, now), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
@@ -144,10 +144,12 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     )
     db.session.flush()
     journal.write_audit_entry(by, "funds.decline_strike", cycle.ref, now, posting=number)
-    _tell({reversal.proposed_by} - {by.id}, DECLINED, cycle, entry, now)
+    _notify_about_reversal({reversal.proposed_by} - {by.id}, DECLINED, cycle, entry, now)
 
 
-def _tell(recipients: set[int], text: str, cycle: Cycle, entry: Typed, now: datetime) -> None:
+def _notify_about_reversal(
+    recipients: set[int], text: str, cycle: Cycle, entry: IncomeEntry, now: datetime
+) -> None:
     """Notify the people in `recipients` about the reversal of an income entry."""
     page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{entry.first.posting.number}"
     message = build_message(text, code=entry.first.subject.code, amount=entry.amount)

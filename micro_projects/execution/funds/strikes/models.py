@@ -12,7 +12,7 @@ from micro_projects.extensions import Base
 from micro_projects.kernel.money import Money
 
 
-class Strike(Base):
+class IncomeReversal(Base):
     """A reversal (冲销) of an income entry. Each of its postings has the reversed posting as its voucher."""
 
     __tablename__ = "strike"

@@ -17,7 +17,14 @@ from micro_projects.execution.bank.queries import SHOWN
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.funds.freezes import queries as freezes
 from micro_projects.execution.funds.freezes.rules import FROZEN
-from micro_projects.execution.funds.models import LedgerAccount, Pledge, PledgeMove, Posting, Strike, TopUp
+from micro_projects.execution.funds.models import (
+    IncomeReversal,
+    LedgerAccount,
+    Pledge,
+    PledgeMove,
+    Posting,
+    TopUp,
+)
 from micro_projects.execution.funds.strikes import rules
 from micro_projects.execution.funds.strikes.standing_queries import is_not_reversed
 from micro_projects.execution.funds.year.queries import find_available, is_closed
@@ -36,7 +43,7 @@ NEAREST = ("finance", "officer")
 """Roles asked first to confirm the reversal of a project's entry."""
 
 
-class Part(NamedTuple):
+class IncomePosting(NamedTuple):
     """One posting of an income entry, with its accounts and references."""
 
     posting: Posting
@@ -53,15 +60,15 @@ class Part(NamedTuple):
     """A contribution's bank reference or a top-up's document number."""
 
 
-class Typed(NamedTuple):
+class IncomeEntry(NamedTuple):
     """A manually recorded income entry: its postings and its reversals, oldest first."""
 
-    parts: list[Part]
+    parts: list[IncomePosting]
     """For a repaid advance, includes contributors' shares and any transfer to the treasury after the cycle ended."""
-    strikes: list[Strike]
+    strikes: list[IncomeReversal]
 
     @property
-    def first(self) -> Part:
+    def first(self) -> IncomePosting:
         """The income entry's first ledger posting, whose number identifies the entry."""
         return self.parts[0]
 
@@ -71,7 +78,7 @@ class Typed(NamedTuple):
         return Money.sum(part.posting.amount for part in self.parts if part.posting.act != "return")
 
     @property
-    def open(self) -> Strike | None:
+    def open(self) -> IncomeReversal | None:
         """The proposed reversal of this ledger income entry that awaits confirmation, or None."""
         return next((reversal for reversal in self.strikes if reversal.decided_at is None), None)
 
@@ -81,21 +88,23 @@ class Typed(NamedTuple):
         return any(reversal.confirmed for reversal in self.strikes)
 
 
-def of_cycle(cycle_id: int) -> Sequence[Typed]:
+def of_cycle(cycle_id: int) -> Sequence[IncomeEntry]:
     """Return a cycle's contribution, repaid advance and top-up entries, oldest first (two queries)."""
-    entries: dict[int, Typed] = {}
-    last: Typed | None = None
-    for part in map(Part._make, db.session.execute(_parts(cycle_id))):
+    entries: dict[int, IncomeEntry] = {}
+    last: IncomeEntry | None = None
+    for part in map(IncomePosting._make, db.session.execute(_select_income_postings(cycle_id))):
         if (part.posting.act, part.receives) in rules.TYPED:
-            last = entries[part.posting.number] = Typed([part], [])
-        elif last is not None and _follows(part, last):
+            last = entries[part.posting.number] = IncomeEntry([part], [])
+        elif last is not None and _continues_entry(part, last):
             last.parts.append(part)
-    for reversal in db.session.scalars(select(Strike).where(Strike.cycle_id == cycle_id).order_by(Strike.id)):
+    for reversal in db.session.scalars(
+        select(IncomeReversal).where(IncomeReversal.cycle_id == cycle_id).order_by(IncomeReversal.id)
+    ):
         entries[reversal.number].strikes.append(reversal)
     return list(entries.values())
 
 
-def _follows(part: Part, entry: Typed) -> bool:
+def _continues_entry(part: IncomePosting, entry: IncomeEntry) -> bool:
     """Return whether the ledger posting `part` belongs to the income entry `entry`: the next posting of the same
     repayment of an advance.
     """
@@ -104,7 +113,7 @@ def _follows(part: Part, entry: Typed) -> bool:
     return is_next and (current.act == "reclaim" or (part.gives, current.amount) == ("pool", first.amount))
 
 
-def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
+def _select_income_postings(cycle_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a cycle's manually recorded income postings and transfers to the treasury.
 
     Rows are (posting, source account, destination account, whether matched to a bank line, subject, project title,
@@ -127,7 +136,7 @@ def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-def one(cycle_id: int, number: int) -> Typed:
+def income_entry(cycle_id: int, number: int) -> IncomeEntry:
     """Return the income entry that starts at posting `number`. Raises `Refused` (404) if there is none."""
     return require_found(
         next((entry for entry in of_cycle(cycle_id) if entry.first.posting.number == number), None),
@@ -135,7 +144,7 @@ def one(cycle_id: int, number: int) -> Typed:
     )
 
 
-def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
+def may_confirm(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
     """Return whether `by` may confirm the pending reversal of the ledger income entry `typed`.
 
     They must not be its proposer or be recused; a top-up's reversal needs district staff.
@@ -143,17 +152,17 @@ def may_confirm(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> 
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
     office = typed.first.posting.act != "top_up" or by.holds(frozenset({"district"}), cycle.path)
-    return office and by.id != typed.open.proposed_by and not stands_aside(by.id, typed, now)
+    return office and by.id != typed.open.proposed_by and not is_recused(by.id, typed, now)
 
 
-def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
+def is_recused(person_id: int, typed: IncomeEntry, now: datetime) -> bool:
     """Return whether a person is recused from a pending reversal by a conflict with its project or contractor."""
     if typed.open is None or typed.first.posting.act == "top_up":
         return False
-    return _stands_aside(person_id, typed.open, typed.first.subject, now)
+    return _has_conflict(person_id, typed.open, typed.first.subject, now)
 
 
-def _stands_aside(person_id: int, reversal: Strike, project: SubjectRow, now: datetime) -> bool:
+def _has_conflict(person_id: int, reversal: IncomeReversal, project: SubjectRow, now: datetime) -> bool:
     """Return whether a person is recused from the project or has a conflict of interest with the reversal's
     contractor.
     """
@@ -163,23 +172,27 @@ def _stands_aside(person_id: int, reversal: Strike, project: SubjectRow, now: da
     return contract is not None and is_tied(person_id, contract.contractor_id, now)
 
 
-def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
+def find_confirmers(made: IncomeReversal, about: SubjectRow, now: datetime) -> set[int]:
     """Return the ids of the people to ask to confirm the reversal of a ledger income entry.
 
     These are finance staff and officers, or district staff for a top-up or if none of the others is eligible.
     """
-    local_confirmers = set(_free(made, about, NEAREST, now)) if about.kind == "project" else set()
-    return local_confirmers or set(_free(made, about, ("district",), now))
+    local_confirmers = (
+        set(_iter_eligible_confirmers(made, about, NEAREST, now)) if about.kind == "project" else set()
+    )
+    return local_confirmers or set(_iter_eligible_confirmers(made, about, ("district",), now))
 
 
-def _free(reversal: Strike, subject: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
+def _iter_eligible_confirmers(
+    reversal: IncomeReversal, subject: SubjectRow, roles: Sequence[str], now: datetime
+) -> Iterator[int]:
     """Yield the ids of the people with these roles who may confirm a ledger entry's reversal: not its proposer, a
     recused person or an administrator.
     """
     for person_id in {holder.person_id for holder in people.holders(subject.path, now, roles)} - {
         reversal.proposed_by
     }:
-        has_conflict = subject.kind == "project" and _stands_aside(person_id, reversal, subject, now)
+        has_conflict = subject.kind == "project" and _has_conflict(person_id, reversal, subject, now)
         if not has_conflict and not administers(person_id, now):
             yield person_id
 
@@ -189,28 +202,30 @@ def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
 
     The caller has already checked that it is in their area and was proposed by someone else.
     """
-    first_posting = and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number)
+    first_posting = and_(Posting.cycle_id == IncomeReversal.cycle_id, Posting.number == IncomeReversal.number)
     query = (
-        select(Strike, SubjectRow)
+        select(IncomeReversal, SubjectRow)
         .join(Posting, first_posting)
         .join(SubjectRow, SubjectRow.id == Posting.subject_id)
     )
-    reversal, project = db.session.execute(query.where(Strike.id == strike_id)).one()
+    reversal, project = db.session.execute(query.where(IncomeReversal.id == strike_id)).one()
     is_local = actor.holds(frozenset(NEAREST), project.path)
-    is_responsible = is_local or next(_free(reversal, project, NEAREST, now), None) is None
-    return is_responsible and not _stands_aside(actor.id, reversal, project, now)
+    is_responsible = (
+        is_local or next(_iter_eligible_confirmers(reversal, project, NEAREST, now), None) is None
+    )
+    return is_responsible and not _has_conflict(actor.id, reversal, project, now)
 
 
-def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
+def may_decline(by: Actor | None, cycle: Cycle, typed: IncomeEntry, now: datetime) -> bool:
     """Return whether `by` may reject the pending reversal of the ledger income entry `typed`: its proposer, or
     staff who are not recused.
     """
     if by is None or typed.open is None or not may(by, "funds.confirm_strike", cycle.place_id, cycle.path):
         return False
-    return by.id == typed.open.proposed_by or not stands_aside(by.id, typed, now)
+    return by.id == typed.open.proposed_by or not is_recused(by.id, typed, now)
 
 
-def may_be(line: BankLine, amount: Money, at: datetime) -> bool:
+def could_match_line(line: BankLine, amount: Money, at: datetime) -> bool:
     """Return whether a bank line has this amount and a date near `at`, and so may be the recorded money."""
     return line.amount == amount and is_near(line.booked_on, at)
 
@@ -220,7 +235,7 @@ def is_near(booked_on: date, at: datetime) -> bool:
     return abs(booked_on - at.astimezone(ZONE).date()) <= rules.NEAR
 
 
-def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
+def contradicted_by_bank(cycle: Cycle, entries: Sequence[IncomeEntry]) -> set[int]:
     """Return the posting numbers of those ledger income entries, reversed or proposed for reversal, whose money may
     have arrived after all.
 
@@ -244,22 +259,22 @@ def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
     return {
         entry.first.posting.number
         for entry in disputed
-        if any(may_be(line, entry.amount, entry.first.posting.at) for line in lines)
+        if any(could_match_line(line, entry.amount, entry.first.posting.at) for line in lines)
     }
 
 
-def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
+def obstacle(cycle: Cycle, typed: IncomeEntry) -> Refused | None:
     """Return the error that currently prevents reversing an income entry, or None."""
     first = typed.first.posting
     if typed.is_struck:
         return Refused(rules.STRUCK)
     if any(part.shown for part in typed.parts):
         return Refused(rules.SHOWN)
-    if frozen := freezes.over(first.subject_id, cycle.id):
+    if frozen := freezes.list_in_force(first.subject_id, cycle.id):
         return Refused(FROZEN, document=frozen[0].document)
     if first.act == "contribute":
-        return Refused(rules.SHARED) if _is_shared(first) else None
-    if _is_ordered([part.posting.voucher_id for part in typed.parts if part.pledge]):
+        return Refused(rules.SHARED) if _is_already_allocated(first) else None
+    if _is_refund_ordered([part.posting.voucher_id for part in typed.parts if part.pledge]):
         return Refused(rules.ORDERED)
     if cycle.state == "ended" and is_closed(cycle.id):
         return None if typed.parts[-1].posting.act == "return" else Refused(rules.CLOSED)
@@ -267,7 +282,7 @@ def obstacle(cycle: Cycle, typed: Typed) -> Refused | None:
     return Refused(rules.SPENT, balance=pool) if pool < first.amount else None
 
 
-def _is_shared(posting: Posting) -> bool:
+def _is_already_allocated(posting: Posting) -> bool:
     """Return whether a later, unreversed posting has committed or refunded the same project's money."""
     later = select(Posting.id).where(Posting.subject_id == posting.subject_id, Posting.id > posting.id)
     return (
@@ -275,7 +290,7 @@ def _is_shared(posting: Posting) -> bool:
     )
 
 
-def _is_ordered(refund_ids: Sequence[int | None]) -> bool:
+def _is_refund_ordered(refund_ids: Sequence[int | None]) -> bool:
     """Return whether any of the refunds is in a bank payment order and has not been dropped from it."""
     query = select(OrderedPayment.id).where(
         OrderedPayment.refund_id.in_(refund_ids), OrderedPayment.dropped_at.is_(None)

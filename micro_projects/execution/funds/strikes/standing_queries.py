@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, exists, select
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.db.query_cache import get_alias
-from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
 
@@ -38,10 +38,12 @@ def select_struck() -> Select[Money, datetime]:
     `SubjectRow` is its cycle.
     """
     return (
-        select(Strike.amount, Posting.at)
-        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
-        .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
-        .where(Strike.confirmed.is_(True))
+        select(IncomeReversal.amount, Posting.at)
+        .join(
+            Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
+        )
+        .join(SubjectRow, SubjectRow.id == IncomeReversal.cycle_id)
+        .where(IncomeReversal.confirmed.is_(True))
     )
 
 
@@ -53,12 +55,12 @@ def struck_sums(path: str) -> list[tuple[Money, datetime]]:
     return [(row[0], row[1]) for row in db.session.execute(query)]
 
 
-def doubted(project: SubjectRow) -> int | None:
+def pending_reversal_number(project: SubjectRow) -> int | None:
     """Return the posting number of a contribution to the project that has a pending reversal, or None."""
-    query = select(Strike.number).join(
-        Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number)
+    query = select(IncomeReversal.number).join(
+        Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
     )
-    query = query.where(Strike.cycle_id == project.cycle_id, Strike.decided_at.is_(None))
+    query = query.where(IncomeReversal.cycle_id == project.cycle_id, IncomeReversal.decided_at.is_(None))
     return db.session.scalar(
         query.where(Posting.subject_id == project.id, Posting.act == "contribute").limit(1)
     )

@@ -12,9 +12,9 @@ from flask_babel import gettext as _
 from micro_projects.community.places import queries as places
 from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.models import Cycle
-from micro_projects.execution.funds.answering import answer, build_breadcrumbs
+from micro_projects.execution.funds.answering import build_breadcrumbs, handle_funds_form
 from micro_projects.execution.funds.blueprint import bp
-from micro_projects.execution.funds.forms import WhyStrike
+from micro_projects.execution.funds.forms import ReversalReasonForm
 from micro_projects.execution.funds.rules import ACT_WORDS
 from micro_projects.execution.funds.strikes import actions, queries, rules
 from micro_projects.kernel.batch import Slug
@@ -41,7 +41,7 @@ def strikes(place: str, year: Slug) -> Any:
         trail=build_breadcrumbs(community, year),
         of={"place": place, "year": year},
         entries=entries,
-        gainsaid=queries.gainsaid(cycle, entries),
+        gainsaid=queries.contradicted_by_bank(cycle, entries),
         acts=ACT_WORDS,
     )
 
@@ -51,14 +51,14 @@ def strikes(place: str, year: Slug) -> Any:
 def strike(place: str, year: Slug, number: int) -> Any:
     """Show an income entry, its reversal status and the actions open to the viewer."""
     cycle, actor = cycles.cycle(place, year), get_actor_or_none()
-    entry = queries.one(cycle.id, number)
+    entry = queries.income_entry(cycle.id, number)
     decides = may(actor, "funds.confirm_strike", cycle.place_id, cycle.path)
     return render_template(
         "execution/funds/strike.html",
-        trail=_trail(place, year),
+        trail=_build_reversal_breadcrumbs(place, year),
         of={"place": place, "year": year, "number": number},
         typed=entry,
-        gainsaid=queries.gainsaid(cycle, [entry]),
+        gainsaid=queries.contradicted_by_bank(cycle, [entry]),
         obstacle=format_refusal_lines(queries.obstacle(cycle, entry))
         if decides and not entry.is_struck
         else (),
@@ -69,13 +69,13 @@ def strike(place: str, year: Slug, number: int) -> Any:
     )
 
 
-def _trail(place: str, year: Slug) -> list[tuple[str, str]]:
+def _build_reversal_breadcrumbs(place: str, year: Slug) -> list[tuple[str, str]]:
     """Return the breadcrumbs for the income reversal pages."""
     crumb = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
     return [*build_breadcrumbs(places.place(place), year), crumb]
 
 
-def _answer(
+def _handle_reversal_form(
     place: str,
     year: Slug,
     number: int,
@@ -90,7 +90,7 @@ def _answer(
     """
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
-    entry = queries.one(cycle.id, number)
+    entry = queries.income_entry(cycle.id, number)
     require(entry.open or act == "funds.propose_strike", rules.NOT_OPEN)
     record_version(len(entry.strikes))
 
@@ -98,15 +98,15 @@ def _answer(
         """Run the form's command on a ledger income entry, unless a reversal of the entry was proposed after the
         page was loaded.
         """
-        require_unchanged(len(queries.one(cycle.id, number).strikes))
+        require_unchanged(len(queries.income_entry(cycle.id, number).strikes))
         action(cycle, now)
 
-    return answer(
+    return handle_funds_form(
         form,
         run_if_unchanged,
         url_for("funds.strike", place=place, year=year, number=number),
         template="execution/funds/strike_form.html",
-        trail=_trail(place, year),
+        trail=_build_reversal_breadcrumbs(place, year),
         typed=entry,
         acts=ACT_WORDS,
         **page_context,
@@ -117,8 +117,8 @@ def _answer(
 @allow("funds.propose_strike")
 def propose_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for proposing to reverse an income entry."""
-    form = WhyStrike()
-    return _answer(
+    form = ReversalReasonForm()
+    return _handle_reversal_form(
         *(place, year, number, "funds.propose_strike", form),
         lambda cycle, now: actions.propose(get_actor(), cycle, number, form.reason.data or "", now),
         title=_("冲销第%(n)d号分录", n=number),
@@ -131,7 +131,7 @@ def propose_strike(place: str, year: Slug, number: int) -> Any:
 @allow("funds.confirm_strike")
 def confirm_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the second person's confirmation of a proposed reversal."""
-    return _answer(
+    return _handle_reversal_form(
         *(place, year, number, "funds.confirm_strike", Form()),
         lambda cycle, now: actions.confirm(get_actor(), cycle, number, now),
         title=_("确认冲销第%(n)d号分录", n=number),
@@ -144,8 +144,8 @@ def confirm_strike(place: str, year: Slug, number: int) -> Any:
 @allow("funds.confirm_strike")
 def decline_strike(place: str, year: Slug, number: int) -> Any:
     """Show and handle the form for rejecting a proposed reversal."""
-    form = WhyStrike()
-    return _answer(
+    form = ReversalReasonForm()
+    return _handle_reversal_form(
         *(place, year, number, "funds.confirm_strike", form),
         lambda cycle, now: actions.decline(get_actor(), cycle, number, form.reason.data or "", now),
         title=_("不冲销第%(n)d号分录", n=number),

@@ -34,7 +34,7 @@ def record(by: Actor, cycle: Cycle, amount: Money, document: str, reason: str, n
         amount=amount,
         document=document.strip(),
         reason=reason.strip(),
-        office=offices.first(by, cycle.path),
+        office=offices.recording_office(by, cycle.path),
         recorded_by=by.id,
         recorded_at=now,
         decided_office=None,
@@ -53,7 +53,7 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     permit(by, "funds.confirm_top_up", cycle.place_id, cycle.path)
     require(cycle.state == "open", top_up_rules.NOT_RUNNING)
     top_up_rules.MACHINE.target(row.state, "confirm")
-    row.decided_office = offices.second(by, cycle.path, row.office, row.recorded_by)
+    row.decided_office = offices.confirming_office(by, cycle.path, row.office, row.recorded_by)
     row.decided_by = by.id
     journal.apply_transition(
         row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
@@ -84,4 +84,6 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     row.decided_by = by.id
     journal.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
     message = build_message(notifications.TOP_UP_DECLINED, document=row.document)
-    notifications.sent_back(by, row.recorded_by, message, cycle, f"top-ups/{row.number}", now, row.office)
+    notifications.notify_rejected(
+        by, row.recorded_by, message, cycle, f"top-ups/{row.number}", now, row.office
+    )

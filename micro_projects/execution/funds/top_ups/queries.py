@@ -11,7 +11,7 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
 from micro_projects.db.expressions import inline_literal
 from micro_projects.db.query_cache import built_once
-from micro_projects.execution.funds.models import Posting, Strike
+from micro_projects.execution.funds.models import IncomeReversal, Posting
 from micro_projects.execution.funds.rules import paper_number
 from micro_projects.execution.funds.strikes.standing_queries import unstruck
 from micro_projects.execution.funds.top_ups.models import TopUp
@@ -23,7 +23,7 @@ STANDS = (TopUp.state == "posted") & unstruck("top_up", TopUp.id)
 """A SQL condition that a `TopUp` is posted and not reversed."""
 
 
-def one(cycle_id: int, number: int) -> TopUp:
+def by_number(cycle_id: int, number: int) -> TopUp:
     """Return a cycle's top-up by number. Raises `Refused` (404) if there is none."""
     query = select(TopUp).where(TopUp.cycle_id == cycle_id, TopUp.number == number)
     return require_found(db.session.scalar(query), NO_TOP_UP)
@@ -31,11 +31,11 @@ def one(cycle_id: int, number: int) -> TopUp:
 
 def posted(cycle_id: int) -> Sequence[TopUp]:
     """Return a cycle's posted, unreversed top-ups in the order of posting."""
-    return db.session.scalars(*_posted(cycle_id)).all()
+    return db.session.scalars(*_select_posted_top_ups(cycle_id)).all()
 
 
 @built_once
-def _posted(cycle_id: int) -> Select[TopUp]:
+def _select_posted_top_ups(cycle_id: int) -> Select[TopUp]:
     """Build the query for a cycle's posted, unreversed top-ups, oldest first."""
     return select(TopUp).where(TopUp.cycle_id == cycle_id, STANDS).order_by(TopUp.state_since)
 
@@ -53,7 +53,7 @@ def next_number(cycle_id: int) -> int:
     return (db.session.scalar(select(func.max(TopUp.number)).where(TopUp.cycle_id == cycle_id)) or 0) + 1
 
 
-class Waiting(NamedTuple):
+class PendingTopUp(NamedTuple):
     """A top-up awaiting confirmation, with its cycle's code, path and year."""
 
     top_up: TopUp
@@ -62,20 +62,22 @@ class Waiting(NamedTuple):
     year: int
 
 
-def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
+def to_confirm() -> Sequence[tuple[PendingTopUp, IncomeReversal | None]]:
     """Return the top-ups that await confirmation or have a pending reversal, each with that reversal or None."""
-    return [(Waiting(*row), strike) for *row, strike in db.session.execute(*_to_confirm())]
+    return [(PendingTopUp(*row), strike) for *row, strike in db.session.execute(*_select_pending_top_ups())]
 
 
 @built_once
-def _to_confirm() -> Executable:
+def _select_pending_top_ups() -> Executable:
     """Build the query for top-ups that await confirmation, or whose proposed reversal does."""
     being_reversed = (
-        select(Posting.voucher_id.label("top_up_id"), Strike.id.label("strike_id"))
-        .select_from(Strike)
-        .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
+        select(Posting.voucher_id.label("top_up_id"), IncomeReversal.id.label("strike_id"))
+        .select_from(IncomeReversal)
+        .join(
+            Posting, (Posting.cycle_id == IncomeReversal.cycle_id) & (Posting.number == IncomeReversal.number)
+        )
         .where(
-            Strike.decided_at.is_(None), Posting.act.concat("") == "top_up"
+            IncomeReversal.decided_at.is_(None), Posting.act.concat("") == "top_up"
         )  # concat("") makes the query start from the reversals rather than the ledger.
     )
     recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
@@ -83,11 +85,11 @@ def _to_confirm() -> Executable:
         being_reversed, recorded.where(TopUp.state == "recorded", Cycle.state == "open")
     ).subquery()
     return (
-        select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year, Strike)
+        select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year, IncomeReversal)
         .select_from(pending)
         .join(TopUp, TopUp.id == pending.c.top_up_id)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
-        .outerjoin(Strike, Strike.id == pending.c.strike_id)
+        .outerjoin(IncomeReversal, IncomeReversal.id == pending.c.strike_id)
         .order_by(TopUp.id)
     )

@@ -12,7 +12,7 @@ from micro_projects.cycles import queries as cycles
 from micro_projects.cycles.labels import format_period
 from micro_projects.cycles.models import Cycle
 from micro_projects.execution.funds import offices
-from micro_projects.execution.funds.answering import answer, build_breadcrumbs
+from micro_projects.execution.funds.answering import build_breadcrumbs, handle_funds_form
 from micro_projects.execution.funds.blueprint import bp
 from micro_projects.execution.funds.forms import RecordTopUp
 from micro_projects.execution.funds.top_ups import actions as top_up_actions
@@ -37,7 +37,7 @@ def new_top_up(place: str, year: Slug) -> Any:
         amount, document = form.amount.data or ZERO, form.document.data or ""
         return top_up_actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
-    return answer(
+    return handle_funds_form(
         form,
         record_top_up,
         url_for("funds.money", place=place, year=year),
@@ -54,7 +54,7 @@ def new_top_up(place: str, year: Slug) -> Any:
 def top_up(place: str, year: Slug, number: int) -> Any:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    row, is_staff = queries.one(cycle.id, number), _works(cycle)
+    row, is_staff = queries.by_number(cycle.id, number), _can_confirm_top_ups(cycle)
     require(is_staff or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
         "execution/funds/top_up.html",
@@ -71,7 +71,7 @@ def top_up(place: str, year: Slug, number: int) -> Any:
     )
 
 
-def _works(cycle: Cycle) -> bool:
+def _can_confirm_top_ups(cycle: Cycle) -> bool:
     """Return whether the current user has permission to confirm the cycle's top-ups."""
     return may(get_actor_or_none(), "funds.confirm_top_up", cycle.place_id, cycle.path)
 
@@ -82,7 +82,7 @@ def confirm_top_up(place: str, year: Slug, number: int) -> Any:
     """Confirm a top-up, posting it to the pool, and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        top_up_actions.confirm(get_actor(), cycle, queries.one(cycle.id, number), at)
+        top_up_actions.confirm(get_actor(), cycle, queries.by_number(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)
 
 
@@ -92,5 +92,5 @@ def decline_top_up(place: str, year: Slug, number: int) -> Any:
     """Reject a recorded top-up and redirect to its page."""
     with publish() as at:
         cycle = cycles.cycle(place, year)
-        top_up_actions.decline(get_actor(), cycle, queries.one(cycle.id, number), at)
+        top_up_actions.decline(get_actor(), cycle, queries.by_number(cycle.id, number), at)
     return redirect(url_for("funds.top_up", place=place, year=year, number=number), 303)

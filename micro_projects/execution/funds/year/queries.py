@@ -16,7 +16,7 @@ from micro_projects.db.query_cache import get_alias
 from micro_projects.execution.funds import queries as ledger
 from micro_projects.execution.funds.freezes.queries import in_force
 from micro_projects.execution.funds.models import Closing, LedgerAccount, Posting
-from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
 from micro_projects.execution.funds.statement.totals import Totals, compute_totals
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO, Money
@@ -48,9 +48,9 @@ def _load_totals(condition: ColumnElement[bool]) -> dict[tuple[int, int], Totals
         .where(SubjectRow.kind == Cycle.KIND, condition)
         .group_by(*keys)
     )
-    flows: defaultdict[tuple[int, int], list[Moved]] = defaultdict(list)
+    flows: defaultdict[tuple[int, int], list[FlowTotal]] = defaultdict(list)
     for place_id, year, act, source, destination, amount in db.session.execute(query):
-        flows[place_id, year].append(Moved("", act, source, destination, amount.fen))
+        flows[place_id, year].append(FlowTotal("", act, source, destination, amount.fen))
     return {key: compute_totals(add_up(rows)) for key, rows in flows.items()}
 
 

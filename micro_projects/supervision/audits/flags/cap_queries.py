@@ -8,7 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import Executable, and_, false, or_, select
 
 from micro_projects.community.journal.models import SubjectRow
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.extensions import db
 from micro_projects.kernel.money import Money
@@ -34,11 +34,11 @@ class NearCap(NamedTuple):
     others: str = ""
 
 
-def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
+def near_cap(paths: Sequence[str], by_cycle: dict[int, Ruleset]) -> list[NearCap]:
     """Return proposals estimated at 97–100% of their cap that have a similarly titled proposal in the same cycle."""
     caps = {(kind, cap) for ruleset in by_cycle.values() for kind, cap in ruleset.caps.items()}
     flagged: dict[str, NearCap] = {}
-    pairs = _pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
+    pairs = _select_near_cap_pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
     for proposal, code, title in db.session.execute(*pairs):
         if proposal.cycle_id not in by_cycle or not rules.titles_alike(proposal.title, title):
             continue
@@ -59,7 +59,9 @@ def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
 
 
 @built_once
-def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool) -> Executable:
+def _select_near_cap_pairs(
+    below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bool
+) -> Executable:
     """Build the red-flag query pairing each proposal estimated near its cost cap with the others of its kind and
     cycle. Selects the proposal and the other's code and title; `whole` means the entire district.
     """

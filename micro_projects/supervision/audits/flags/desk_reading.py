@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, and_, exists, func, or_, select
 
 from micro_projects.community.files.models import File
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.models import Place
@@ -28,7 +28,7 @@ OF_OBJECTORS = ("objection.receive", "objection.withdraw", "objection.accept", "
 REPORT = "conduct.report"
 
 
-def audited(by: Actor) -> list[str]:
+def list_audited_paths(by: Actor) -> list[str]:
     """Return the paths of the areas in which the actor is an auditor."""
     return sorted({holding.path for holding in by.holdings if holding.role == "auditor"})
 
@@ -53,18 +53,18 @@ def narrower(paths: Sequence[str]) -> list[Place]:
 
 def place_audited(by: Actor) -> Place:
     """Return the highest-level area that the actor audits."""
-    path = min(audited(by), key=len)
+    path = min(list_audited_paths(by), key=len)
     return db.session.scalars(select(Place).where(Place.path == path)).one()
 
 
-def place_of(line: Line, by: Actor) -> Place:
+def place_of(line: AuditTrailRow, by: Actor) -> Place:
     """Return an audit-trail entry's area, or the actor's highest audited area if it has none."""
     if line.place_id is None:
         return place_audited(by)
     return db.session.get_one(Place, line.place_id)
 
 
-class Line(NamedTuple):
+class AuditTrailRow(NamedTuple):
     """An audit-trail entry as shown to auditors.
 
     Someone who reported a comment has no name here but can be unmasked. A shielded objector is known only to the
@@ -87,12 +87,12 @@ class Line(NamedTuple):
         """The label displayed in place of the actor's name when there is none."""
         if self.act == "ballot.cast_by_code":
             return N_("持码的居民")
-        if self.act == REPORT or self.act in OF_OBJECTORS or _for_panel(self.act, self.facts):
+        if self.act == REPORT or self.act in OF_OBJECTORS or _is_panel_draw(self.act, self.facts):
             return N_("不公开")
         return N_("不记是谁") if self.act.startswith(("mediation.", "legal.")) else N_("时钟")
 
 
-def journal(
+def list_entries(
     paths: Sequence[str],
     before: int,
     limit: int,
@@ -101,71 +101,71 @@ def journal(
     code: str = "",
     since: datetime | None = None,
     until: datetime | None = None,
-) -> list[Line]:
+) -> list[AuditTrailRow]:
     """Return a page of the audited areas' audit trail, newest first, below id `before` (0 for the start).
 
     `act` and `code` are prefix filters; payments are found by project code. District-wide auditors also see entries
     without an area.
     """
-    query = _lines(paths)
+    query = _select_entries(paths)
     if before:
-        query = query.where(JournalEntry.id < before)
+        query = query.where(AuditEntry.id < before)
     if act:
-        query = query.where(JournalEntry.act.startswith(act, autoescape=True))
+        query = query.where(AuditEntry.act.startswith(act, autoescape=True))
     if code:
-        query = query.where(_about(code))
+        query = query.where(_match_subject_code(code))
     if since is not None:
-        query = query.where(JournalEntry.at >= since)
+        query = query.where(AuditEntry.at >= since)
     if until is not None:
-        query = query.where(JournalEntry.at < until)
-    rows = db.session.execute(query.order_by(JournalEntry.id.desc()).limit(limit))
-    return [_line(row) for row in rows]
+        query = query.where(AuditEntry.at < until)
+    rows = db.session.execute(query.order_by(AuditEntry.id.desc()).limit(limit))
+    return [_build_entry_row(row) for row in rows]
 
 
-def _about(code: str) -> ColumnElement[bool]:
+def _match_subject_code(code: str) -> ColumnElement[bool]:
     """Return the SQL condition that an entry's subject code starts with `code`, using an id list if few subjects
     match.
     """
     begins = SubjectRow.code.startswith(code, autoescape=True)
     ids = db.session.scalars(select(SubjectRow.id).where(begins).limit(FEW + 1)).all()
-    return JournalEntry.about_id.in_(ids) if len(ids) <= FEW else begins
+    return AuditEntry.about_id.in_(ids) if len(ids) <= FEW else begins
 
 
-def line(paths: Sequence[str], number: int) -> Line:
+def get_entry(paths: Sequence[str], number: int) -> AuditTrailRow:
     """Return the audit-trail entry with id `number`. Raises `Refused` (404) if it is outside the audited areas."""
-    row = db.session.execute(_lines(paths).where(JournalEntry.id == number)).first()
-    return _line(require_found(row, rules.NO_PERSON))
+    row = db.session.execute(_select_entries(paths).where(AuditEntry.id == number)).first()
+    return _build_entry_row(require_found(row, rules.NO_PERSON))
 
 
-def _lines(paths: Sequence[str]) -> Any:
+def _select_entries(paths: Sequence[str]) -> Any:
     """Build the base query for the areas' audit-trail entries.
 
     Selects the entry, actor name, subject code, area id and whether the actor is an objector whose identity is
     protected.
     """
     shielded = exists().where(
-        Objection.id == JournalEntry.subject_id,
-        Objection.person_id == JournalEntry.person_id,
+        Objection.id == AuditEntry.subject_id,
+        Objection.person_id == AuditEntry.person_id,
         Objection.shielded,
     )
     query = (
         select(
-            JournalEntry,
+            AuditEntry,
             Person.public_name,
             SubjectRow.code,
-            func.coalesce(SubjectRow.place_id, JournalEntry.place_id),
-            and_(JournalEntry.act.in_(OF_OBJECTORS), shielded),
+            func.coalesce(SubjectRow.place_id, AuditEntry.place_id),
+            and_(AuditEntry.act.in_(OF_OBJECTORS), shielded),
         )
-        .outerjoin(Person, Person.id == JournalEntry.person_id)
-        .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.about_id)
-        .outerjoin(Place, Place.id == JournalEntry.place_id)
+        .outerjoin(Person, Person.id == AuditEntry.person_id)
+        .outerjoin(SubjectRow, SubjectRow.id == AuditEntry.about_id)
+        .outerjoin(Place, Place.id == AuditEntry.place_id)
     )
     if is_district(paths):
         return query
     return query.where(or_(within(SubjectRow.path, paths), within(Place.path, paths)))
 
 
-def _for_panel(act: str, facts: Any) -> bool:
+def _is_panel_draw(act: str, facts: Any) -> bool:
     """Return whether an audit-trail entry prepares the random draw of an objection panel.
 
     Its actor is often the objector, so the name is hidden.
@@ -173,12 +173,12 @@ def _for_panel(act: str, facts: Any) -> bool:
     return act == "lot.prepare" and facts.get("purpose") == "panel"
 
 
-def _line(row: Any) -> Line:
-    """Convert a query row to a `Line`, hiding shielded objectors and the names of people who reported comments."""
+def _build_entry_row(row: Any) -> AuditTrailRow:
+    """Convert a query row to a `AuditTrailRow`, hiding shielded objectors and the names of people who reported comments."""
     entry, name, code, place_id, shielded = row
     facts = canonical.load(entry.facts.encode())
-    shielded = shielded or _for_panel(entry.act, facts)
-    return Line(
+    shielded = shielded or _is_panel_draw(entry.act, facts)
+    return AuditTrailRow(
         entry.id,
         entry.at,
         entry.act,
@@ -207,7 +207,7 @@ def hidden_files(
     return db.session.scalars(query.order_by(File.id.desc()).limit(limit)).all()
 
 
-def of_matters(rows: Sequence[File]) -> dict[int, str]:
+def map_service_request_codes(rows: Sequence[File]) -> dict[int, str]:
     """Return subject id -> code for files attached to service requests, whose descriptions quote the reporter's
     text.
     """
@@ -223,22 +223,22 @@ def of_withheld(rows: Sequence[File]) -> dict[int, str]:
     return {row.id: row.code for row in db.session.execute(query)} if ids else {}
 
 
-class Unmasked(NamedTuple):
+class UnmaskingCount(NamedTuple):
     """The number of unmaskings by auditors and the time of the last."""
 
     total: int
     last_at: datetime | None
 
 
-def unmasked(path: str) -> Unmasked:
+def unmasked(path: str) -> UnmaskingCount:
     """Return the public unmasking count for an area, including the areas above and below it."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type)).where(
         overlapping(Unmasking.path, [path])
     )
-    return Unmasked(*db.session.execute(query).one())
+    return UnmaskingCount(*db.session.execute(query).one())
 
 
-def unmasked_everywhere() -> Unmasked:
+def unmasked_everywhere() -> UnmaskingCount:
     """Return the public unmasking count for the whole district."""
     query = select(func.count(), func.max(Unmasking.at, type_=Unmasking.at.type))
-    return Unmasked(*db.session.execute(query).one())
+    return UnmaskingCount(*db.session.execute(query).one())

@@ -9,7 +9,7 @@ from flask import make_response, render_template, request
 from flask_babel import gettext as _
 from wtforms.fields import SelectChoice
 
-from micro_projects.community.files.views import sent
+from micro_projects.community.files.views import build_file_response
 from micro_projects.community.places import queries as places
 from micro_projects.kernel.clock import midnight
 from micro_projects.kernel.refusal import Refused, require, require_found
@@ -44,12 +44,12 @@ def desk() -> Any:
     ``place``, ``since`` and ``until``.
     """
     selection = read_selection()
-    paths, areas = selection.paths, places.below(desk_reading.audited(get_actor()), grids=False)
+    paths, areas = selection.paths, places.below(desk_reading.list_audited_paths(get_actor()), grids=False)
     selection.form.place.choices = [
         SelectChoice("", _("全部")),
         *(SelectChoice(area.code, f"{get_place_name(area)} {area.code}") for area in areas),
     ]
-    results = flags.looked(paths, now(), selection.period)
+    results = flags.evaluate_flags(paths, now(), selection.period)
     findings = [
         finding for path in paths for finding in finding_queries.below(path, MOST_OPEN, open_only=True)
     ]
@@ -84,13 +84,13 @@ def journal() -> Any:
     form = forms.Filter(request.args)
     form.validate()
     filters = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
-    rows = desk_reading.journal(
-        desk_reading.audited(get_actor()),
+    rows = desk_reading.list_entries(
+        desk_reading.list_audited_paths(get_actor()),
         paging.after_id(),
         paging.SIZE + 1,
         **filters,
-        since=_midnight(form.since.data),
-        until=_midnight(form.until.data, 1),
+        since=_to_midnight(form.since.data),
+        until=_to_midnight(form.until.data, 1),
     )
     url_args = {
         key: value
@@ -108,7 +108,7 @@ def journal() -> Any:
     )
 
 
-def _midnight(day: date | None, days_later: int = 0) -> datetime | None:
+def _to_midnight(day: date | None, days_later: int = 0) -> datetime | None:
     """Return local midnight `days_later` days after `day`, or None if the day is missing or out of range."""
     if day is None or not date(2000, 1, 1) <= day <= date(9000, 1, 1):
         return None
@@ -119,12 +119,12 @@ def _midnight(day: date | None, days_later: int = 0) -> datetime | None:
 @allow("audit.read")
 def entry(number: int) -> Any:
     """Show one audit-trail entry with the form for unmasking its actor."""
-    return _entry(number, forms.Unmask())
+    return _render_entry_page(number, forms.Unmask())
 
 
-def _entry(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
+def _render_entry_page(number: int, form: forms.Unmask, *, name: str = "", extra: Any = ()) -> str:
     """Render an audit-trail entry's page, with the unmasked `name` or the errors in `extra`."""
-    line = desk_reading.line(desk_reading.audited(get_actor()), number)
+    line = desk_reading.get_entry(desk_reading.list_audited_paths(get_actor()), number)
     return render_template(
         "supervision/audits/flags/entry.html",
         line=line,
@@ -143,7 +143,7 @@ def unmask(number: int) -> Any:
 
     def reveal_name(at: datetime) -> str:
         """Record the unmasking and return the actor's real name."""
-        line = desk_reading.line(desk_reading.audited(get_actor()), number)
+        line = desk_reading.get_entry(desk_reading.list_audited_paths(get_actor()), number)
         person, place = (
             require_found(line.person_id, rules.NO_PERSON),
             desk_reading.place_of(line, get_actor()),
@@ -153,8 +153,8 @@ def unmask(number: int) -> Any:
     return handle_form(
         form,
         reveal_name,
-        lambda refused: _entry(number, form, extra=format_refusal_lines(refused)),
-        lambda name: make_response(_entry(number, form, name=name)),
+        lambda refused: _render_entry_page(number, form, extra=format_refusal_lines(refused)),
+        lambda name: make_response(_render_entry_page(number, form, name=name)),
         within=begin_write,
     )
 
@@ -163,19 +163,19 @@ def unmask(number: int) -> Any:
 @allow("audit.read")
 def hidden_files() -> Any:
     """List the non-public files in the user's audited areas."""
-    return _hidden_files()
+    return _render_hidden_files()
 
 
-def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
+def _render_hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
     """Return the list of non-public files with any error, and the HTTP status."""
-    paths = desk_reading.audited(get_actor())
+    paths = desk_reading.list_audited_paths(get_actor())
     handled = [holding.path for holding in get_actor().bound_by if holding.role in rules.HANDLES]
     rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
     page = render_template(
         "supervision/audits/flags/hidden_files.html",
         page=paging.page(rows, lambda row: row.id),
         after=paging.after(),
-        matters=desk_reading.of_matters(rows),
+        matters=desk_reading.map_service_request_codes(rows),
         withheld=desk_reading.of_withheld(rows),
         why=(format_refusal(refused) if refused else ""),
     )
@@ -194,5 +194,5 @@ def open_file(token: str) -> Any:
     except Refused as refused:
         if refused.refusal.status == 404:
             raise
-        return _hidden_files(refused, refused.refusal.status)
-    return sent(row, on_record=True)
+        return _render_hidden_files(refused, refused.refusal.status)
+    return build_file_response(row, on_record=True)

@@ -52,7 +52,7 @@ class Selection:
 def read_selection() -> Selection:
     """Return the requested selection. Raises `Refused` for an area that the user does not audit."""
     form, place = ScopeForm(request.args), None
-    paths = desk_reading.outermost(desk_reading.audited(get_actor()))
+    paths = desk_reading.outermost(desk_reading.list_audited_paths(get_actor()))
     if code := request.args.get("place"):
         place = places.place(code)
         permit(get_actor(), "audit.read", place.id, place.path)
@@ -67,7 +67,7 @@ def show_flag(flag: str) -> Any:
     if all(check.code != flag for check in shown.CHECKS):
         abort(404)
     selection, form = read_selection(), ExaminationForm()
-    results = shown.looked(selection.paths, now(), selection.period, only=flag)
+    results = shown.evaluate_flags(selection.paths, now(), selection.period, only=flag)
     entries = attach_notes(results.flags, get_actor())[flag]
     if request.method == "POST" or "lead" in request.args:
         entry = next((candidate for candidate in entries if candidate.key == request.args.get("lead")), None)
@@ -83,7 +83,9 @@ def show_flag(flag: str) -> Any:
     )
 
 
-def _examine_lead(entry: Entry, results: shown.Looked, selection: Selection, form: ExaminationForm) -> Any:
+def _examine_lead(
+    entry: Entry, results: shown.FlagResults, selection: Selection, form: ExaminationForm
+) -> Any:
     """Show a row with its evidence and notes, or save a note."""
     check = results.flags[0].check
     subjects = {code: results.subjects.get(code) for code in list_codes(entry.row)}

@@ -12,7 +12,7 @@ from sqlalchemy.orm import aliased
 
 from micro_projects.community.journal.models import SubjectRow
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.deliberation.discussion.opinions.models import Opinion
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -26,7 +26,7 @@ from micro_projects.supervision.audits.flags.scope import within
 _ENDED = sorted(set(MACHINE.finals) - {"approved"})
 
 
-def list_splits(paths: Sequence[str], packs: Mapping[int, Pack]) -> list[LimitSplit]:
+def list_splits(paths: Sequence[str], packs: Mapping[int, Ruleset]) -> list[LimitSplit]:
     """Return the possible splits in these areas, largest first. `packs` holds the rules of their cycles."""
     if all(ruleset.procedure == "standard" for ruleset in packs.values()):
         return []

@@ -39,7 +39,7 @@ from micro_projects.execution.bank.models import (
     PaymentOrder,
 )
 from micro_projects.execution.bank.statements import review_queries
-from micro_projects.execution.bank.statements.back_queries import called_back
+from micro_projects.execution.bank.statements.back_queries import is_manual_return
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.firms.models import Contractor
 from micro_projects.execution.funds.strikes.queries import is_near
@@ -49,32 +49,38 @@ from micro_projects.execution.procurement.models import Award, Procurement, Quot
 from micro_projects.extensions import db
 from micro_projects.kernel.money import ZERO
 from micro_projects.kernel.money import Money as Amount
-from micro_projects.supervision.audits.flags.money_rules import UNEXPLAINED, Bid, ExplainedMonth, Line, Paid
+from micro_projects.supervision.audits.flags.money_rules import (
+    UNEXPLAINED,
+    Bid,
+    ExplainedMonth,
+    PaymentTiming,
+    SuspiciousBankLine,
+)
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.web.formatting import ZONE
 
 
-class Money(NamedTuple):
+class FinancialRows(NamedTuple):
     """The input rows for the financial red flags."""
 
     bids: list[Bid]
-    payments: list[Paid]
-    lines: list[Line]
+    payments: list[PaymentTiming]
+    lines: list[SuspiciousBankLine]
 
 
-def money(paths: Sequence[str], now: datetime) -> Money:
+def load_financial_rows(paths: Sequence[str], now: datetime) -> FinancialRows:
     """Return the quotations, released payments and suspicious bank lines in the audited areas, in one query."""
     rows = db.session.execute(*_select_money(paths, now - UNEXPLAINED, whole=is_district(paths)))
-    result = Money([], [], [])
-    lines: dict[int, Line] = {}
+    result = FinancialRows([], [], [])
+    lines: dict[int, SuspiciousBankLine] = {}
     newest_first = sorted(rows, key=lambda row: (-row.number, row.other))
     for kind, code, place, number, other, name, amount, flag, *times in newest_first:
         if kind == "bid":
             result.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
         elif kind == "payment":
-            result.payments.append(Paid(code, other, amount, *times))
+            result.payments.append(PaymentTiming(code, other, amount, *times))
         else:
-            line = _line(code, place, other, name, amount, flag)
+            line = _build_bank_line_row(code, place, other, name, amount, flag)
             if kind == "dropped" and line.booked_on < times[0].astimezone(ZONE).date():
                 continue
             if kind == "line" or is_near(line.booked_on, times[0]):
@@ -86,7 +92,7 @@ def list_bids() -> list[Bid]:
     """Return the whole district's opened quotations."""
     return [
         Bid(code, place, tender, contractor_id, name, amount, bool(won))
-        for _, code, place, tender, contractor_id, name, amount, won, *_ in db.session.execute(_bids())
+        for _, code, place, tender, contractor_id, name, amount, won, *_ in db.session.execute(_select_bids())
     ]
 
 
@@ -106,7 +112,7 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
     )
     total = func.sum(lines.c.fen)
     query = (
-        select(Place.code, _newest_cycle(), lines.c.month, func.count())
+        select(Place.code, _select_newest_cycle_code(), lines.c.month, func.count())
         .add_columns(total, func.max(lines.c.fen), func.sum(lines.c.unconfirmed))
         .join_from(lines, Place, Place.id == lines.c.place_id)
         .group_by(Place.id, lines.c.month)
@@ -141,15 +147,15 @@ def _select_money(below: Sequence[str], late: datetime, *, whole: bool) -> Execu
         orders = orders.where(PaymentOrder.place_id.in_(ids_within(below)))
     is_denied = BankLine.id.in_(denied)
     bank_branches = (
-        _struck(below, is_denied),
-        _dropped(below, is_denied, orders),
-        _lines(is_denied, late).where(in_area),
+        _select_lines_matching_reversals(below, is_denied),
+        _select_lines_matching_dropped_orders(below, is_denied, orders),
+        _select_suspicious_lines(is_denied, late).where(in_area),
     )
-    branches = (_bids().where(projects), _payments().where(projects), *bank_branches)
+    branches = (_select_bids().where(projects), _select_payments().where(projects), *bank_branches)
     return union_all(*(branch.order_by(None) for branch in branches))
 
 
-def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
+def _select_union_branch(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
     """Build one branch of the financial red flags' UNION query: the row type `kind` and ten `columns` under common
     labels.
     """
@@ -158,9 +164,9 @@ def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
     return select(literal(kind).label("kind"), *labelled)
 
 
-_NEVER = cast(null(), PaymentRequest.requested_at.type)
-_WORDS = cast(BankLine.booked_on, String) + " " + BankLine.codes
-_OF_LINE = (Place.code, BankLine.id, BankStatement.number, _WORDS, BankLine.amount, BankLine.number)
+_NULL_TIME = cast(null(), PaymentRequest.requested_at.type)
+_DATE_AND_CODES = cast(BankLine.booked_on, String) + " " + BankLine.codes
+_OF_LINE = (Place.code, BankLine.id, BankStatement.number, _DATE_AND_CODES, BankLine.amount, BankLine.number)
 _DENIED = select(BankMatch.line_id).where(
     BankMatch.undone_at.is_(None), BankMatch.ground != "", ~BankMatch.sent_back
 )
@@ -173,7 +179,7 @@ _DROPPED = (
 """Items that were dropped from a payment order."""
 
 
-def _bids() -> Select[*tuple[Any, ...]]:
+def _select_bids() -> Select[*tuple[Any, ...]]:
     """Build the query for opened quotations and whether each won.
 
     A contractor that signed and was replaced counts as a winner.
@@ -189,7 +195,7 @@ def _bids() -> Select[*tuple[Any, ...]]:
         Quotation.amount,
     )
     return (
-        _row("bid", *columns, case((won, 1), else_=0), _NEVER, _NEVER, _NEVER)
+        _select_union_branch("bid", *columns, case((won, 1), else_=0), _NULL_TIME, _NULL_TIME, _NULL_TIME)
         .select_from(Procurement)
         .join(Quotation, Quotation.procurement_id == Procurement.id)
         .join(Contractor, Contractor.id == Quotation.contractor_id)
@@ -200,12 +206,12 @@ def _bids() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _payments() -> Select[*tuple[Any, ...]]:
+def _select_payments() -> Select[*tuple[Any, ...]]:
     """Build the query for released payments with their request, verification and release times."""
     request = PaymentRequest
     steps = (request.requested_at, request.verified_at, request.released_at)
     return (
-        _row(
+        _select_union_branch(
             "payment",
             SubjectRow.code,
             Place.name,
@@ -223,7 +229,7 @@ def _payments() -> Select[*tuple[Any, ...]]:
     )
 
 
-def _newest_cycle() -> ColumnElement[str]:
+def _select_newest_cycle_code() -> ColumnElement[str]:
     """Return the SQL expression for the code of a `Place`'s newest cycle, or else of the newest cycle below it."""
     cycle = get_alias(SubjectRow, "newest cycle")
     last = select(cycle.code).where(cycle.kind == "cycle").order_by(cycle.id.desc()).limit(1)
@@ -231,7 +237,7 @@ def _newest_cycle() -> ColumnElement[str]:
     return func.coalesce(own.scalar_subquery(), below.scalar_subquery())
 
 
-def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ...]]:
+def _select_suspicious_lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for bank lines left unreconciled too long, or that cite a payment yet were explained as
     unrelated.
 
@@ -239,24 +245,32 @@ def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ..
     """
     is_matched = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     return (
-        _row("line", _newest_cycle(), *_OF_LINE, _NEVER, _NEVER, _NEVER)
+        _select_union_branch(
+            "line", _select_newest_cycle_code(), *_OF_LINE, _NULL_TIME, _NULL_TIME, _NULL_TIME
+        )
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
         .where(
-            or_(and_(~is_matched, BankStatement.at < late), and_(denied, BankLine.codes != ""), called_back())
+            or_(
+                and_(~is_matched, BankStatement.at < late),
+                and_(denied, BankLine.codes != ""),
+                is_manual_return(),
+            )
         )
     )
 
 
-def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
+def _select_lines_matching_reversals(
+    paths: Sequence[str], denied: ColumnElement[bool]
+) -> Select[*tuple[Any, ...]]:
     """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
     equals a cancelled ledger posting, with that posting's time.
     """
     reversals = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
     accounts = select(PayingAccount.id).where(starts_with(reversals.c.path, PayingAccount.path))
     return (
-        _row("struck", reversals.c.code, *_OF_LINE, reversals.c.at, _NEVER, _NEVER)
+        _select_union_branch("struck", reversals.c.code, *_OF_LINE, reversals.c.at, _NULL_TIME, _NULL_TIME)
         .select_from(reversals)
         .join(BankLine, BankLine.account_id.in_(accounts.correlate(reversals)))
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
@@ -265,7 +279,7 @@ def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[
     )
 
 
-def _dropped(
+def _select_lines_matching_dropped_orders(
     paths: Sequence[str], denied: ColumnElement[bool], orders: Select[int, datetime]
 ) -> Select[*tuple[Any, ...]]:
     """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
@@ -281,7 +295,9 @@ def _dropped(
         BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.ground == "bank_error"
     )
     return (
-        _row("dropped", _newest_cycle(), *_OF_LINE, sums.c.made_at, _NEVER, _NEVER)
+        _select_union_branch(
+            "dropped", _select_newest_cycle_code(), *_OF_LINE, sums.c.made_at, _NULL_TIME, _NULL_TIME
+        )
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
@@ -290,13 +306,15 @@ def _dropped(
     )
 
 
-def _line(cycle: str | None, place: str, statement: int, text: str, amount: Any, number: int) -> Line:
+def _build_bank_line_row(
+    cycle: str | None, place: str, statement: int, text: str, amount: Any, number: int
+) -> SuspiciousBankLine:
     """Build the red-flag row for a suspicious bank statement line.
 
     `text` is the booking date followed by the payment codes in its memo.
     """
     booked_on, _, names = text.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
-    return Line(
+    return SuspiciousBankLine(
         f"{place} {statement}-{number}", url, amount, date.fromisoformat(booked_on), names, cycle or ""
     )

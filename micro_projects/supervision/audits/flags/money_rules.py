@@ -41,7 +41,7 @@ class Bid(NamedTuple):
     won: bool
 
 
-class Ratio(NamedTuple):
+class ConstantRatio(NamedTuple):
     """A flag row: losing quotations with a constant ratio to the winner's."""
 
     firms: str
@@ -51,7 +51,7 @@ class Ratio(NamedTuple):
     url: str
 
 
-class Turn(NamedTuple):
+class BidRotation(NamedTuple):
     """A flag row: bidders that quote together and win in rotation."""
 
     firms: str
@@ -60,7 +60,7 @@ class Turn(NamedTuple):
     url: str
 
 
-class Paid(NamedTuple):
+class PaymentTiming(NamedTuple):
     """A payment with its request, verification and release times."""
 
     code: str
@@ -86,7 +86,7 @@ class Paid(NamedTuple):
         return int((self.released_at - self.requested_at) / timedelta(minutes=1))
 
 
-class Line(NamedTuple):
+class SuspiciousBankLine(NamedTuple):
     """A flag row: a bank line with no ledger posting."""
 
     line: str
@@ -114,7 +114,7 @@ class ExplainedMonth(NamedTuple):
     """The code of the cycle against which a finding would be raised."""
 
 
-class Hung(NamedTuple):
+class LatePosting(NamedTuple):
     """A flag row: a notice put on the board just before, or after, the step it controls."""
 
     notice: str
@@ -137,7 +137,7 @@ def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
     ]
 
 
-def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
+def same_ratio(bids: Iterable[Bid]) -> list[ConstantRatio]:
     """Return runs of at least `SAME_RATIO` consecutive tenders in which a losing price has the same ratio to the
     winner's.
 
@@ -153,23 +153,23 @@ def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
             series["two", bid.place, bid.firm_id, winner.firm_id].append(entry)
             series["ring", bid.place, bidder_ids, rank].append(entry)
             series["anywhere", bid.firm_id, winner.firm_id].append(entry)
-    flagged: dict[tuple[str, str], Ratio] = {}
+    flagged: dict[tuple[str, str], ConstantRatio] = {}
     for entries in (sequence for sequence in series.values() if len(sequence) >= SAME_RATIO):
-        run = _alike(entries)
+        run = _find_constant_ratio_run(entries)
         # Across communities there are more pairs, and so more coincidences.
         if len(run) >= SAME_RATIO + (len({bid.place for _, bid, _ in run}) > 1):
             codes = "、".join(sorted(bid.code for _, bid, _ in run))
             contractors = sorted({bid.firm for _, *pair in run for bid in pair})
             lowest = min(ratio for ratio, _, _ in run)
             percent = f"{lowest // 100}.{lowest % 100:02d}"
-            row = Ratio(
+            row = ConstantRatio(
                 "、".join(contractors), codes, percent, len(run), f"/projects/{codes.partition('、')[0]}"
             )
             flagged.setdefault((codes, percent), row)
     return sorted(flagged.values(), key=lambda row: (-row.invitations, row.codes, row.percent))
 
 
-def _alike(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
+def _find_constant_ratio_run(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
     """Return the longest consecutive run of (price ratio, losing bid, winning bid) whose ratios lie within `SPREAD`
     basis points, a sign of bid rigging. Scattered similar ratios occur by chance.
     """
@@ -186,7 +186,7 @@ def _alike(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, 
     return best
 
 
-def turns(firms: int) -> int:
+def get_min_rotation_length(firms: int) -> int:
     """Return how many tenders won in rotation are unlikely to be chance for this many bidders: 8 for two, 6 for
     three to five.
     """
@@ -196,9 +196,9 @@ def turns(firms: int) -> int:
     return run
 
 
-def in_turn(bids: Iterable[Bid]) -> list[Turn]:
+def find_bid_rotations(bids: Iterable[Bid]) -> list[BidRotation]:
     """Return the groups of bidders that quote together and win in rotation for longer than chance explains (see
-    `turns`).
+    `get_min_rotation_length`).
     """
     series: dict[tuple[str, frozenset[int]], list[Bid]] = defaultdict(list)
     for tender in invitations(bids):
@@ -208,16 +208,16 @@ def in_turn(bids: Iterable[Bid]) -> list[Turn]:
                 series[place, frozenset(bid.firm_id for bid in tender)].append(winner)
     rotations = []
     for (_place, bidder_ids), winners in series.items():
-        run = _around(winners, len(bidder_ids))
-        if len(run) >= turns(len(bidder_ids)):
+        run = _find_longest_rotation(winners, len(bidder_ids))
+        if len(run) >= get_min_rotation_length(len(bidder_ids)):
             names = "、".join(sorted({bid.firm for bid in run}))
             codes = "、".join(bid.code for bid in run)
             order = "、".join(bid.firm for bid in run)
-            rotations.append(Turn(names, codes, order, f"/projects/{run[0].code}"))
+            rotations.append(BidRotation(names, codes, order, f"/projects/{run[0].code}"))
     return sorted(set(rotations), key=lambda row: row.codes)
 
 
-def _around(winners: Sequence[Bid], bidder_count: int) -> Sequence[Bid]:
+def _find_longest_rotation(winners: Sequence[Bid], bidder_count: int) -> Sequence[Bid]:
     """Return the longest run of winners that rotates through the `bidder_count` bidders in a fixed order."""
     best: Sequence[Bid] = ()
     first = 0
@@ -231,7 +231,7 @@ def _around(winners: Sequence[Bid], bidder_count: int) -> Sequence[Bid]:
     return best
 
 
-def hasty(payments: Iterable[Paid]) -> list[Paid]:
+def hasty(payments: Iterable[PaymentTiming]) -> list[PaymentTiming]:
     """Return the payments released within `HASTE` of their request, newest first."""
     flagged = [payment for payment in payments if payment.released_at - payment.requested_at <= HASTE]
     return sorted(
@@ -239,9 +239,9 @@ def hasty(payments: Iterable[Paid]) -> list[Paid]:
     )
 
 
-def hung_last(
+def flag_late_posting(
     notice: str, owner: str, on_board_at: datetime | None, released_at: datetime | None
-) -> Hung | None:
+) -> LatePosting | None:
     """Return an audit red-flag row if a public notice was on the notice board for less than a day (or never) before
     the step it controls was allowed; otherwise None.
     """
@@ -251,4 +251,4 @@ def hung_last(
     if posted_for >= HUNG:
         return None
     hours = max(int(posted_for / timedelta(hours=1)), 0)
-    return Hung(notice, f"/notices/{notice}", owner, on_board_at, released_at, hours)
+    return LatePosting(notice, f"/notices/{notice}", owner, on_board_at, released_at, hours)

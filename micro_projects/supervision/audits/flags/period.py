@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from sqlalchemy import exists, select, true
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.extensions import db
 from micro_projects.kernel.clock import midnight
 from micro_projects.web.formatting import ZONE
@@ -39,7 +39,7 @@ class Period(NamedTuple):
 ALL_TIME = Period()
 
 
-class Located(NamedTuple):
+class SubjectLocation(NamedTuple):
     """A subject's kind and area, and whether anything was done on it in the period."""
 
     kind: str
@@ -47,12 +47,12 @@ class Located(NamedTuple):
     active: bool
 
 
-def locate_subjects(period: Period) -> dict[str, Located]:
+def locate_subjects(period: Period) -> dict[str, SubjectLocation]:
     """Return the district's batches, proposals, rounds and projects by code. A project replaces its proposal."""
     acted = exists().where(
-        JournalEntry.about_id == SubjectRow.id,
-        JournalEntry.at >= period.starts_at,
-        JournalEntry.at < period.ends_at,
+        AuditEntry.about_id == SubjectRow.id,
+        AuditEntry.at >= period.starts_at,
+        AuditEntry.at < period.ends_at,
     )
     query = (
         select(SubjectRow.id, SubjectRow.code, SubjectRow.kind, SubjectRow.path, SubjectRow.cycle_id)
@@ -63,4 +63,4 @@ def locate_subjects(period: Period) -> dict[str, Located]:
     rows = db.session.execute(query).all()
     cycles = {row.cycle_id for row in rows if row.active and row.kind == "proposal"}
     active = {row.code for row in rows if row.active or row.id in cycles}
-    return {code: Located(kind, path, code in active) for _, code, kind, path, _, _ in rows}
+    return {code: SubjectLocation(kind, path, code in active) for _, code, kind, path, _, _ in rows}

@@ -24,13 +24,13 @@ from sqlalchemy import (
     union_all,
 )
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import RollEntry
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle, Phase
-from micro_projects.cycles.pack import Pack
+from micro_projects.cycles.pack import Ruleset
 from micro_projects.db.query_cache import built_once, get_alias
 from micro_projects.disclosure.log.models import Notice, NoticeSubject, PostingReport
 from micro_projects.execution.acceptance.models import Acceptance
@@ -47,7 +47,8 @@ from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.audits.flags import rules as flag_rules
 from micro_projects.supervision.audits.flags.cap_queries import NearCap as NearCap
 from micro_projects.supervision.audits.flags.cap_queries import near_cap as near_cap
-from micro_projects.supervision.audits.flags.money_rules import Hung, hung_last
+from micro_projects.supervision.audits.flags.money_rules import LatePosting as Hung
+from micro_projects.supervision.audits.flags.money_rules import flag_late_posting
 from micro_projects.supervision.audits.flags.scope import is_district, place_name, subjects, within
 from micro_projects.supervision.library.models import PastProject
 from micro_projects.voting.rounds.models import RollMark, Round
@@ -65,15 +66,15 @@ class Window(NamedTuple):
     ends_at: datetime
 
 
-def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
+def cycles(paths: Sequence[str]) -> tuple[dict[int, Ruleset], list[Window]]:
     """Return the rules (by cycle id) and the proposing deadlines of the areas' cycles."""
-    rows = db.session.execute(*_cycles(paths)).all()
+    rows = db.session.execute(*_select_cycles(paths)).all()
     windows = [Window(cycle, code, ends_at) for cycle, _, code, ends_at in rows if ends_at is not None]
-    return {cycle: Pack.thawed(ruleset_json.encode()) for cycle, ruleset_json, _, _ in rows}, windows
+    return {cycle: Ruleset.thawed(ruleset_json.encode()) for cycle, ruleset_json, _, _ in rows}, windows
 
 
 @built_once
-def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
+def _select_cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
     """Build the query for the cycles' ids, rules, codes and proposing deadlines."""
     return (
         select(Cycle.id, Cycle.pack_json, SubjectRow.code, Phase.ends_at)
@@ -84,8 +85,8 @@ def _cycles(below: Sequence[str]) -> Select[int, str, str, datetime | None]:
     )
 
 
-def with_contracts(
-    paths: Sequence[str], by_cycle: dict[int, Pack]
+def load_projects_and_contracts(
+    paths: Sequence[str], by_cycle: dict[int, Ruleset]
 ) -> tuple[list[flag_rules.Project], list[flag_rules.Project], list[flag_rules.Project]]:
     """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
@@ -93,8 +94,8 @@ def with_contracts(
     current: dict[str, flag_rules.Project] = {}
     with_earlier_costs: dict[str, flag_rules.Project] = {}
     signed = []
-    for row in db.session.execute(*_projects(paths, whole=is_district(paths))):
-        project = _project(row, by_cycle)
+    for row in db.session.execute(*_select_projects(paths, whole=is_district(paths))):
+        project = _build_project_row(row, by_cycle)
         if project.contract is not None:
             signed.append(project)
         if row.ended_at is not None:
@@ -110,7 +111,7 @@ def with_contracts(
 
 
 @built_once
-def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
+def _select_projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     """Build the query for the projects, one row per contract, with variation, acceptance and evaluation
     figures.
     """
@@ -125,7 +126,9 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     return (
         select(SubjectRow.code, SubjectRow.cycle_id, Project.title, Project.kind, Project.approved)
         .add_columns(
-            place_name().label("place"), Contractor.name.label("firm"), _compared().label("compared")
+            place_name().label("place"),
+            Contractor.name.label("firm"),
+            _had_competing_quotation().label("compared"),
         )
         .add_columns(Contract.contractor_id, Contract.amount, Contract.signed_on, Contract.ended_at)
         .add_columns(Evaluation.answers, Evaluation.yes, PastProject.unit, PastProject.quantity)
@@ -134,7 +137,7 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
             varied.with_only_columns(func.count()).label("variations"),
             checked.where(Acceptance.did_not_pass()).label("failed"),
             checked.where(Acceptance.confirmed_at.is_not(None)).label("passed"),
-            _earned_before().label("before"),
+            _select_earlier_earnings().label("before"),
         )
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -149,7 +152,7 @@ def _projects(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     )
 
 
-def _earned_before() -> ScalarSelect[int]:
+def _select_earlier_earnings() -> ScalarSelect[int]:
     """Return a subquery for the fen earned under a project's ended contracts: verified milestones plus their share
     of the advance.
     """
@@ -161,7 +164,7 @@ def _earned_before() -> ScalarSelect[int]:
     return query.where(ended.project_id == Project.id, ended.ended_at.is_not(None)).scalar_subquery()
 
 
-def _compared() -> Exists:
+def _had_competing_quotation() -> Exists:
     """Return the SQL condition that the contract's award (or, without a contract, the current award) had a
     competing quotation.
     """
@@ -178,9 +181,9 @@ def _compared() -> Exists:
     )
 
 
-def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
+def _build_project_row(row: Any, by_cycle: dict[int, Ruleset]) -> flag_rules.Project:
     """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
-    ruleset = by_cycle.get(row.cycle_id or 0) or Pack()
+    ruleset = by_cycle.get(row.cycle_id or 0) or Ruleset()
     return flag_rules.Project(
         code=row.code,
         title=row.title,
@@ -206,7 +209,7 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
     )
 
 
-def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
+def _select_channel_counts(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Build the query that counts voters by channel in the closed, non-void rounds open both online and in
     person.
     """
@@ -239,7 +242,9 @@ def counts(
     """
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
-    for code, last_hour_count, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
+    for code, last_hour_count, *marks in db.session.execute(
+        *_select_activity_counts(paths, windows=tuple(windows))
+    ):
         if any(marks):
             votes[code] = {channel: count for channel, count in zip(CHANNELS, marks, strict=True) if count}
         else:
@@ -252,9 +257,9 @@ def counts(
 
 
 @built_once
-def _counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
+def _select_activity_counts(below: Sequence[str], *, windows: tuple[Window, ...]) -> Executable:
     """Build the union query for voter counts by channel and last-hour proposing activity."""
-    return union_all(select(_channels(below).subquery()), _last_minute(windows))
+    return union_all(select(_select_channel_counts(below).subquery()), _select_last_minute_activity(windows))
 
 
 @unpacks_until("on_board_at")
@@ -269,12 +274,12 @@ class LatePosting(NamedTuple):
     owner: str = ""
 
 
-def posted(paths: Sequence[str]) -> Sequence[Any]:
+def list_notice_postings(paths: Sequence[str]) -> Sequence[Any]:
     """Return (code, owner code, published, first put on the board, first released) for the areas' notices."""
-    return db.session.execute(*_postings(paths, whole=is_district(paths))).all()
+    return db.session.execute(*_select_postings(paths, whole=is_district(paths))).all()
 
 
-def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
+def find_late_postings(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosting], list[Hung]]:
     """Return two lists of red-flag rows: public notices put on the notice board late, and those put up just before
     they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
     """
@@ -284,13 +289,13 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
         due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
         if (on_board_at or now) > due:
             late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
-        if row := hung_last(code, owner, on_board_at, released_at):
+        if row := flag_late_posting(code, owner, on_board_at, released_at):
             last_minute.append(row)
     return late, last_minute
 
 
 @built_once
-def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
+def _select_postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
     """Build the query for the areas' public notices that have an end date.
 
     Selects code, owner code, publication time, first posting on the board and first release.
@@ -315,20 +320,20 @@ class LastMinute(NamedTuple):
     steps: int
 
 
-def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
+def _select_last_minute_activity(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
     """Build the red-flag query for cycles with a suspicious number and share of submissions and seconds in the last
     hour of the proposal period. Selects cycle id and that count, padded with zeros for a UNION.
     """
-    seconds_left = extract("epoch", Phase.ends_at) - extract("epoch", JournalEntry.at)
+    seconds_left = extract("epoch", Phase.ends_at) - extract("epoch", AuditEntry.at)
     last_hour_count = func.count().filter(seconds_left <= int(flag_rules.LAST.total_seconds()))
     return (
         select(cast(SubjectRow.cycle_id, String), last_hour_count, *(literal(0) for _ in CHANNELS))
         .join(
-            JournalEntry,
-            and_(JournalEntry.subject_id == SubjectRow.id, JournalEntry.subject_kind == SubjectRow.kind),
+            AuditEntry,
+            and_(AuditEntry.subject_id == SubjectRow.id, AuditEntry.subject_kind == SubjectRow.kind),
         )
         .join(Phase, and_(Phase.cycle_id == SubjectRow.cycle_id, Phase.name == "proposing"))
-        .where(JournalEntry.act.in_(IN_WINDOW), JournalEntry.at < Phase.ends_at)
+        .where(AuditEntry.act.in_(IN_WINDOW), AuditEntry.at < Phase.ends_at)
         .where(
             SubjectRow.kind == "proposal", SubjectRow.cycle_id.in_([window.cycle_id for window in windows])
         )
@@ -355,7 +360,9 @@ def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = No
     and `now`.
     """
     times_by_origin: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
-    for facts, place, at in db.session.execute(*_by_the_roll(paths, since or now - flag_rules.ORIGIN_DAYS)):
+    for facts, place, at in db.session.execute(
+        *_select_account_events(paths, since or now - flag_rules.ORIGIN_DAYS)
+    ):
         parsed = canonical.load(facts.encode())
         assert isinstance(parsed, dict)
         if "origin" in parsed and at <= now:  # earlier releases recorded none for activation codes
@@ -370,16 +377,16 @@ def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = No
 
 
 @built_once
-def _by_the_roll(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
+def _select_account_events(below: Sequence[str], since: datetime) -> Select[str, str, datetime]:
     """Build the query for (audit facts, community name, time) of residents' registrations, activations and password
     resets after `since`.
     """
-    helped = select(JournalEntry.id).where(JournalEntry.on_behalf_of.is_not(None), JournalEntry.at > since)
+    helped = select(AuditEntry.id).where(AuditEntry.on_behalf_of.is_not(None), AuditEntry.at > since)
     return (
-        select(JournalEntry.facts, place_name(), JournalEntry.at)
-        .join(RollEntry, RollEntry.person_id == JournalEntry.on_behalf_of)
+        select(AuditEntry.facts, place_name(), AuditEntry.at)
+        .join(RollEntry, RollEntry.person_id == AuditEntry.on_behalf_of)
         .join(Place, Place.id == RollEntry.place_id)
         .where(within(Place.path, below), RollEntry.removed_at.is_(None))
-        .where(JournalEntry.act.in_(BY_THE_ROLL), JournalEntry.id.in_(helped))
-        .order_by(JournalEntry.id)
+        .where(AuditEntry.act.in_(BY_THE_ROLL), AuditEntry.id.in_(helped))
+        .order_by(AuditEntry.id)
     )

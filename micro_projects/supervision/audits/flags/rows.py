@@ -50,7 +50,7 @@ class Project(NamedTuple):
 
 
 @unpacks_until("percent")
-class Firm(NamedTuple):
+class DominantContractor(NamedTuple):
     """A flag row: a contractor with many contracts in one community."""
 
     firm: str
@@ -77,7 +77,7 @@ class Split(NamedTuple):
     url: str = ""
 
 
-class Varied(NamedTuple):
+class SuspiciousVariation(NamedTuple):
     """A flag row: a project whose variations are just under, or far over, the council's threshold."""
 
     title: str
@@ -88,7 +88,7 @@ class Varied(NamedTuple):
     variations: int
 
 
-class Dear(NamedTuple):
+class ExpensiveProject(NamedTuple):
     """A flag row: a project much more expensive than similar ones."""
 
     title: str
@@ -99,7 +99,7 @@ class Dear(NamedTuple):
     similar: int
 
 
-class Apart(NamedTuple):
+class AcceptedButUnsolved(NamedTuple):
     """A flag row: a project that passed acceptance at once but that residents do not consider solved."""
 
     title: str
@@ -108,7 +108,7 @@ class Apart(NamedTuple):
     percent: str
 
 
-class Paper(NamedTuple):
+class HighPaperShare(NamedTuple):
     """A flag row: a round with a disproportionate share of paper and booth votes."""
 
     round: str

@@ -16,13 +16,13 @@ from micro_projects.kernel.money import Money
 from micro_projects.kernel.text import bigrams
 from micro_projects.supervision.audits.flags.deviation_rules import measure_spread
 from micro_projects.supervision.audits.flags.name_rules import NameIndex
-from micro_projects.supervision.audits.flags.rows import Apart as Apart
-from micro_projects.supervision.audits.flags.rows import Dear as Dear
-from micro_projects.supervision.audits.flags.rows import Firm as Firm
-from micro_projects.supervision.audits.flags.rows import Paper as Paper
+from micro_projects.supervision.audits.flags.rows import AcceptedButUnsolved as AcceptedButUnsolved
+from micro_projects.supervision.audits.flags.rows import DominantContractor as DominantContractor
+from micro_projects.supervision.audits.flags.rows import ExpensiveProject as ExpensiveProject
+from micro_projects.supervision.audits.flags.rows import HighPaperShare as HighPaperShare
 from micro_projects.supervision.audits.flags.rows import Project as Project
 from micro_projects.supervision.audits.flags.rows import Split as Split
-from micro_projects.supervision.audits.flags.rows import Varied as Varied
+from micro_projects.supervision.audits.flags.rows import SuspiciousVariation as SuspiciousVariation
 
 NEAR_CAP = 97
 """The percentage of the cap from which an estimate is flagged."""
@@ -83,30 +83,32 @@ def share(part: int, whole: int) -> str:
     return f"{tenths // 10}.{tenths % 10}"
 
 
-def same_firm(projects: Iterable[Project]) -> list[Firm]:
+def find_dominant_contractors(projects: Iterable[Project]) -> list[DominantContractor]:
     """Return contractors with at least `SAME_FIRM` contracts and most of the contract value in a community, most
     contracts first.
     """
     groups: dict[tuple[int, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
-    for project in _once(projects):
+    for project in _deduplicate_contracts(projects):
         if project.firm_id is not None and project.contract is not None:
             groups[project.firm_id, project.place].append(project)
             spent[project.place] += project.contract.fen
     flagged = []
     for (_contractor_id, place), contracts in groups.items():
-        total = _total(contracts)
+        total = _sum_contracts(contracts)
         if len(contracts) >= SAME_FIRM and total.fen * 100 >= spent[place] * SAME_FIRM_SHARE:
             codes = sorted(project.code for project in contracts)
             part = share(total.fen, spent[place])
             url = f"/projects/{codes[0]}"
             flagged.append(
-                Firm(contracts[0].firm or "", place, len(contracts), total, part, "、".join(codes), url)
+                DominantContractor(
+                    contracts[0].firm or "", place, len(contracts), total, part, "、".join(codes), url
+                )
             )
     return sorted(flagged, key=lambda row: (-row.contracts, -row.total.fen, row.firm))
 
 
-def _once(contracts: Iterable[Project]) -> Iterable[Project]:
+def _deduplicate_contracts(contracts: Iterable[Project]) -> Iterable[Project]:
     """Return only the first contract for each project and contractor, so that re-signing is not counted twice."""
     first: dict[tuple[str, int | None], Project] = {}
     for project in contracts:
@@ -122,7 +124,7 @@ def split(projects: Iterable[Project]) -> list[Split]:
     below the threshold and had no competitor; together they reach it.
     """
     groups: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
-    for project in _once(projects):
+    for project in _deduplicate_contracts(projects):
         if (
             project.firm_id is None
             or project.contract is None
@@ -135,25 +137,25 @@ def split(projects: Iterable[Project]) -> list[Split]:
     runs: dict[frozenset[str], Split] = {}
     for contracts in groups.values():
         contracts.sort(key=lambda project: (project.signed_on, project.code))
-        title_terms = _words(contracts)
+        title_terms = _index_title_bigrams(contracts)
         for seed in contracts:
             similar = [
                 project
                 for project in contracts
-                if project is seed or _alike(title_terms[project.code], title_terms[seed.code])
+                if project is seed or _are_similar(title_terms[project.code], title_terms[seed.code])
             ]
-            for run in _runs(similar):
-                if seed in run and (flagged := _split(run)):
+            for run in _iter_signing_runs(similar):
+                if seed in run and (flagged := _flag_split_run(run)):
                     runs[frozenset(project.code for project in run)] = flagged
     longest = [run for codes, run in runs.items() if not any(codes < other for other in runs)]
     return sorted(longest, key=lambda row: (-row.total.fen, row.codes))
 
 
-def _split(run: Sequence[Project]) -> Split | None:
+def _flag_split_run(run: Sequence[Project]) -> Split | None:
     """Return a flag row if two or more contracts together reach the competitive-quotation threshold, otherwise
     None.
     """
-    limit, total = Money(max(project.compared_from.fen for project in run)), _total(run)
+    limit, total = Money(max(project.compared_from.fen for project in run)), _sum_contracts(run)
     first, last = run[0], run[-1]
     if len(run) < 2 or total < limit or first.signed_on is None or last.signed_on is None:
         return None
@@ -163,7 +165,7 @@ def _split(run: Sequence[Project]) -> Split | None:
     )
 
 
-def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
+def _iter_signing_runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
     """Yield each maximal run of date-ordered contracts signed within `SPLIT_DAYS`."""
     days = [project.signed_on or date.min for project in ordered]
     reached = 0
@@ -176,18 +178,20 @@ def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
             reached = last
 
 
-def varied(projects: Iterable[Project]) -> list[Varied]:
+def find_suspicious_variations(projects: Iterable[Project]) -> list[SuspiciousVariation]:
     """Return projects whose variations are just under the council's threshold or far over it, largest share first."""
     flagged = [
         (project.varied.fen * 1000 // project.contract.fen, project)
         for project in projects
         if project.contract
         and project.variations
-        and _much_varied(project.varied.fen * 1_000_000, project.contract.fen * project.council_from)
+        and _is_suspicious_variation(
+            project.varied.fen * 1_000_000, project.contract.fen * project.council_from
+        )
     ]
     flagged.sort(key=lambda pair: (-pair[0], pair[1].code))
     return [
-        Varied(
+        SuspiciousVariation(
             project.title,
             project.url,
             project.contract,
@@ -200,14 +204,14 @@ def varied(projects: Iterable[Project]) -> list[Varied]:
     ]
 
 
-def _much_varied(total: int, limit: int) -> bool:
+def _is_suspicious_variation(total: int, limit: int) -> bool:
     """Return whether a contract's variations are suspicious: just under (90–100% of) the `limit` that needs council
     approval, or at least three times it. `total` is pre-multiplied by 100.
     """
     return limit > 0 and (limit * VARIED <= total <= limit * 100 or total >= limit * MUCH)
 
 
-def dear(projects: Sequence[Project]) -> list[Dear]:
+def find_expensive_projects(projects: Sequence[Project]) -> list[ExpensiveProject]:
     """Return projects much more expensive than the median of at least `SIMILAR` similar ones, by unit price or else
     total price.
     """
@@ -221,9 +225,11 @@ def dear(projects: Sequence[Project]) -> list[Dear]:
     for project in projects:
         if not project.contract:
             continue
-        prices, threshold = _prices(project, find_similar(project.kind, project.title, ALIKE / 100))
+        prices, threshold = _list_comparable_prices(
+            project, find_similar(project.kind, project.title, ALIKE / 100)
+        )
         if len(prices) >= SIMILAR and (usual := Money(int(median(prices)))):
-            row = Dear(
+            row = ExpensiveProject(
                 project.title,
                 project.url,
                 project.contract,
@@ -244,7 +250,7 @@ _Price = tuple[str, int, str, int | None]
 """A project's code, contract amount in fen, unit and quantity."""
 
 
-def _prices(project: Project, similar: Sequence[_Price]) -> tuple[list[int], int]:
+def _list_comparable_prices(project: Project, similar: Sequence[_Price]) -> tuple[list[int], int]:
     """Return (prices in fen of the similar projects `similar`, percentage of their median from which `project` is flagged as
     expensive). Prices are scaled to its quantity if enough projects share its unit.
     """
@@ -263,22 +269,22 @@ def _prices(project: Project, similar: Sequence[_Price]) -> tuple[list[int], int
     return [fen for code, fen, _, _ in similar if code != own_code], DEARER_WHOLE
 
 
-def _words(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
+def _index_title_bigrams(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
     """Return each project's title bigrams, by project code."""
     return {project.code: frozenset(bigrams(project.title)) for project in projects}
 
 
 def titles_alike(one: str, other: str) -> bool:
     """Return whether two titles are similar, by the Dice coefficient of their bigrams."""
-    return _alike(frozenset(bigrams(one)), frozenset(bigrams(other)))
+    return _are_similar(frozenset(bigrams(one)), frozenset(bigrams(other)))
 
 
-def _alike(terms: frozenset[str], other_terms: frozenset[str]) -> bool:
+def _are_similar(terms: frozenset[str], other_terms: frozenset[str]) -> bool:
     """Return whether two bigram sets have a Dice coefficient of at least `ALIKE` percent."""
     return 200 * len(terms & other_terms) >= ALIKE * (len(terms) + len(other_terms)) > 0
 
 
-def apart(projects: Iterable[Project]) -> list[Apart]:
+def find_accepted_but_unsolved(projects: Iterable[Project]) -> list[AcceptedButUnsolved]:
     """Return projects that passed acceptance first time but that too few of at least `ANSWERS` residents consider
     solved.
     """
@@ -292,13 +298,13 @@ def apart(projects: Iterable[Project]) -> list[Apart]:
         and project.answers >= ANSWERS
     ]
     return [
-        Apart(project.title, project.url, answers, share(yes, answers))
+        AcceptedButUnsolved(project.title, project.url, answers, share(yes, answers))
         for project, answers, yes in flagged
         if yes * 10_000 < answers * project.solved_from
     ]
 
 
-def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
+def find_high_paper_shares(rounds: Mapping[str, Mapping[str, int]]) -> list[HighPaperShare]:
     """Return red-flag rows for voting rounds whose share of paper and booth votes is at least twice that of the
     others, or 40% for a sole round. `rounds` maps code -> channel -> votes.
     """
@@ -319,11 +325,13 @@ def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
         if on_paper >= PAPER_VOTES and is_unusual:
             others = share(other_paper, other_votes)
             flagged.append(
-                Paper(code, f"/rounds/{code}/result", votes, on_paper, share(on_paper, votes), others)
+                HighPaperShare(
+                    code, f"/rounds/{code}/result", votes, on_paper, share(on_paper, votes), others
+                )
             )
     return flagged
 
 
-def _total(projects: Iterable[Project]) -> Money:
+def _sum_contracts(projects: Iterable[Project]) -> Money:
     """Return the sum of the projects' contract amounts."""
     return Money(sum(project.contract.fen for project in projects if project.contract))

@@ -20,7 +20,7 @@ from micro_projects.supervision.audits.flags.money_checks import CHECKS as MONEY
 from micro_projects.supervision.audits.flags.peers.cache import compare_district
 from micro_projects.supervision.audits.flags.peers.checks import RULES
 from micro_projects.supervision.audits.flags.peers.rows import Lead
-from micro_projects.supervision.audits.flags.period import ALL_TIME, Located, Period, locate_subjects
+from micro_projects.supervision.audits.flags.period import ALL_TIME, Period, SubjectLocation, locate_subjects
 from micro_projects.supervision.audits.flags.role_queries import CombinedRoles, list_combined_roles
 
 PROJECT = ("title", N_("项目"), "text")
@@ -195,18 +195,20 @@ class Flag:
 
 
 @dataclass(frozen=True, slots=True)
-class Looked:
+class FlagResults:
     """The evaluated flags, and the district's subjects by code."""
 
     flags: list[Flag]
     only_newest: list[tuple[str, int]]
     """Always empty: every record is examined."""
-    subjects: Mapping[str, Located] = field(default_factory=dict)
+    subjects: Mapping[str, SubjectLocation] = field(default_factory=dict)
     cached_at: datetime | None = None
     """When the peer comparisons were computed, if they come from the cache."""
 
 
-def looked(paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only: str = "") -> Looked:
+def evaluate_flags(
+    paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only: str = ""
+) -> FlagResults:
     """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries."""
     checks = [check for check in CHECKS if only in ("", check.code)]
     subjects = locate_subjects(period)
@@ -224,10 +226,10 @@ def looked(paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only:
         for code, leads in everywhere.items():
             rows[code] = [linked for lead in leads if (linked := _link_lead(lead, audited))]
     flags = sorted((Flag(check, rows[check.code]) for check in checks), key=_rank_flag)
-    return Looked(flags, [], subjects, compared_at if compared_at < now else None)
+    return FlagResults(flags, [], subjects, compared_at if compared_at < now else None)
 
 
-def _link_lead(lead: Lead, audited: Mapping[str, Located]) -> Lead | None:
+def _link_lead(lead: Lead, audited: Mapping[str, SubjectLocation]) -> Lead | None:
     """Return the lead linked to its first audited subject, or None if it has none."""
     for code in lead.subjects:
         if location := audited.get(code):
@@ -254,30 +256,30 @@ def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
 def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> dict[str, Sequence[Any]]:
     """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
     rulesets, windows = flag_queries.cycles(paths)
-    projects, with_earlier_costs, signed = flag_queries.with_contracts(paths, rulesets)
-    money = money_queries.money(paths, now)
+    projects, with_earlier_costs, signed = flag_queries.load_projects_and_contracts(paths, rulesets)
+    money = money_queries.load_financial_rows(paths, now)
     channels, last_minute = flag_queries.counts(paths, windows)
-    notices = flag_queries.posted(paths)
-    late, posted_last_minute = flag_queries.late_and_hung(notices, now)
+    notices = flag_queries.list_notice_postings(paths)
+    late, posted_last_minute = flag_queries.find_late_postings(notices, now)
     return {
         "bank": money.lines,
         "explained": money_queries.find_explained_months(paths),
         "hasty": money_rules.hasty(money.payments),
         "same_ratio": money_rules.same_ratio(money.bids),
-        "in_turn": money_rules.in_turn(money.bids),
+        "in_turn": money_rules.find_bid_rotations(money.bids),
         "hung": posted_last_minute,
         "near_cap": flag_queries.near_cap(paths, rulesets),
         "limit_split": list_splits(paths, rulesets),
-        "same_firm": flag_rules.same_firm(signed),
+        "same_firm": flag_rules.find_dominant_contractors(signed),
         "split": flag_rules.split(signed),
-        "varied": flag_rules.varied(signed),
-        "dear": flag_rules.dear(with_earlier_costs),
-        "paper": flag_rules.paper(channels),
+        "varied": flag_rules.find_suspicious_variations(signed),
+        "dear": flag_rules.find_expensive_projects(with_earlier_costs),
+        "paper": flag_rules.find_high_paper_shares(channels),
         "late": late,
         "last_minute": last_minute,
         "same_origin": flag_queries.same_origin(paths, period.ends_at, period.starts_at),
         "combined_roles": list_combined_roles(paths),
-        "apart": flag_rules.apart(projects),
+        "apart": flag_rules.find_accepted_but_unsolved(projects),
     }
 
 

@@ -30,7 +30,7 @@ def unmask_person(by: Actor, place: Place, person_id: int, reason: str, now: dat
     permit(by, "audit.unmask", place.id, place.path)
     require(reason.strip(), rules.NO_REASON)
     name = require_found(secret(person_id, "name"), rules.NO_PERSON)
-    _note(by, place, reason, now, person_id=person_id)
+    _record_unmasking(by, place, reason, now, person_id=person_id)
     return name
 
 
@@ -40,11 +40,11 @@ def unmask_file(by: Actor, token: str, reason: str, now: datetime) -> File:
     permit(by, "audit.unmask", row.place_id, row.path)
     require(row.sealed_alt != "", WITHHELD)
     require(reason.strip(), rules.NO_REASON)
-    _note(by, db.session.get_one(Place, row.place_id), reason, now, file_id=row.id)
+    _record_unmasking(by, db.session.get_one(Place, row.place_id), reason, now, file_id=row.id)
     return row
 
 
-def _note(
+def _record_unmasking(
     by: Actor,
     place: Place,
     reason: str,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any
 
-from micro_projects.community.files.actions import Prepared, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal.actions import apply_transition
 from micro_projects.community.journal.models import SubjectRow
@@ -82,14 +82,14 @@ def raise_finding(
     now: datetime,
     *,
     inspection: Inspection | None = None,
-    photo: Prepared | None = None,
+    photo: StoredUpload | None = None,
     alt: str = "",
     payment: int | None = None,
     amount: Money | None = None,
     office: str = finding_rules.ANY_HANDLER,
     others: Sequence[str] = (),
     deadline: date | None = None,
-    documents: Sequence[Prepared] = (),
+    documents: Sequence[StoredUpload] = (),
 ) -> Finding:
     """Create, publish and return a finding about a subject, and notify those who must answer it.
 
@@ -97,7 +97,7 @@ def raise_finding(
     number. The responsible `office` and each of the `others` answer separately.
     """
     permit(by, "finding.raise", about.place_id, about.path)
-    raised_as = _as(by, about)
+    raised_as = _require_raiser_role(by, about)
     require(text.strip(), rules.SAYS_NOTHING)
     require(amount is None or amount > ZERO, NOTHING_TO_MOVE)
     if payment is not None:
@@ -159,7 +159,7 @@ def _require_staffed(finding: Finding, offices: Sequence[str], now: datetime) ->
         require(staffed, finding_rules.VACANT_OFFICE, office=finding_rules.OFFICES[office])
 
 
-def _announce(by: Actor, finding: Finding, documents: Sequence[Prepared], now: datetime) -> None:
+def _announce(by: Actor, finding: Finding, documents: Sequence[StoredUpload], now: datetime) -> None:
     """Publish a new finding with its documents, and notify its addressees and, about money, finance."""
     code, due, url = finding.code, finding.due_at, handing_over.url(finding)
     facts = _attach_documents(by, finding, documents, now)
@@ -174,7 +174,10 @@ def _announce(by: Actor, finding: Finding, documents: Sequence[Prepared], now: d
     _disclose(finding, "finding.raised", message, now, finding.text, **facts)
     oversight_hooks.finding_raised.emit(finding, by, now)
     send_notification(
-        _answerers(finding, now), build_message(notifications.RAISED, finding=code, due=due), url, now
+        _find_addressee_ids(finding, now),
+        build_message(notifications.RAISED, finding=code, due=due),
+        url,
+        now,
     )
     if finding.amount and finding.about_kind == "project" and "finance" not in finding.offices:
         message = build_message(TO_FINANCE, finding=code, amount=finding.amount)
@@ -182,7 +185,7 @@ def _announce(by: Actor, finding: Finding, documents: Sequence[Prepared], now: d
 
 
 def _attach_documents(
-    by: Actor, finding: Finding, documents: Sequence[Prepared], now: datetime
+    by: Actor, finding: Finding, documents: Sequence[StoredUpload], now: datetime
 ) -> dict[str, Any]:
     """Attach documents to a new finding or its latest answer, and return the facts that publish their hashes."""
     if not documents:
@@ -195,7 +198,7 @@ def _attach_documents(
     return {"documents": [document.sha256.hex() for document in documents]}
 
 
-def _as(by: Actor, subject: SubjectRow) -> str:
+def _require_raiser_role(by: Actor, subject: SubjectRow) -> str:
     """Return the role in which the actor raises a finding: ``auditor``, ``affairs`` or ``supervisor``.
 
     Raises `Refused` if none applies.
@@ -213,10 +216,10 @@ def answer(
     text: str,
     now: datetime,
     *,
-    photo: Prepared | None = None,
+    photo: StoredUpload | None = None,
     alt: str = "",
     office: str = "",
-    documents: Sequence[Prepared] = (),
+    documents: Sequence[StoredUpload] = (),
 ) -> None:
     """Record and publish the answer of one addressee, by default the actor's own. The last one starts the review.
 
@@ -231,7 +234,7 @@ def answer(
     allowed = addressees.list_answerable(by, finding)
     office = office or next(iter(allowed), "")
     require(office in allowed, finding_rules.NOT_AWAITED)
-    _give_way(finding, now)
+    _replace_recused_supervisors(finding, now)
     number = finding.answers + 1
     about = Subject(finding.about_kind, finding.about_id)
     file = attach_file(by, photo, about, finding.place_id, finding.path, alt, now) if photo else None
@@ -266,19 +269,21 @@ def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any],
     """Publish the last answer of a round and notify the reviewers."""
     due = places.due_after(now, rules.REVIEW_DAYS)
     finding.due_at, finding.overdue_at = due, None
-    takeover = _taken_over(finding, now)
+    takeover = _build_takeover_params(finding, now)
     message = build_message(TAKEN_OVER if takeover else ANSWERED, finding=finding.code, due=due, **takeover)
     _disclose(finding, "finding.answered", message, now, text, **facts)
     notification = build_message(
         notifications.TAKEN_OVER if takeover else notifications.ANSWERED, finding=finding.code, due=due
     )
-    send_notification(review_queries.free(finding, now), notification, handing_over.url(finding), now)
+    send_notification(
+        review_queries.list_eligible_reviewers(finding, now), notification, handing_over.url(finding), now
+    )
     handing_over.ask_for_another(finding, now)
     if rules.hold_ends(finding.rounds):
-        _lift(by, finding, now)
+        _lift_payment_hold(by, finding, now)
 
 
-def _give_way(finding: Finding, now: datetime) -> None:
+def _replace_recused_supervisors(finding: Finding, now: datetime) -> None:
     """Replace those supervisors of the finding's project who now have a conflict of interest, so that they do not
     review it.
     """
@@ -288,17 +293,17 @@ def _give_way(finding: Finding, now: datetime) -> None:
         seat_actions.replace(CLOCK_ACTOR, finding.about_id, recused, "conflict", now)
 
 
-def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
+def _build_takeover_params(finding: Finding, now: datetime) -> dict[str, Sentence]:
     """Return ``{"holder": label}``, a message parameter naming the role that took over a finding's review; an empty
     dict if the person who raised it still reviews.
     """
-    reviewer_role = review_queries.turn(finding, now)
+    reviewer_role = review_queries.get_reviewer_role(finding, now)
     return {} if reviewer_role == "raiser" else {"holder": build_message(rules.REVIEWERS[reviewer_role])}
 
 
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Accept the answer to a finding, close it and lift any payment hold. Unrecovered money needs a reason."""
-    _review(by, finding, "close", text, now)
+    _record_review(by, finding, "close", text, now)
     if finding.amount and not text.strip():
         outstanding = finding.amount - recovery_queries.sum_for_finding(finding.id)
         require(not outstanding, finding_rules.UNRECOVERED, amount=outstanding)
@@ -308,29 +313,29 @@ def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
 def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Reject the answer to a finding with a reason and set a deadline for a new one."""
     require(text.strip(), rules.SAYS_NOTHING)
-    _review(by, finding, "send_back", text, now)
+    _record_review(by, finding, "send_back", text, now)
     due = finding.due_at = max(_compute_deadline(finding.severity, None, now), finding.deadline_at or now)
     message = build_message(SENT_BACK, finding=finding.code, due=due)
     _disclose(finding, "finding.sent_back", message, now, text)
     notification = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
-    send_notification(_answerers(finding, now), notification, handing_over.url(finding), now)
+    send_notification(_find_addressee_ids(finding, now), notification, handing_over.url(finding), now)
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     """Withdraw an unanswered finding that the actor raised, publishing the reason."""
     require(text.strip(), rules.SAYS_NOTHING)
-    _review(by, finding, "drop", text, now)
+    _record_review(by, finding, "drop", text, now)
     require(not recovery_queries.sum_for_finding(finding.id), finding_rules.RECOVERED_ALREADY)
     _disclose(finding, "finding.dropped", build_message(DROPPED, finding=finding.code), now, text)
 
 
-def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
+def _record_review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> None:
     """Check and record the reviewer's decision `act` on a finding: ``close``, ``send_back`` or ``drop``.
 
     Closing or dropping sends notifications and lifts any payment hold.
     """
     permit(by, "finding.review", finding.place_id, finding.path)
-    require(by.id not in review_queries.aside(finding), rules.INTERESTED)
+    require(by.id not in review_queries.list_recused_reviewers(finding), rules.INTERESTED)
     require(may_review(by, finding, now) and (act != "drop" or by.id == finding.raised_by), rules.NOT_RAISER)
     require(act != "drop" or not finding.answers, rules.ANSWERED_ALREADY)
     settled = act != "send_back"
@@ -343,15 +348,17 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     db.session.flush()
     if settled:
         notification = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
-        send_notification(_answerers(finding, now), notification, handing_over.url(finding), now)
-        _lift(by, finding, now)
+        send_notification(_find_addressee_ids(finding, now), notification, handing_over.url(finding), now)
+        _lift_payment_hold(by, finding, now)
 
 
 def may_review(by: Actor | None, finding: Finding, now: datetime) -> bool:
     """Return whether the actor is a current, unrecused reviewer of the finding."""
     if by is None or not by.roles & rules.RAISED_AS.keys():
         return False
-    return by.id in review_queries.reviewers(finding, now) and by.id not in review_queries.aside(finding)
+    return by.id in review_queries.reviewers(
+        finding, now
+    ) and by.id not in review_queries.list_recused_reviewers(finding)
 
 
 def may_answer(by: Actor | None, finding: Finding) -> bool:
@@ -381,7 +388,7 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     _disclose(finding, "finding.hold", message, now)
 
 
-def _lift(by: Actor, finding: Finding, now: datetime) -> None:
+def _lift_payment_hold(by: Actor, finding: Finding, now: datetime) -> None:
     """Lift the finding's payment hold, if one is active, and publish that."""
     hold = finding_queries.hold_of(finding.id)
     if hold is None or hold.lifted_at is not None:
@@ -400,12 +407,12 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     permit(by, "finding.disclose_overdue", finding.place_id, finding.path)
     if finding.state == "answered":
         due = finding.due_at
-        _give_way(finding, now)
+        _replace_recused_supervisors(finding, now)
         if finding.due_at != due:  # recused reviewers were replaced and the deadline reset
             return
     finding.overdue_at = now
     journal.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
-    takeover = _taken_over(finding, now) if finding.state == "answered" else {}
+    takeover = _build_takeover_params(finding, now) if finding.state == "answered" else {}
     message = build_message(
         LATE_TAKEN_OVER if takeover else LATE[finding.state],
         finding=finding.code,
@@ -421,11 +428,11 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
     _disclose(finding, "finding.overdue", message, now, **facts)
     escalation_actions.start_escalation(finding, now)
     if finding.state == "answered":
-        _lift(by, finding, now)
+        _lift_payment_hold(by, finding, now)
         handing_over.ask_for_another(finding, now)
 
 
-def _answerers(finding: Finding, now: datetime) -> set[int]:
+def _find_addressee_ids(finding: Finding, now: datetime) -> set[int]:
     """Return the ids of the people behind all of a finding's addressees."""
     finance = ["finance"] if finding.payment else []  # not stored as an addressee by earlier releases
     return addressees.find_people(finding, [*finding.offices, *finance], now)

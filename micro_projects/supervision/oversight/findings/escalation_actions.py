@@ -39,5 +39,9 @@ def _notify(finding: Finding, text: str, superiors: Sequence[str], now: datetime
     assert finding.due_at is not None
     message = build_message(text, finding=finding.code, n=(now - finding.due_at).days + 1)
     send_notification(
-        people | review_queries.free(finding, now), message, handing_over.url(finding), now, at_once=True
+        people | review_queries.list_eligible_reviewers(finding, now),
+        message,
+        handing_over.url(finding),
+        now,
+        at_once=True,
     )

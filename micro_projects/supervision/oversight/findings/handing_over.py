@@ -16,18 +16,18 @@ from micro_projects.web.i18n.messages import build_message
 
 
 @contextmanager
-def of_answers(project_id: int, now: datetime) -> Iterator[None]:
+def hand_over_reviews(project_id: int, now: datetime) -> Iterator[None]:
     """Wrap a change of supervisors and notify new reviewers of the project's answered findings.
 
     The deadline restarts if all reviewers changed.
     """
     waiting = [
-        (answered_finding, review_queries.free(answered_finding, now))
+        (answered_finding, review_queries.list_eligible_reviewers(answered_finding, now))
         for answered_finding in review_queries.answered(project_id)
     ]
     yield
     for finding, before in waiting:
-        after = review_queries.free(finding, now)
+        after = review_queries.list_eligible_reviewers(finding, now)
         if after and not after & before:
             finding.due_at, finding.overdue_at = places.due_after(now, rules.REVIEW_DAYS), None
         message = build_message(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
@@ -39,8 +39,8 @@ def of_answers(project_id: int, now: datetime) -> Iterator[None]:
 
 def ask_for_another(finding: Finding, now: datetime) -> None:
     """Notify officers and administrators if a finding's review falls to a role in which nobody is eligible."""
-    reviewer_role = review_queries.turn(finding, now)
-    if reviewer_role in rules.TAKE_OVER and not review_queries.free(finding, now):
+    reviewer_role = review_queries.get_reviewer_role(finding, now)
+    if reviewer_role in rules.TAKE_OVER and not review_queries.list_eligible_reviewers(finding, now):
         message = build_message(
             notifications.NOBODY_LOOKS,
             finding=finding.code,

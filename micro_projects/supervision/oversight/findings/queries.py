@@ -34,10 +34,10 @@ from micro_projects.supervision.oversight.findings.models import FindingAttachme
 from micro_projects.supervision.oversight.machine import FINDING
 from micro_projects.supervision.oversight.models import Finding, FindingAnswer, FindingReview, PaymentHold
 
-Shown = tuple[Finding, str]
+FindingWithRaiser = tuple[Finding, str]
 
 
-def about(kind: str, code: str) -> SubjectRow:
+def get_subject(kind: str, code: str) -> SubjectRow:
     """Return the subject with this kind and code. Raises `Refused` (404) if there is none."""
     query = select(SubjectRow).where(SubjectRow.kind == kind, SubjectRow.code == code)
     return require_found(db.session.scalar(query), rules.NOTHING_THERE)
@@ -45,12 +45,12 @@ def about(kind: str, code: str) -> SubjectRow:
 
 def finding(code: str) -> Finding:
     """Return the finding with this code. Raises `Refused` (404) if there is none."""
-    row: Finding | None = db.session.scalar(*_finding(code))
+    row: Finding | None = db.session.scalar(*_select_finding(code))
     return require_found(row, rules.NO_FINDING)
 
 
 @built_once
-def _finding(code: str) -> Select[Finding]:
+def _select_finding(code: str) -> Select[Finding]:
     """Build the query for the finding with this code, loading its display text."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(SubjectRow.kind == "finding", SubjectRow.code == code)
@@ -61,27 +61,27 @@ def next_number(about_id: int) -> int:
     return (db.session.scalar(select(func.count()).where(Finding.about_id == about_id)) or 0) + 1
 
 
-def of_subject(about_id: int) -> Sequence[Shown]:
+def of_subject(about_id: int) -> Sequence[FindingWithRaiser]:
     """Return up to 100 (finding, raiser's name) pairs about a subject, newest first."""
-    return [(row[0], row[1]) for row in db.session.execute(*_of_subject(about_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_for_subject(about_id))]
 
 
 @built_once
-def _of_subject(about_id: int) -> Select[Finding, str]:
+def _select_for_subject(about_id: int) -> Select[Finding, str]:
     """Build the query for a subject's newest 100 findings with their raisers' names."""
-    return _named(select(Finding, Person.public_name).where(Finding.about_id == about_id).limit(100))
+    return _join_raiser(select(Finding, Person.public_name).where(Finding.about_id == about_id).limit(100))
 
 
-def of_payment(project_id: int, number: int) -> Sequence[Shown]:
+def of_payment(project_id: int, number: int) -> Sequence[FindingWithRaiser]:
     """Return the (finding, raiser's name) pairs about one payment, newest first."""
-    return [(row[0], row[1]) for row in db.session.execute(*_of_payment(project_id, number))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_for_payment(project_id, number))]
 
 
 @built_once
-def _of_payment(project_id: int, number: int) -> Executable:
+def _select_for_payment(project_id: int, number: int) -> Executable:
     """Build the query for the findings about one payment, with their raisers' names."""
     query = select(Finding, Person.public_name).where(Finding.about_id == project_id)
-    return _named(query.where(Finding.payment == number))
+    return _join_raiser(query.where(Finding.payment == number))
 
 
 def open_of(about_id: int) -> list[int]:
@@ -119,7 +119,7 @@ def count_about(
     return query.where(Finding.severity.in_(rules.DEFECTS)).scalar_subquery()
 
 
-def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> Sequence[Shown]:
+def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> Sequence[FindingWithRaiser]:
     """Return a page of (finding, raiser's name) in and below an area, newest first, with ids below `after` (0 for
     the start).
     """
@@ -132,21 +132,21 @@ def below(path: str, limit: int, *, after: int = 0, open_only: bool = False) -> 
         query = query.where(Finding.id < after)
     if open_only:
         query = query.where(Finding.state != "closed")
-    return _shown(query.limit(limit))
+    return _fetch_with_raisers(query.limit(limit))
 
 
-def _shown(query: Select[Finding, str]) -> Sequence[Shown]:
+def _fetch_with_raisers(query: Select[Finding, str]) -> Sequence[FindingWithRaiser]:
     """Execute a findings query and return (finding, raiser's name) pairs, newest first."""
-    return [(row[0], row[1]) for row in db.session.execute(_named(query))]
+    return [(row[0], row[1]) for row in db.session.execute(_join_raiser(query))]
 
 
-def _named(query: Select[Finding, str]) -> Select[Finding, str]:
+def _join_raiser(query: Select[Finding, str]) -> Select[Finding, str]:
     """Join a findings query to the raiser, load the display text and order it newest first."""
     joined = query.join(Person, Person.id == Finding.raised_by)
     return joined.options(undefer(Finding.told)).order_by(Finding.id.desc())
 
 
-class Word(NamedTuple):
+class FindingResponse(NamedTuple):
     """An answer or review of a finding, with its author."""
 
     at: datetime
@@ -158,20 +158,22 @@ class Word(NamedTuple):
     """Whether a review accepted the answer; None for an answer."""
 
 
-def words(finding_id: int) -> list[Word]:
+def list_responses(finding_id: int) -> list[FindingResponse]:
     """Return a finding's answers and reviews, oldest first, with redaction applied."""
     answers, reviews = list_answers(finding_id), list_reviews(finding_id)
     responses = [
-        Word(answer.at, name, answer.by_id, text, answer.file_id, None) for answer, name, text in answers
+        FindingResponse(answer.at, name, answer.by_id, text, answer.file_id, None)
+        for answer, name, text in answers
     ]
     responses += [
-        Word(review.at, name, review.by_id, text, None, review.settled) for review, name, text in reviews
+        FindingResponse(review.at, name, review.by_id, text, None, review.settled)
+        for review, name, text in reviews
     ]
     return sorted(responses, key=lambda response: response.at)
 
 
 @built_once
-def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
+def _select_responses(finding_id: int, *, model: Any) -> Select[Any, str, str]:
     """Build the query for a finding's answers or reviews (`model`), with author name and redacted text."""
     redacted_text = telling.redact_column(
         model.text, Finding.about_kind, Finding.about_id, "finding.", "words"
@@ -186,12 +188,12 @@ def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
 
 def list_answers(finding_id: int) -> Sequence[Row[FindingAnswer, str, str]]:
     """Return a finding's answers, each with its author's name and redacted text."""
-    return db.session.execute(*_written(finding_id, model=FindingAnswer)).all()
+    return db.session.execute(*_select_responses(finding_id, model=FindingAnswer)).all()
 
 
 def list_reviews(finding_id: int) -> Sequence[Row[FindingReview, str, str]]:
     """Return a finding's reviews, each with its author's name and redacted text."""
-    return db.session.execute(*_written(finding_id, model=FindingReview)).all()
+    return db.session.execute(*_select_responses(finding_id, model=FindingReview)).all()
 
 
 def list_attachments(finding_id: int) -> Sequence[Row[int, File]]:
@@ -207,11 +209,11 @@ def hold_of(finding_id: int) -> PaymentHold | None:
 
 def holds(project_id: int) -> Sequence[Finding]:
     """Return the findings that currently hold a project's payments."""
-    return db.session.scalars(*_holds(project_id)).all()
+    return db.session.scalars(*_select_holding_findings(project_id)).all()
 
 
 @built_once
-def _holds(project_id: int) -> Select[Finding]:
+def _select_holding_findings(project_id: int) -> Select[Finding]:
     """Build the query for the findings that currently hold a project's payments."""
     return (
         select(Finding)

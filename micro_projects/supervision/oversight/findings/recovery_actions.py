@@ -58,7 +58,9 @@ def record_recovery(
     )
     db.session.flush()
     journal.write_audit_entry(by, "finding.record_recovery", finding.ref, now, posting=number, fen=amount.fen)
-    send_notification(review_queries.free(finding, now), message, handing_over.url(finding), now)
+    send_notification(
+        review_queries.list_eligible_reviewers(finding, now), message, handing_over.url(finding), now
+    )
 
 
 def _check_receipt(finding: Finding, contract: Contract, amount: Money, receipt: str) -> None:

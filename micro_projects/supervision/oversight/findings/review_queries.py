@@ -24,32 +24,36 @@ from micro_projects.supervision.oversight.rules import RAISED_AS, TAKE_OVER
 from micro_projects.web.formatting import ZONE
 
 
-def turn(finding: Finding, now: datetime) -> str:
+def get_reviewer_role(finding: Finding, now: datetime) -> str:
     """Return who is responsible for reviewing the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
     ``affairs`` (the supervisory committee).
     """
-    return str(db.session.scalars(*_turn_of(finding.id, day(now))).one())
+    return str(db.session.scalars(*_select_reviewer_role(finding.id, day(now))).one())
 
 
 @built_once
-def _turn_of(finding_id: int, today: date) -> Select[str]:
+def _select_reviewer_role(finding_id: int, today: date) -> Select[str]:
     """Build the query for who reviews the answer to a finding: ``raiser``, ``supervisor``, ``auditor`` or
     ``affairs``.
     """
-    query = select(_turn(today)).select_from(Finding).join(SubjectRow, SubjectRow.id == Finding.id)
+    query = (
+        select(_build_reviewer_role_case(today))
+        .select_from(Finding)
+        .join(SubjectRow, SubjectRow.id == Finding.id)
+    )
     return query.where(Finding.id == finding_id)
 
 
 def reviewers(finding: Finding, now: datetime) -> set[int]:
     """Return the ids of the people responsible for reviewing a finding's answer, including recused ones."""
-    role = turn(finding, now)
+    role = get_reviewer_role(finding, now)
     if role == "raiser":
         return {finding.raised_by}
-    query = _in(role, day(now)).where(Finding.id == finding.id, SubjectRow.id == Finding.id)
+    query = _select_role_holders(role, day(now)).where(Finding.id == finding.id, SubjectRow.id == Finding.id)
     return set(db.session.scalars(query))
 
 
-def aside(finding: Finding) -> set[int]:
+def list_recused_reviewers(finding: Finding) -> set[int]:
     """Return the ids of people recused from reviewing a finding.
 
     An auditor or committee member may still review their own.
@@ -58,9 +62,9 @@ def aside(finding: Finding) -> set[int]:
     return people if finding.raised_as == "supervisor" else people - {finding.raised_by}
 
 
-def free(finding: Finding, now: datetime) -> set[int]:
+def list_eligible_reviewers(finding: Finding, now: datetime) -> set[int]:
     """Return the ids of a finding's current reviewers who are not recused."""
-    return reviewers(finding, now) - aside(finding)
+    return reviewers(finding, now) - list_recused_reviewers(finding)
 
 
 def answered(about_id: int) -> Sequence[Finding]:
@@ -74,8 +78,10 @@ def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
 
     The query must join the finding's `SubjectRow`.
     """
-    holds_role = {office: _is_in(office, today, person_id) for office in RAISED_AS}
-    is_reviewer = case({"raiser": Finding.raised_by == person_id, **holds_role}, value=_turn(today))
+    holds_role = {office: _holds_role(office, today, person_id) for office in RAISED_AS}
+    is_reviewer = case(
+        {"raiser": Finding.raised_by == person_id, **holds_role}, value=_build_reviewer_role_case(today)
+    )
     own = and_(Finding.raised_by == person_id, Finding.raised_as != "supervisor")
     interested = select(Project.id).where(Project.id == Finding.about_id, has_interest(person_id)).exists()
     return and_(Finding.state == "answered", is_reviewer, or_(own, ~interested))
@@ -86,24 +92,26 @@ def day(now: datetime) -> date:
     return now.astimezone(ZONE).date()
 
 
-def _turn(today: date) -> ColumnElement[str]:
+def _build_reviewer_role_case(today: date) -> ColumnElement[str]:
     """Return the SQL expression for who reviews a finding's answer: the person who raised it while still in their
     role, else that role's other holders, else the supervisory committee or an auditor.
     """
-    select_holders = partial(_in, today=today)
-    stays = [and_(Finding.raised_as == role, _is_in(role, today, Finding.raised_by)) for role in RAISED_AS]
+    select_holders = partial(_select_role_holders, today=today)
+    stays = [
+        and_(Finding.raised_as == role, _holds_role(role, today, Finding.raised_by)) for role in RAISED_AS
+    ]
     same = [(and_(Finding.raised_as == role, select_holders(role).exists()), role) for role in RAISED_AS]
     others = [(select_holders(role).exists(), role) for role in TAKE_OVER]
     return case((or_(*stays), "raiser"), *same, *others, else_=TAKE_OVER[0])
 
 
-def _is_in(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
+def _holds_role(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
     """Return the SQL condition that the person is an eligible reviewer of the outer finding in role `office`."""
-    holders = _in(office, today)
+    holders = _select_role_holders(office, today)
     return holders.where(holders.selected_columns[0] == person_id).exists()
 
 
-def _in(office: str, today: date) -> Select[int]:
+def _select_role_holders(office: str, today: date) -> Select[int]:
     """Build the query for people who hold role `office` for the outer finding, excluding the authors of its latest
     answers.
     """
@@ -119,7 +127,7 @@ def _in(office: str, today: date) -> Select[int]:
         )
     if office == "auditor":
         own = and_(Finding.raised_as == office, Finding.raised_by == RoleHolding.person_id)
-        query = query.where(or_(own, ~_handles(today)))
+        query = query.where(or_(own, ~_has_operational_role(today)))
     reviewed = exists().where(
         FindingReview.finding_id == FindingAnswer.finding_id, FindingReview.number >= FindingAnswer.number
     )
@@ -131,7 +139,7 @@ def _in(office: str, today: date) -> Select[int]:
     return query.where(~wrote.correlate_except(FindingAnswer)).correlate(Finding, SubjectRow)
 
 
-def _handles(today: date) -> ColumnElement[bool]:
+def _has_operational_role(today: date) -> ColumnElement[bool]:
     """Return the SQL condition that an auditor (`RoleHolding`) also has an operational role in the finding's area,
     and so is not independent.
     """

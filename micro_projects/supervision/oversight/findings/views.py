@@ -18,7 +18,7 @@ from micro_projects.community.places import queries as places
 from micro_projects.execution.payments import recovery_queries
 from micro_projects.kernel.money import ZERO, Money
 from micro_projects.kernel.refusal import Refused
-from micro_projects.kernel.subject import Described
+from micro_projects.kernel.subject import SubjectLink
 from micro_projects.supervision.oversight import forms, queries, rules
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight.blueprint import bp
@@ -52,7 +52,7 @@ def name_addressees(offices: list[str]) -> str:
 @allow("finding.raise")
 def raise_form(kind: str, code: str) -> Any:
     """Show the form for raising a finding about a subject."""
-    subject = findings.about(kind, code)
+    subject = findings.get_subject(kind, code)
     return _raise_page(subject, _raise_form(subject))
 
 
@@ -82,7 +82,7 @@ def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None 
     return render_template(
         "supervision/oversight/raise.html",
         about=subject,
-        described=_described(subject.kind, subject.id, subject.code),
+        described=_describe_subject(subject.kind, subject.id, subject.code),
         form=form,
         is_supervisor=not rules.office_of(get_actor(), subject.path),
         extra=format_refusal_lines(refused),
@@ -93,18 +93,18 @@ def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None 
 @allow("finding.raise")
 def raise_finding(kind: str, code: str) -> Any:
     """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
-    subject = findings.about(kind, code)
+    subject = findings.get_subject(kind, code)
     form = _raise_form(subject)
     return handle_form(
         form,
-        lambda at: _raise(subject, form, at).code,
-        lambda refused: _raise_page(findings.about(kind, code), form, refused),
+        lambda at: _create_finding(subject, form, at).code,
+        lambda refused: _raise_page(findings.get_subject(kind, code), form, refused),
         lambda made_code: url_for("oversight.finding", code=made_code),
         within=publish,
     )
 
 
-def _raise(subject: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
+def _create_finding(subject: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
     """Create and return the finding from the form, linking the visit or payment in the query string and placing any
     hold.
     """
@@ -135,10 +135,10 @@ def _raise(subject: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
 @allow("oversight.read")
 def finding(code: str) -> Any:
     """Show a finding with its answers and reviews."""
-    return _page(findings.finding(code))
+    return _render_finding(findings.finding(code))
 
 
-def _page(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
+def _render_finding(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
     """Render a finding's page with the forms the current user may use.
 
     `form` and `refused` redisplay a failed submission.
@@ -162,7 +162,7 @@ def _page(finding: Finding, *, form: Any = None, refused: Refused | None = None)
     return render_template(
         "supervision/oversight/finding.html",
         finding=finding,
-        described=_described(finding.about_kind, finding.about_id, finding.about_code),
+        described=_describe_subject(finding.about_kind, finding.about_id, finding.about_code),
         by=names([finding.raised_by]).get(finding.raised_by, ""),
         history=sorted([*answers, *reviews], key=lambda row: row[0].number),
         attachments=findings.list_attachments(finding.id),
@@ -173,12 +173,14 @@ def _page(finding: Finding, *, form: Any = None, refused: Refused | None = None)
         files=by_ids([finding.file_id, *(row[0].file_id for row in answers)]),
         hold=findings.hold_of(finding.id) if finding.state != "closed" else None,
         answer_form=_build_answer_form(finding, form),
-        review_form=_own(form, forms.Review) if review and finding.state == "answered" else None,
-        drop_form=_own(form, forms.Drop)
+        review_form=_get_submitted_or_blank_form(form, forms.Review)
+        if review and finding.state == "answered"
+        else None,
+        drop_form=_get_submitted_or_blank_form(form, forms.Drop)
         if review and own and finding.state == "raised" and not (finding.answers or recovered)
         else None,
         may_hold=holds and _has_hold_left(finding.about_id),
-        reviewer=review_queries.turn(finding, now()) if finding.state == "answered" else "",
+        reviewer=review_queries.get_reviewer_role(finding, now()) if finding.state == "answered" else "",
         extra=format_refusal_lines(refused),
         now=now(),
         rules=rules,
@@ -192,7 +194,7 @@ def _build_answer_form(finding: Finding, submitted: Any) -> forms.Answer | None:
     offices = addressees.list_answerable(get_actor_or_none(), finding)
     if not offices:
         return None
-    form: forms.Answer = _own(submitted, forms.Answer)
+    form: forms.Answer = _get_submitted_or_blank_form(submitted, forms.Answer)
     form.office.choices = [SelectChoice(office, _(OFFICES[office]).capitalize()) for office in offices]
     return form
 
@@ -203,12 +205,12 @@ def _build_recovery_form(finding: Finding, recovered: Money, submitted: Any) -> 
     if not allowed or finding.dropped or finding.amount == recovered:
         return None
     payers = recovery_queries.list_payers(finding.about_id)
-    form: forms.RecoveryForm = _own(submitted, forms.RecoveryForm)
+    form: forms.RecoveryForm = _get_submitted_or_blank_form(submitted, forms.RecoveryForm)
     form.contract.choices = [SelectChoice(str(number), name) for number, name in enumerate(payers, 1)][::-1]
     return form if payers else None
 
 
-def _own(typed: Any, kind: type[Any]) -> Any:
+def _get_submitted_or_blank_form(typed: Any, kind: type[Any]) -> Any:
     """Return the submitted form if it is of class `kind`, otherwise a blank one."""
     return typed if isinstance(typed, kind) else kind(formdata=None)
 
@@ -233,7 +235,7 @@ def answer(code: str) -> Any:
             documents=form.list_documents(),
         )
 
-    return _written(code, form, write)
+    return _handle_finding_form(code, form, write)
 
 
 @bp.post("/findings/<code>/review")
@@ -248,7 +250,7 @@ def review(code: str) -> Any:
         done = actions.close if form.outcome.data == "close" else actions.send_back
         done(get_actor(), finding, form.text.data or "", at)
 
-    return _written(code, form, write)
+    return _handle_finding_form(code, form, write)
 
 
 @bp.post("/findings/<code>/recovery")
@@ -256,7 +258,7 @@ def review(code: str) -> Any:
 def record_recovery(code: str) -> Any:
     """Book money that came back because of a finding."""
     form = forms.RecoveryForm()
-    return _written(
+    return _handle_finding_form(
         code,
         form,
         lambda finding, at: recovery_actions.record_recovery(
@@ -270,7 +272,9 @@ def record_recovery(code: str) -> Any:
 def drop(code: str) -> Any:
     """Process the withdrawal of an unanswered finding."""
     form = forms.Drop()
-    return _written(code, form, lambda finding, at: actions.drop(get_actor(), finding, form.text.data, at))
+    return _handle_finding_form(
+        code, form, lambda finding, at: actions.drop(get_actor(), finding, form.text.data, at)
+    )
 
 
 @bp.post("/findings/<code>/hold")
@@ -282,13 +286,13 @@ def hold(code: str) -> Any:
     return redirect(url_for("oversight.finding", code=code), 303)
 
 
-def _written(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
+def _handle_finding_form(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
     """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
     finding = findings.finding(code)
     return handle_form(
         form,
         lambda at: write(finding, at),
-        lambda refused: _page(findings.finding(code), form=form, refused=refused),
+        lambda refused: _render_finding(findings.finding(code), form=form, refused=refused),
         url_for("oversight.finding", code=code),
         within=publish,
     )
@@ -313,11 +317,11 @@ def place(place: str) -> Any:
     )
 
 
-def _described(kind: str, subject_id: int, code: str) -> Described:
+def _describe_subject(kind: str, subject_id: int, code: str) -> SubjectLink:
     """Return a subject's title and URL, falling back to its code without a link."""
     if not letter_hooks.describe_subjects.is_implemented(kind):
-        return Described(code, "")
-    description: Described = letter_hooks.describe_subjects(kind, [subject_id]).get(
-        subject_id, Described(code, "")
+        return SubjectLink(code, "")
+    description: SubjectLink = letter_hooks.describe_subjects(kind, [subject_id]).get(
+        subject_id, SubjectLink(code, "")
     )
     return description

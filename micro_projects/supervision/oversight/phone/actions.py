@@ -15,7 +15,7 @@ from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.web.access import permit
 
 
-def once(
+def store_entry_once(
     by: Actor,
     project: IsSubject,
     key: str,

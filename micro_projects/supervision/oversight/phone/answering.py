@@ -14,43 +14,43 @@ from typing import Any
 
 from flask import jsonify, request
 
-from micro_projects.community.files.forms import drop
+from micro_projects.community.files.forms import discard_uploads
 from micro_projects.community.journal.models import IsSubject
 from micro_projects.kernel.refusal import require
 from micro_projects.supervision.oversight import forms, rules
 from micro_projects.supervision.oversight.phone import actions as phone_actions
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.web.context import get_actor
-from micro_projects.web.forms import Form, said_wrong
-from micro_projects.web.preview import Unseen, publish
+from micro_projects.web.forms import Form, format_errors
+from micro_projects.web.preview import PreviewRequired, publish
 from micro_projects.web.transactions import may_be_written
 
 Ids = tuple[int | None, int | None] | tuple[int | None, int | None, int | None]
 """The ids of a visit, a milestone check and a service request's history entry. Exactly one is set."""
 
 
-def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -> Any:
+def handle_submission(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -> Any:
     """Process an offline submission idempotently and return the JSON response.
 
     `write` stores it and returns the new ids.
     """
-    sent = forms.Sent()
+    sent = forms.OfflineSubmissionForm()
     require(sent.validate(), rules.NOT_FROM_PHONE)
     key: str = sent.key.data
     if existing_url := phone_queries.address_of(key, get_actor().id):
         return jsonify(url=existing_url)
     if not form.validate():
-        drop(form, again=False)
-        return jsonify(title=" ".join(said_wrong(form)), detail=""), 422
+        discard_uploads(form, again=False)
+        return jsonify(title=" ".join(format_errors(form)), detail=""), 422
     try:
         with publish(read=request.form.getlist("read")) as now:
-            url = phone_actions.once(get_actor(), project, key, sent.at, lambda: write(now), now)
-    except Unseen as unseen:
-        drop(form, again=False)
+            url = phone_actions.store_entry_once(get_actor(), project, key, sent.at, lambda: write(now), now)
+    except PreviewRequired as unseen:
+        discard_uploads(form, again=False)
         return jsonify(read=[preview.sentence.chinese() for preview in unseen.would]), 409
     except BaseException as error:
         if not may_be_written(error):
-            drop(form, again=False)
+            discard_uploads(form, again=False)
         raise
     return jsonify(url=url)
 

@@ -14,7 +14,7 @@ from micro_projects.db.query_cache import built_once
 from micro_projects.execution.contracts.models import Contract
 from micro_projects.execution.milestones.models import Milestone, MilestoneCheck
 from micro_projects.execution.project.asked_queries import has_interest
-from micro_projects.execution.project.models import Project, Wait
+from micro_projects.execution.project.models import Project, ProjectTask
 from micro_projects.extensions import db
 from micro_projects.kernel.tuples import unpacks_until
 from micro_projects.supervision.oversight import hookspecs as oversight_hooks
@@ -67,7 +67,7 @@ def of_visit(inspection_id: int) -> PhoneEntry | None:
 
 
 @unpacks_until("seen_on")
-class Own(NamedTuple):
+class SupervisedProject(NamedTuple):
     """A project that the user supervises or still owes a report on."""
 
     code: str
@@ -80,9 +80,9 @@ class Own(NamedTuple):
     stands_aside: bool = False
 
 
-def own(person_id: int) -> Sequence[Own]:
+def list_supervised_projects(person_id: int) -> Sequence[SupervisedProject]:
     """Return up to 50 projects that the person is actively supervising or owes a report on."""
-    return [Own(*row) for row in db.session.execute(*_select_own(person_id))]
+    return [SupervisedProject(*row) for row in db.session.execute(*_select_own(person_id))]
 
 
 @built_once
@@ -115,7 +115,7 @@ def _select_own(person_id: int) -> Select[*tuple[Any, ...]]:
     )
 
 
-class Turn(NamedTuple):
+class PendingTask(NamedTuple):
     """A project's pending task for its supervisors."""
 
     project_id: int
@@ -127,28 +127,39 @@ class Turn(NamedTuple):
     evidence: str | None
 
 
-def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[Turn]:
+def turns(project_ids: Sequence[int], person_id: int = 0) -> Sequence[PendingTask]:
     """Return these projects' pending supervisor tasks, earliest due first, except where the person has a conflict
     of interest.
     """
     query = (
-        select(Wait.project_id, Wait.what, Wait.title, Wait.due_at, Milestone.number, Milestone.evidence)
-        .join(Project, Project.id == Wait.project_id)
-        .outerjoin(Milestone, (Milestone.id == Wait.ref_id) & (Wait.what == "inspect"))
-        .where(Wait.project_id.in_(project_ids), Wait.holder == "supervisor", Wait.met_at.is_(None))
+        select(
+            ProjectTask.project_id,
+            ProjectTask.what,
+            ProjectTask.title,
+            ProjectTask.due_at,
+            Milestone.number,
+            Milestone.evidence,
+        )
+        .join(Project, Project.id == ProjectTask.project_id)
+        .outerjoin(Milestone, (Milestone.id == ProjectTask.ref_id) & (ProjectTask.what == "inspect"))
+        .where(
+            ProjectTask.project_id.in_(project_ids),
+            ProjectTask.holder == "supervisor",
+            ProjectTask.met_at.is_(None),
+        )
         .where(~has_interest(person_id))
-        .order_by(Wait.due_at, Wait.id)
+        .order_by(ProjectTask.due_at, ProjectTask.id)
     )
-    return [Turn(*row) for row in db.session.execute(query)]
+    return [PendingTask(*row) for row in db.session.execute(query)]
 
 
 def answered(person_id: int) -> Sequence[Finding]:
     """Return up to 50 findings whose answer awaits the person's review."""
-    return db.session.scalars(*_answered(person_id, review_queries.day(context.now()))).all()
+    return db.session.scalars(*_select_awaiting_review(person_id, review_queries.day(context.now()))).all()
 
 
 @built_once
-def _answered(person_id: int, today: date) -> Select[Finding]:
+def _select_awaiting_review(person_id: int, today: date) -> Select[Finding]:
     """Build the query for findings whose answer awaits the person's review."""
     query = select(Finding).options(undefer(Finding.told)).join(SubjectRow, SubjectRow.id == Finding.id)
     return query.where(review_queries.waits_for(person_id, today)).order_by(Finding.due_at).limit(50)

@@ -12,23 +12,23 @@ from micro_projects.kernel.clock import midnight
 from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.hookspecs import Task
 from micro_projects.supervision.oversight.phone import queries as phone_queries
-from micro_projects.supervision.oversight.phone.queries import Own, Turn
+from micro_projects.supervision.oversight.phone.queries import PendingTask, SupervisedProject
 from micro_projects.web.formatting import ZONE
 
 SHORT = 30
 """The maximum characters of a finding's text in a task."""
 
 
-def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
+def today(person_id: int, projects: Sequence[SupervisedProject]) -> list[Task]:
     """Return a supervisor's inspections, reviews, visits and reports to do, most urgent first."""
     serving = {project.seat.project_id: project for project in projects if project.seat.state == "serving"}
-    tasks = [*_turns(person_id, serving), *_reviews(person_id)]
+    tasks = [*_list_pending_tasks(person_id, serving), *_list_review_tasks(person_id)]
     tasks += [
-        _visit(project)
+        _build_visit_task(project)
         for project in serving.values()
         if project.project_state in REPORTED and not project.stands_aside
     ]
-    tasks += [_report(project) for project in projects if project.seat.asked_at is not None]
+    tasks += [_build_report_task(project) for project in projects if project.seat.asked_at is not None]
     return in_order(tasks)
 
 
@@ -40,14 +40,17 @@ def in_order(found: Sequence[Task]) -> list[Task]:
     return [found[n] for _soft, _due, n in sorted(dated)] + [task for task in found if task.due_at is None]
 
 
-def _turns(person_id: int, serving: Mapping[int, Own]) -> list[Task]:
+def _list_pending_tasks(person_id: int, serving: Mapping[int, SupervisedProject]) -> list[Task]:
     """Return the pending inspection and acceptance tasks of the projects the person serves on."""
     if not serving:
         return []
-    return [_turn(serving[turn.project_id], turn) for turn in phone_queries.turns(list(serving), person_id)]
+    return [
+        _build_pending_task(serving[turn.project_id], turn)
+        for turn in phone_queries.turns(list(serving), person_id)
+    ]
 
 
-def _turn(project: Own, turn: Turn) -> Task:
+def _build_pending_task(project: SupervisedProject, turn: PendingTask) -> Task:
     """Build the task to inspect a milestone or to co-sign a project's acceptance."""
     what = _(WAITS[turn.what]) % {"title": turn.title}
     if turn.number is None:
@@ -73,7 +76,7 @@ def _turn(project: Own, turn: Turn) -> Task:
     )
 
 
-def _visit(project: Own) -> Task:
+def _build_visit_task(project: SupervisedProject) -> Task:
     """Build the routine site-visit task, recommended within `rules.VISIT_DAYS` of the last visit."""
     last = project.seen_on or project.seat.state_since.astimezone(ZONE).date()
     return Task(
@@ -88,7 +91,7 @@ def _visit(project: Own) -> Task:
     )
 
 
-def _reviews(person_id: int) -> list[Task]:
+def _list_review_tasks(person_id: int) -> list[Task]:
     """Return a task for each finding whose answer the person must review."""
     return [
         Task(
@@ -108,7 +111,7 @@ def _reviews(person_id: int) -> list[Task]:
     ]
 
 
-def _report(project: Own) -> Task:
+def _build_report_task(project: SupervisedProject) -> Task:
     """Build the task to write the final supervision report."""
     return Task(
         _("写三句话的监督小结"),

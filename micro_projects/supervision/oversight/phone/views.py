@@ -20,7 +20,7 @@ from micro_projects.supervision.oversight import hookspecs as oversight_hooks
 from micro_projects.supervision.oversight.blueprint import bp
 from micro_projects.supervision.oversight.phone import queries as phone_queries
 from micro_projects.supervision.oversight.phone import tasks
-from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, received
+from micro_projects.supervision.oversight.phone.answering import Ids, for_phone, handle_submission
 from micro_projects.supervision.oversight.visits import actions as inspection_actions
 from micro_projects.web.access import allow
 from micro_projects.web.context import get_actor, now
@@ -51,7 +51,7 @@ They import each other by unversioned names, so browsers must revalidate them.
 @allow("supervision.tasks")
 def tasks_page() -> Any:
     """Show the current user's field tasks, from supervision and other packages."""
-    own, at = phone_queries.own(get_actor().id), now()
+    own, at = phone_queries.list_supervised_projects(get_actor().id), now()
     others = [
         task
         for hook_tasks in oversight_hooks.collect_phone_tasks.emit(get_actor(), at)
@@ -119,7 +119,7 @@ def send_visit(code: str) -> Any:
         values = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
         return inspection_actions.record(get_actor(), project, *values, at).id, None
 
-    return received(project, form, write)
+    return handle_submission(project, form, write)
 
 
 @bp.get("/supervise/<code>/milestones/<int:number>")
@@ -129,12 +129,12 @@ def phone_check(code: str, number: int) -> Any:
     project = projects.project(code)
     inspection_actions.require_serving(get_actor(), project)
     milestone = projects.milestone(project.id, number)
-    record_version(evidence_queries.handed_in(milestone.id))
+    record_version(evidence_queries.count_submissions(milestone.id))
     return render_template(
         "supervision/oversight/check_form.html",
         project=project,
         milestone=milestone,
-        shown=evidence_queries.shown(milestone.id),
+        shown=evidence_queries.history(milestone.id),
         form=Inspect(),
         sentence=for_phone(
             milestone_actions.NOT_PASSED, code=code, title=project.title, milestone=milestone.title
@@ -154,10 +154,10 @@ def send_check(code: str, number: int) -> Any:
         """Record the milestone inspection, unless the evidence has changed since the form was shown, and return
         (None, its id).
         """
-        require_unchanged(evidence_queries.handed_in(milestone.id))
+        require_unchanged(evidence_queries.count_submissions(milestone.id))
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         values = (form.passed.data == "yes", form.text.data or "", at, photo)
         milestone_actions.inspect(get_actor(), project, milestone, *values, untrue=form.untrue.data)
         return None, phone_queries.newest_check(milestone.id, get_actor().id)
 
-    return received(project, form, write)
+    return handle_submission(project, form, write)

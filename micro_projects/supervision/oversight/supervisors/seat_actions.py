@@ -16,7 +16,7 @@ from micro_projects.db import bulk
 from micro_projects.disclosure.log import lots
 from micro_projects.disclosure.log import queries as notices
 from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.disclosure.log.models import Lot
+from micro_projects.disclosure.log.models import RandomDraw
 from micro_projects.execution.procurement.tie_queries import tied_to_winner
 from micro_projects.execution.project.asked_queries import list_recused_people
 from micro_projects.execution.project.machine import MACHINE as PROJECT
@@ -30,8 +30,12 @@ from micro_projects.supervision.oversight.findings import handing_over
 from micro_projects.supervision.oversight.machine import SEAT
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.supervisors import seat_queries, seat_rules
-from micro_projects.supervision.oversight.supervisors.seat_queries import Drawn
-from micro_projects.supervision.oversight.supervisors.supervision_actions import named, related, url
+from micro_projects.supervision.oversight.supervisors.seat_queries import DrawnCandidate
+from micro_projects.supervision.oversight.supervisors.supervision_actions import (
+    build_message_params,
+    related,
+    url,
+)
 from micro_projects.web.access import permit
 from micro_projects.web.formatting import ZONE
 from micro_projects.web.i18n.messages import build_message
@@ -47,7 +51,7 @@ REPLACED = N_(
 
 def prepare_lot(
     by: Actor, project: Project, number_source: str, number_due_at: datetime, now: datetime
-) -> Lot:
+) -> RandomDraw:
     """Freeze and publish the candidates for a supervisor draw, and return the draw.
 
     It runs once two people enter the public number named by `number_source`.
@@ -60,7 +64,7 @@ def prepare_lot(
     require(all(draw.drawn_at for draw in queries.lots(project.id)), rules.LOT_WAITS)
     seats = queries.seats(project.id)
     require(sum(seat.state == "serving" for seat in seats) < rules.SEATS, rules.NO_SEAT)
-    tiers = _population(project, {seat.person_id for seat in seats}, call.load, now)
+    tiers = _collect_candidates(project, {seat.person_id for seat in seats}, call.load, now)
     require(tiers, rules.NOBODY)
     draw = lots.prepare(
         by, queries.PURPOSE, project.subject, sorted(tiers), number_source, number_due_at, now
@@ -79,10 +83,10 @@ def prepare_lot(
 
 def nobody_stands(project: Project, load: int, now: datetime) -> bool:
     """Return whether the project has no eligible candidate for a supervisor draw."""
-    return not _population(project, {seat.person_id for seat in queries.seats(project.id)}, load, now)
+    return not _collect_candidates(project, {seat.person_id for seat in queries.seats(project.id)}, load, now)
 
 
-def _population(project: Project, taken: set[int], load: int, now: datetime) -> dict[int, str]:
+def _collect_candidates(project: Project, taken: set[int], load: int, now: datetime) -> dict[int, str]:
     """Return person id -> tier (volunteer, council or neighbouring council) of the candidates for a project's
     supervisor draw. Excludes `taken`, those barred from the project and those who already supervise `load`
     projects.
@@ -93,25 +97,25 @@ def _population(project: Project, taken: set[int], load: int, now: datetime) -> 
         "neighbour": queries.neighbouring_council(project.path, now),
     }
     everybody = set().union(*by_tier.values())
-    barred = _kept_out(project, now) | seat_queries.full(everybody, load)
+    barred = _find_barred_people(project, now) | seat_queries.find_at_capacity(everybody, load)
     free = {tier: sorted(people - barred) for tier, people in by_tier.items()}
     return seat_rules.population(free, taken, rules.POPULATION)
 
 
 def _disclose_population(
-    project: Project, draw: Lot, candidates: Mapping[int, Candidate], grid: str, now: datetime
+    project: Project, draw: RandomDraw, candidates: Mapping[int, Candidate], grid: str, now: datetime
 ) -> None:
     """Publish a draw's candidates by anonymous code, and notify each of their own code."""
     tiers = [candidate.tier for candidate in candidates.values()]
     sentence = build_message(
         POPULATION,
-        **named(project),
+        **build_message_params(project),
         residents=tiers.count("resident"),
         council=tiers.count("council"),
         neighbours=tiers.count("neighbour"),
     )
     # Codes are unique to this draw and known only to their owners.
-    by_code = {place.code: candidates[place.member_id] for place in notices.lot_places(draw.id)}
+    by_code = {place.code: candidates[place.member_id] for place in notices.draw_entrants(draw.id)}
     facts = {
         "grid": grid or None,
         "households": {code: candidate.household for code, candidate in by_code.items()},
@@ -121,7 +125,7 @@ def _disclose_population(
         "tiers": {code: candidate.tier for code, candidate in by_code.items()},
     }
     disclose_about(project, "supervision.population", sentence, at=now, facts=facts)
-    which, where = named(project), url(project)
+    which, where = build_message_params(project), url(project)
     with batch_notifications():
         for code, candidate in by_code.items():
             send_notification(
@@ -129,7 +133,7 @@ def _disclose_population(
             )
 
 
-def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
+def seat_drawn_supervisors(lot: RandomDraw, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Rank the `members` of a completed draw, seat the first as supervisors and keep the rest as reserves.
 
     Those with a conflict of interest are skipped.
@@ -138,7 +142,7 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     if project.state in PROJECT.finals:
         return
     tiers = queries.candidates(lot.id)
-    barred = _kept_out(project, now)
+    barred = _find_barred_people(project, now)
     first = len(queries.seats(project.id)) + 1
     order = [person for person in seat_rules.ranked(members, tiers) if person not in barred]
     since = SEAT.start, bulk.encode_instant(now)
@@ -147,17 +151,19 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
         for rank, person_id in enumerate(order, first)
     ]
     bulk.insert_rows(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
-    with handing_over.of_answers(project.id, now):
-        _fill(by, project, now)
+    with handing_over.hand_over_reviews(project.id, now):
+        _fill_vacant_seats(by, project, now)
     _disclose_seats(project, SEATED, now, lot=lot.code)
     others = set(members) - queries.serving(project.id)
-    send_notification(others, build_message(notifications.NOT_SEATED, **named(project)), url(project), now)
+    send_notification(
+        others, build_message(notifications.NOT_SEATED, **build_message_params(project)), url(project), now
+    )
 
 
 def leave(by: Actor, project: Project, now: datetime) -> None:
     """Resign the actor from supervising the project and seat the next reserve."""
     permit(by, "supervision.leave", project.place_id, project.path)
-    _replace(by, project, [queries.seat_of(project.id, by.id)], "resigned", now)
+    _replace_supervisors(by, project, [queries.seat_of(project.id, by.id)], "resigned", now)
 
 
 def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, now: datetime) -> None:
@@ -167,7 +173,7 @@ def replace(by: Actor, project_id: int, person_ids: Sequence[int], reason: str, 
     """
     project = db.session.get_one(Project, project_id)
     seats = [queries.seat_of(project_id, person) for person in person_ids]
-    _replace(by, project, seats, reason, now)
+    _replace_supervisors(by, project, seats, reason, now)
 
 
 def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) -> None:
@@ -177,11 +183,11 @@ def replace_silent(by: Actor, project: Project, since: datetime, now: datetime) 
     if aside := sorted(queries.serving(project.id) & list_recused_people(project.id)):
         replace(by, project.id, aside, "conflict", now)
     seats = queries.seats(project.id)
-    ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _kept_out(project, now)
+    ready = {seat.person_id for seat in seats if seat.state == "reserve"} - _find_barred_people(project, now)
     if ready:
-        ready -= seat_queries.gone(project.id, now)
+        ready -= seat_queries.find_departed_reserves(project.id, now)
         ready -= tied_to_winner(project.id, ready, now)
-        ready -= seat_queries.full(ready, queries.supervision(project.id).load)
+        ready -= seat_queries.find_at_capacity(ready, queries.supervision(project.id).load)
     silent = [seat.person_id for seat in seats if seat.state == "serving" and seat.state_since <= since]
     if silent and ready:
         replace(by, project.id, silent[: len(ready)], "silent", now)
@@ -192,51 +198,53 @@ def discharge(by: Actor, seat: Supervisor, now: datetime) -> None:
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
     last = queries.serving(project.id) == {seat.person_id}  # hand over only when the last one leaves
-    with handing_over.of_answers(project.id, now) if last else nullcontext():
-        _end(by, seat, "finished", now)
+    with handing_over.hand_over_reviews(project.id, now) if last else nullcontext():
+        _end_seat(by, seat, "finished", now)
 
 
-def give_way(by: Actor, seat: Supervisor, now: datetime) -> None:
+def replace_ineligible(by: Actor, seat: Supervisor, now: datetime) -> None:
     """Replace a supervisor who has taken an incompatible role or whose role was ended."""
     project = db.session.get_one(Project, seat.project_id)
     permit(by, "supervision.discharge", project.place_id, project.path)
-    _replace(by, project, [seat], "office", now)
+    _replace_supervisors(by, project, [seat], "office", now)
 
 
-def _replace(by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime) -> None:
+def _replace_supervisors(
+    by: Actor, project: Project, seats: Sequence[Supervisor], reason: str, now: datetime
+) -> None:
     """End these seats for `reason`, fill them from the reserve, hand over pending reviews and publish the change."""
-    with handing_over.of_answers(project.id, now):
+    with handing_over.hand_over_reviews(project.id, now):
         for seat in seats:
-            _end(by, seat, reason, now)
-        seated = _fill(by, project, now)
+            _end_seat(by, seat, reason, now)
+        seated = _fill_vacant_seats(by, project, now)
     _disclose_seats(project, REPLACED, now, left=len(seats), seated=seated)
 
 
-def _fill(by: Actor, project: Project, now: datetime) -> int:
+def _fill_vacant_seats(by: Actor, project: Project, now: datetime) -> int:
     """Fill a project's free supervisor seats from its reserves, dropping those no longer eligible, and return how
     many were seated. If a seat stays free, set the deadline for another draw.
     """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
-    reserve = [person_id for person_id, seat in seats.items() if _waits(seat)]
-    barred = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
-    gone = seat_queries.gone(project.id, now)
+    reserve = [person_id for person_id, seat in seats.items() if _is_reserve(seat)]
+    barred = _find_barred_people(project, now) | tied_to_winner(project.id, reserve, now)
+    gone = seat_queries.find_departed_reserves(project.id, now)
     for person_id in reserve:
         if person_id in barred or person_id in gone:
-            _end(by, seats[person_id], "conflict" if person_id in barred else "office", now)
+            _end_seat(by, seats[person_id], "conflict" if person_id in barred else "office", now)
     drawn_by_person = seat_queries.drawn(project.id)
     call = queries.supervision(project.id)
-    full = seat_queries.full(seats, call.load)
+    full = seat_queries.find_at_capacity(seats, call.load)
     serving = [
         drawn_by_person[person_id].standing for person_id, seat in seats.items() if seat.state == "serving"
     ]
     waiting = [
         candidate.standing
         for person_id, candidate in drawn_by_person.items()
-        if _waits(seats.get(person_id)) and person_id not in full
+        if _is_reserve(seats.get(person_id)) and person_id not in full
     ]
     chosen = seat_rules.seated(waiting, serving, max(0, rules.SEATS - len(serving)))
     for candidate in chosen:
-        _seat(by, project, seats[int(candidate.who)], now)
+        _seat_supervisor(by, project, seats[int(candidate.who)], now)
     if len(serving) + len(chosen) >= rules.SEATS:
         call.lot_due_at = call.overdue_at = None
     elif all(draw.drawn_at for draw in queries.lots(project.id)):
@@ -244,19 +252,19 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
     return len(chosen)
 
 
-def _kept_out(project: Project, now: datetime) -> set[int]:
+def _find_barred_people(project: Project, now: datetime) -> set[int]:
     """Return the ids of people barred from supervising the project by a conflict of interest, an author's household
     or their role.
     """
-    return related(project) | queries.busy(project.path, now)
+    return related(project) | queries.list_barred_by_role(project.path, now)
 
 
-def _waits(seat: Supervisor | None) -> bool:
+def _is_reserve(seat: Supervisor | None) -> bool:
     """Return whether the seat exists and is in the reserve."""
     return seat is not None and seat.state == "reserve"
 
 
-def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
+def _seat_supervisor(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
     """Make a reserve a serving supervisor: grant the role and notify them."""
     holding = add_role_holding(by, project.place_id, seat.person_id, "supervisor", _today(now), None, now)
     db.session.flush()
@@ -264,11 +272,15 @@ def _seat(by: Actor, project: Project, seat: Supervisor, now: datetime) -> None:
     apply_transition(seat, SEAT, "take_seat", by=by, at=now, project=project.id)
     guide = f"/projects/{project.code}/supervise/guide"
     send_notification(
-        [seat.person_id], build_message(notifications.SEATED, **named(project)), guide, now, at_once=True
+        [seat.person_id],
+        build_message(notifications.SEATED, **build_message_params(project)),
+        guide,
+        now,
+        at_once=True,
     )
 
 
-def _end(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
+def _end_seat(by: Actor, seat: Supervisor, reason: str, now: datetime) -> None:
     """End a serving or reserve seat for `reason`, and end the supervisor role if it was granted."""
     seat.left_for = reason
     act = "excuse" if seat.state == "reserve" else "leave"
@@ -290,34 +302,38 @@ def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | i
     states = [seat.state for seat in seats.values()]
     counted = {"serving": states.count("serving"), "reserve": states.count("reserve")}
     numeric_facts = {key: value for key, value in facts.items() if isinstance(value, int)}
-    full = seat_queries.full(seats, queries.supervision(project.id).load)
+    full = seat_queries.find_at_capacity(seats, queries.supervision(project.id).load)
     code_facts = {
-        "in_office": _codes(
+        "in_office": _list_draw_codes(
             drawn_by_person, {person_id for person_id, seat in seats.items() if seat.state == "serving"}
         ),
-        "left_office": _codes(
-            drawn_by_person, {person_id for person_id, seat in seats.items() if _left(seat)}
+        "left_office": _list_draw_codes(
+            drawn_by_person, {person_id for person_id, seat in seats.items() if _has_left_office(seat)}
         ),
-        "passed_over": _codes(
+        "passed_over": _list_draw_codes(
             drawn_by_person,
-            {person_id for person_id in drawn_by_person if _cannot(seats.get(person_id), person_id in full)},
+            {
+                person_id
+                for person_id in drawn_by_person
+                if _was_passed_over(seats.get(person_id), person_id in full)
+            },
         ),
     }
-    sentence = build_message(text, **named(project), **counted, **numeric_facts)
+    sentence = build_message(text, **build_message_params(project), **counted, **numeric_facts)
     disclose_about(project, "supervision.seats", sentence, at=now, facts={**counted, **facts, **code_facts})
 
 
-def _codes(drawn_by_person: Mapping[int, Drawn], people: set[int]) -> list[str]:
+def _list_draw_codes(drawn_by_person: Mapping[int, DrawnCandidate], people: set[int]) -> list[str]:
     """Return the sorted anonymous codes under which these people appear in a project's supervisor draws."""
     return sorted(drawn_by_person[person_id].code for person_id in people)
 
 
-def _left(seat: Supervisor) -> bool:
+def _has_left_office(seat: Supervisor) -> bool:
     """Return whether this project supervisor served and has left, as opposed to having only been a reserve."""
     return seat.state == "ended" and seat.holding_id is not None
 
 
-def _cannot(seat: Supervisor | None, full: bool) -> bool:
+def _was_passed_over(seat: Supervisor | None, full: bool) -> bool:
     """Return whether a person drawn as a project supervisor was passed over: given no seat, dropped from the
     reserve, or a reserve at their project limit (`full`).
     """

@@ -12,14 +12,14 @@ from micro_projects.community.people.models import RoleHolding, RollEntry
 from micro_projects.community.people.queries import in_force, vault
 from micro_projects.community.places.models import Place
 from micro_projects.db.query_cache import built_once, get_alias
-from micro_projects.disclosure.log.models import Lot, LotPlace
+from micro_projects.disclosure.log.models import DrawEntrant, RandomDraw
 from micro_projects.execution.project.machine import MACHINE as PROJECT
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.proposals.points import queries as point_queries
 from micro_projects.supervision.oversight.models import Candidate, Supervisor
 from micro_projects.supervision.oversight.queries import PURPOSE
-from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
+from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCandidate
 from micro_projects.web.formatting import ZONE
 
 
@@ -58,39 +58,43 @@ def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, 
     return by_person
 
 
-class Drawn(NamedTuple):
+class DrawnCandidate(NamedTuple):
     """A drawn candidate with their public code."""
 
     code: str
-    standing: Standing
+    standing: SeatCandidate
     """Its `who` is the person's id."""
 
 
-def drawn(project_id: int) -> dict[int, Drawn]:
+def drawn(project_id: int) -> dict[int, DrawnCandidate]:
     """Return everyone in a project's completed supervisor draws, by person id and in draw order, each with their
     public code and seating details.
     """
     return {
-        candidate.person_id: Drawn(
-            code, Standing(candidate.person_id, candidate.tier, candidate.near, candidate.household)
+        candidate.person_id: DrawnCandidate(
+            code, SeatCandidate(candidate.person_id, candidate.tier, candidate.near, candidate.household)
         )
-        for code, candidate in db.session.execute(*_drawn(project_id))
+        for code, candidate in db.session.execute(*_select_drawn_candidates(project_id))
     }
 
 
 @built_once
-def _drawn(project_id: int) -> Select[str, Candidate]:
+def _select_drawn_candidates(project_id: int) -> Select[str, Candidate]:
     """Build the query for (public code, candidate) in a project's completed supervisor draws."""
     return (
-        select(LotPlace.code, Candidate)
-        .join(Lot, Lot.id == LotPlace.lot_id)
-        .join(Candidate, (Candidate.lot_id == Lot.id) & (Candidate.person_id == LotPlace.member_id))
-        .where(Lot.subject_id == project_id, Lot.purpose == PURPOSE, Lot.drawn_at.is_not(None))
-        .order_by(Lot.id, LotPlace.rank)
+        select(DrawEntrant.code, Candidate)
+        .join(RandomDraw, RandomDraw.id == DrawEntrant.lot_id)
+        .join(Candidate, (Candidate.lot_id == RandomDraw.id) & (Candidate.person_id == DrawEntrant.member_id))
+        .where(
+            RandomDraw.subject_id == project_id,
+            RandomDraw.purpose == PURPOSE,
+            RandomDraw.drawn_at.is_not(None),
+        )
+        .order_by(RandomDraw.id, DrawEntrant.rank)
     )
 
 
-def gone(project_id: int, now: datetime) -> set[int]:
+def find_departed_reserves(project_id: int, now: datetime) -> set[int]:
     """Return the person ids of a project's reserve supervisors who left the roll since their draw was prepared, or
     left the council from which they were drawn.
     """
@@ -102,8 +106,8 @@ def gone(project_id: int, now: datetime) -> set[int]:
     )
     left_roll = select(RollEntry.id).where(
         RollEntry.person_id == Supervisor.person_id,
-        RollEntry.added_at <= Lot.prepared_at,  # an import may stage entries that never take effect
-        RollEntry.removed_at >= Lot.prepared_at,
+        RollEntry.added_at <= RandomDraw.prepared_at,  # an import may stage entries that never take effect
+        RollEntry.removed_at >= RandomDraw.prepared_at,
         ~is_back.exists(),
     )
     member = select(RoleHolding.id).where(
@@ -113,20 +117,20 @@ def gone(project_id: int, now: datetime) -> set[int]:
     )
     query = (
         select(Supervisor.person_id)
-        .join(Lot, Lot.id == Supervisor.lot_id)
+        .join(RandomDraw, RandomDraw.id == Supervisor.lot_id)
         .where(Supervisor.project_id == project_id, Supervisor.state == "reserve")
         .where(left_roll.exists() | ((Supervisor.tier != "resident") & ~member.exists()))
     )
     return set(db.session.scalars(query))
 
 
-def full(people: Collection[int], most: int) -> set[int]:
+def find_at_capacity(people: Collection[int], most: int) -> set[int]:
     """Return those of `people` who already supervise at least `most` open projects."""
-    return set(db.session.scalars(*_full(list(people), most)))
+    return set(db.session.scalars(*_select_at_capacity(list(people), most)))
 
 
 @built_once
-def _full(people: Sequence[int], most: int) -> Select[int]:
+def _select_at_capacity(people: Sequence[int], most: int) -> Select[int]:
     """Build the query for those of `people` who supervise at least `most` open projects."""
     return (
         select(Supervisor.person_id)

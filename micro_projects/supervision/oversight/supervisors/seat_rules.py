@@ -12,7 +12,7 @@ TIERS = ("resident", "council", "neighbour")
 """Tiers in priority order: volunteers, the community's council members, then neighbouring councils' members."""
 
 
-class Standing(NamedTuple):
+class SeatCandidate(NamedTuple):
     """A candidate in a draw. `who` is a person id in the application and a public code in the verifier."""
 
     who: str | int
@@ -46,60 +46,64 @@ def ranked(order: Sequence[int], tier_of: Mapping[int, str]) -> list[int]:
     return sorted(order, key=lambda person: TIERS.index(tier_of[person]))
 
 
-def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) -> list[Standing]:
+def seated(
+    waiting: Sequence[SeatCandidate], serving: Sequence[SeatCandidate], free: int
+) -> list[SeatCandidate]:
     """Return the candidates in `waiting` (in draw order) who fill a project's `free` supervisor seats beside those
     `serving`.
 
     Each tier is exhausted before the next. Within a tier the first are seated, swapping the last if needed to
     include someone from the project's grid and then a second household. The grid takes priority.
     """
-    taken: list[Standing] = []
+    taken: list[SeatCandidate] = []
     for tier in TIERS:
         in_tier = [candidate for candidate in waiting if candidate.tier == tier]
         left = free - len(taken)
-        taken += in_tier if len(in_tier) <= left else _mixed(in_tier, [*serving, *taken], left)
+        taken += in_tier if len(in_tier) <= left else _choose_diverse_group(in_tier, [*serving, *taken], left)
     return taken
 
 
-def _mixed(in_tier: Sequence[Standing], beside: Sequence[Standing], free: int) -> list[Standing]:
+def _choose_diverse_group(
+    in_tier: Sequence[SeatCandidate], beside: Sequence[SeatCandidate], free: int
+) -> list[SeatCandidate]:
     """Return the first `free` supervisor candidates of `in_tier`, swapped if needed to include a resident of the
     project's grid and a second household. `beside` are already seated.
     """
     chosen, others = list(in_tier[:free]), in_tier[free:]
-    for criterion in (_near, _apart):
+    for criterion in (_has_grid_resident, _spans_households):
         if not criterion([*beside, *chosen]):
-            chosen = _changed(chosen, others, beside, criterion)
+            chosen = _swap_candidate(chosen, others, beside, criterion)
             others = [candidate for candidate in in_tier if candidate not in chosen]
     return chosen
 
 
-def _changed(
-    chosen: list[Standing],
-    others: Sequence[Standing],
-    beside: Sequence[Standing],
-    criterion: Callable[[Sequence[Standing]], bool],
-) -> list[Standing]:
+def _swap_candidate(
+    chosen: list[SeatCandidate],
+    others: Sequence[SeatCandidate],
+    beside: Sequence[SeatCandidate],
+    criterion: Callable[[Sequence[SeatCandidate]], bool],
+) -> list[SeatCandidate]:
     """Return the `chosen` supervisor candidates with one, as late as possible, swapped for the first of `others`
     who makes the group satisfy `criterion`.
 
     `beside` are already seated. The swap never loses the only resident of the project's grid; without a suitable
     one, `chosen` is returned unchanged.
     """
-    had = _near([*beside, *chosen])
+    had = _has_grid_resident([*beside, *chosen])
     for candidate in (candidate for candidate in others if criterion([*beside, *chosen, candidate])):
         for spared in reversed(chosen):
             tried = [*(kept for kept in chosen if kept != spared), candidate]
             group = [*beside, *tried]
-            if criterion(group) and _near(group) >= had:
+            if criterion(group) and _has_grid_resident(group) >= had:
                 return tried
     return chosen
 
 
-def _near(group: Sequence[Standing]) -> bool:
+def _has_grid_resident(group: Sequence[SeatCandidate]) -> bool:
     """Return whether any of these supervisor candidates lives in the project's grid."""
     return any(candidate.near for candidate in group)
 
 
-def _apart(group: Sequence[Standing]) -> bool:
+def _spans_households(group: Sequence[SeatCandidate]) -> bool:
     """Return whether these supervisor candidates come from more than one household."""
     return len({candidate.household for candidate in group}) > 1

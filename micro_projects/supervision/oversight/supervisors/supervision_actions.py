@@ -6,11 +6,11 @@ from datetime import datetime
 
 from micro_projects.community.journal import actions as journal
 from micro_projects.community.journal import hookspecs as journal_hooks
-from micro_projects.community.letters.actions import let_follow
+from micro_projects.community.letters.actions import add_followers
 from micro_projects.community.places import queries as places
 from micro_projects.community.places.calendar_rules import add_working_days
 from micro_projects.disclosure.log.disclosing import disclose_about
-from micro_projects.execution.project.actions import pack_of
+from micro_projects.execution.project.actions import get_ruleset
 from micro_projects.execution.project.models import Project
 from micro_projects.extensions import db
 from micro_projects.kernel.actor import Actor
@@ -42,14 +42,21 @@ def open_call(project: Project, by: Actor, now: datetime) -> None:
             consent_until=until,
             lot_due_at=add_working_days(now, rules.CONSENT_DAYS + rules.LOT_DAYS, calendar),
             overdue_at=None,
-            load=pack_of(project).supervisor_load,
+            load=get_ruleset(project).supervisor_load,
         )
     )
     db.session.flush()
     journal.write_audit_entry(by, "supervision.open", project.ref, now, until=until.isoformat())
     if project.proposal_id and project.author_id:
-        let_follow(notifications.carried_by(project.proposal_id, project.author_id), project.ref, now)
-    disclose_about(project, "supervision.open", build_message(CALLED, **named(project), until=until), at=now)
+        add_followers(
+            notifications.list_initial_followers(project.proposal_id, project.author_id), project.ref, now
+        )
+    disclose_about(
+        project,
+        "supervision.open",
+        build_message(CALLED, **build_message_params(project), until=until),
+        at=now,
+    )
 
 
 def consent(by: Actor, project: Project, now: datetime) -> None:
@@ -62,7 +69,7 @@ def consent(by: Actor, project: Project, now: datetime) -> None:
     require(now < call.consent_until, rules.CALL_OVER)
     require(by.id not in related(project), rules.INTERESTED)
     require(not by.is_bound_by(rules.NOT_FREE), rules.HANDLES_IT)
-    require(not seat_queries.full([by.id], call.load), rules.ENOUGH, most=call.load)
+    require(not seat_queries.find_at_capacity([by.id], call.load), rules.ENOUGH, most=call.load)
     row = db.session.get(Consent, (project.id, by.id))
     require(row is None or row.withdrawn_at is not None, rules.ALREADY_IN)
     if row is None:
@@ -108,11 +115,11 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
     journal.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
-    message = build_message(NOBODY if nobody else LATE, **named(project), due=due)
+    message = build_message(NOBODY if nobody else LATE, **build_message_params(project), due=due)
     disclose_about(project, "supervision.overdue", message, at=now)
 
 
-def named(project: Project) -> dict[str, str]:
+def build_message_params(project: Project) -> dict[str, str]:
     """Return the project's code and title as message parameters."""
     return {"code": project.code, "title": project.title}
 

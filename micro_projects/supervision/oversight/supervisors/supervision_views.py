@@ -49,9 +49,9 @@ def project(code: str) -> Any:
         findings=finding_queries.of_subject(project.id),
         held=finding_queries.holds(project.id),
         lots=queries.lots(project.id),
-        reports=report_queries.told(project.id),
+        reports=report_queries.list_reports(project.id),
         late_report=now() - timedelta(days=2 * rules.REPORT_DAYS),
-        mine=_mine(project, seats),
+        mine=_get_viewer_flags(project, seats),
         now=now(),
         rules=rules,
         seat_states=SEAT_STATES,
@@ -60,7 +60,7 @@ def project(code: str) -> Any:
     )
 
 
-def _mine(project: Project, seats: Any) -> dict[str, bool]:
+def _get_viewer_flags(project: Project, seats: Any) -> dict[str, bool]:
     """Return flags for which supervision buttons to show the current user."""
     actor = get_actor_or_none()
     serves = actor is not None and any(
@@ -81,10 +81,10 @@ def _mine(project: Project, seats: Any) -> dict[str, bool]:
 @allow("oversight.read")
 def call(code: str) -> Any:
     """Show a project's call for supervisors with the application form."""
-    return _call(projects.project(code), forms.Consent())
+    return _render_call(projects.project(code), forms.Consent())
 
 
-def _call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
+def _render_call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
     """Render the call for supervisors with the user's eligibility and any error."""
     actor, called = get_actor_or_none(), queries.supervision(project.id)
     return render_template(
@@ -94,7 +94,7 @@ def _call(project: Project, form: forms.Consent, refused: Refused | None = None)
         form=form,
         count=queries.consents(project.id),
         mine=queries.consent(project.id, actor.id) if actor else None,
-        why_not=_why_not(project, called.load),
+        why_not=_get_ineligibility_reason(project, called.load),
         extra=format_refusal_lines(refused),
         now=now(),
         seats=rules.SEATS,
@@ -102,7 +102,7 @@ def _call(project: Project, form: forms.Consent, refused: Refused | None = None)
     )
 
 
-def _why_not(project: Project, load: int) -> str:
+def _get_ineligibility_reason(project: Project, load: int) -> str:
     """Return why the current user cannot volunteer to supervise the project: ``not_on_roll``, ``handles`` (a staff
     role), ``full`` or ``interested``. Empty if they can or are not signed in.
     """
@@ -113,7 +113,7 @@ def _why_not(project: Project, load: int) -> str:
         return "not_on_roll"
     if actor.is_bound_by(rules.NOT_FREE):
         return "handles"
-    if "supervisor" in actor.roles and seat_queries.full([actor.id], load):
+    if "supervisor" in actor.roles and seat_queries.find_at_capacity([actor.id], load):
         return "full"
     return "interested" if actor.id in actions.related(project) else ""
 
@@ -126,7 +126,7 @@ def consent(code: str) -> Any:
     return handle_form(
         form,
         lambda at: actions.consent(get_actor(), project, at),
-        lambda refused: _call(projects.project(code), form, refused),
+        lambda refused: _render_call(projects.project(code), form, refused),
         url_for("oversight.call", code=code),
         within=begin_write,
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
-from micro_projects.community.files.actions import Prepared, attach_file
+from micro_projects.community.files.actions import StoredUpload, attach_file
 from micro_projects.community.files.models import File
 from micro_projects.community.journal import actions as journal
 from micro_projects.disclosure.log.disclosing import disclose_about
@@ -39,7 +39,7 @@ def record(
     visited_on: date,
     found: Mapping[str, str],
     text: str,
-    photos: Sequence[tuple[Prepared, str]],
+    photos: Sequence[tuple[StoredUpload, str]],
     now: datetime,
 ) -> Inspection:
     """Record, publish and return a site visit.

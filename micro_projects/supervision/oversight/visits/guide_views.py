@@ -41,12 +41,12 @@ def guide(code: str) -> Any:
         "supervision/oversight/guide.html",
         project=project,
         words=guide_words,
-        who=_whom(project),
+        who=_list_contacts(project),
         mine=own_seat,
     )
 
 
-def _whom(project: Project) -> list[tuple[str, str]]:
+def _list_contacts(project: Project) -> list[tuple[str, str]]:
     """Return (role label, holders' names) for the staff whom the project's supervisors can contact."""
     holders = people.holders(project.path, now(), ASKED)
     return [
@@ -68,17 +68,17 @@ def read_guide(code: str) -> Any:
 @allow("oversight.read")
 def guide_sheet(code: str) -> Any:
     """Send the supervisors' guide as a PDF."""
-    return documents.send_pdf(lambda: _sheet(code, large=False), f"{code}-guide")
+    return documents.send_pdf(lambda: _build_guide_document(code, large=False), f"{code}-guide")
 
 
 @bp.get("/projects/<code>/supervise/guide-large.pdf")
 @allow("oversight.read")
 def guide_large(code: str) -> Any:
     """Send the supervisors' guide as a large-print PDF."""
-    return documents.send_pdf(lambda: _sheet(code, large=True), f"{code}-guide-large")
+    return documents.send_pdf(lambda: _build_guide_document(code, large=True), f"{code}-guide-large")
 
 
-def _sheet(code: str, *, large: bool) -> Document:
+def _build_guide_document(code: str, *, large: bool) -> Document:
     """Build the supervisors' guide document for a project."""
     page = page_queries.load_project_page(code)
     project = page.project
@@ -92,7 +92,7 @@ def _sheet(code: str, *, large: bool) -> Document:
     ]
     for title, listed in parts:
         pieces += [documents.heading(title), documents.numbered([_(line) for line in listed])]
-    pieces += [documents.heading(_("有事找谁")), documents.facts(_whom(project))]
+    pieces += [documents.heading(_("有事找谁")), documents.facts(_list_contacts(project))]
     return Document(_("居民监督员须知"), page.place_name, code, project.born_at, pieces, large=large)
 
 

@@ -20,10 +20,10 @@ from micro_projects.web.pdf.documents import Document
 @allow("oversight.read")
 def visit_sheet(code: str) -> Any:
     """Send a project's blank site visit checklist as a PDF."""
-    return documents.send_pdf(lambda: _visit(code), f"{code}-visit")
+    return documents.send_pdf(lambda: _build_checklist_document(code), f"{code}-visit")
 
 
-def _visit(code: str) -> Document:
+def _build_checklist_document(code: str) -> Document:
     """Build a project's blank site visit checklist document."""
     page = page_queries.load_project_page(code)
     project, contract = page.project, page.contract

@@ -13,7 +13,7 @@ from micro_projects.kernel.actor import Actor
 from micro_projects.kernel.refusal import N_, require
 from micro_projects.supervision.oversight import notifications, queries, rules
 from micro_projects.supervision.oversight.models import Supervisor, SupervisorReport
-from micro_projects.supervision.oversight.supervisors.supervision_actions import named
+from micro_projects.supervision.oversight.supervisors.supervision_actions import build_message_params
 from micro_projects.supervision.oversight.visits import report_queries
 from micro_projects.web.access import permit
 from micro_projects.web.i18n.messages import build_message
@@ -48,7 +48,7 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
     disclose_about(
         project,
         "supervision.report",
-        build_message(REPORTED, **named(project), visits=visits),
+        build_message(REPORTED, **build_message_params(project), visits=visits),
         at=now,
         facts={"visits": visits},
         # Each text is a separate part so that names in it can be redacted.
@@ -68,7 +68,7 @@ def ask_report(by: Actor, seat: Supervisor, now: datetime) -> None:
     journal.write_audit_entry(by, "supervision.ask_report", project.ref, now, seat=seat.id)
     send_notification(
         [seat.person_id],
-        build_message(text, **named(project)),
+        build_message(text, **build_message_params(project)),
         f"/projects/{project.code}/supervise/report",
         now,
         at_once=True,

@@ -11,7 +11,7 @@ from micro_projects.disclosure.redactions import telling
 from micro_projects.extensions import Base
 
 
-def _of_report(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:
+def _redact_report_part(text: Any, part: str, supervisor_id: Any, at: Any) -> ColumnElement[str]:
     """Return the SQL expression for one part of a supervisor's report, with redaction applied."""
     seat = table("supervisor", column("id"), column("project_id"))  # avoids a circular import
     project_id = (
@@ -33,9 +33,9 @@ class SupervisorReport(Base):
     wrong: Mapped[str] = mapped_column()
     """What was not good."""
     at: Mapped[datetime] = mapped_column()
-    looked_told: Mapped[str] = column_property(_of_report(looked, "looked", supervisor_id, at))
-    good_told: Mapped[str] = column_property(_of_report(good, "good", supervisor_id, at))
-    wrong_told: Mapped[str] = column_property(_of_report(wrong, "wrong", supervisor_id, at))
+    looked_told: Mapped[str] = column_property(_redact_report_part(looked, "looked", supervisor_id, at))
+    good_told: Mapped[str] = column_property(_redact_report_part(good, "good", supervisor_id, at))
+    wrong_told: Mapped[str] = column_property(_redact_report_part(wrong, "wrong", supervisor_id, at))
 
 
 append_only("supervisor_report")

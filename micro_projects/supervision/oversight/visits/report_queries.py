@@ -19,7 +19,7 @@ from micro_projects.supervision.oversight import rules
 from micro_projects.supervision.oversight.models import Inspection, Supervisor, SupervisorReport
 
 
-def _served() -> ColumnElement[bool]:
+def _has_served() -> ColumnElement[bool]:
     """Return the SQL condition that a supervisor has served rather than only been a reserve."""
     return Supervisor.holding_id.is_not(None)
 
@@ -29,10 +29,10 @@ def _unreminded() -> ColumnElement[bool]:
 
     It matches the index ``ix_supervisor_unreminded``.
     """
-    return _served() & Supervisor.reminded_at.is_(None)
+    return _has_served() & Supervisor.reminded_at.is_(None)
 
 
-def _over() -> ColumnElement[bool]:
+def _is_report_due() -> ColumnElement[bool]:
     """Return the SQL condition that a supervisor's final report is due: their term has ended, or the project is
     accepted or terminated.
     """
@@ -42,7 +42,7 @@ def _over() -> ColumnElement[bool]:
 def seat(project_id: int, person_id: int) -> Supervisor:
     """Return the seat that the person holds or held on the project. Raises `Refused` (403) if they never served."""
     query = select(Supervisor).where(
-        Supervisor.project_id == project_id, Supervisor.person_id == person_id, _served()
+        Supervisor.project_id == project_id, Supervisor.person_id == person_id, _has_served()
     )
     return require_found(db.session.scalar(query), rules.NOT_SERVED)
 
@@ -51,34 +51,34 @@ def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
     """Return (seat, due since) for supervisors whose report is due and who have not been asked."""
     return [
         (supervisor, supervisor.state_since if supervisor.state == "ended" else since)
-        for supervisor, since in db.session.execute(*_to_ask())
+        for supervisor, since in db.session.execute(*_select_to_ask())
     ]
 
 
 @built_once
-def _to_ask() -> Executable:
+def _select_to_ask() -> Executable:
     """Build the query for supervisors not yet asked for a due report, with their project's last state change."""
-    return _unasked(select(Supervisor, Project.state_since)).order_by(Supervisor.id)
+    return _filter_unasked(select(Supervisor, Project.state_since)).order_by(Supervisor.id)
 
 
-def _unasked(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
+def _filter_unasked(query: Select[*tuple[Any, ...]]) -> Select[*tuple[Any, ...]]:
     """Restrict a query to supervisors whose report is due, unwritten and not yet requested."""
     query = query.join_from(Supervisor, Project, Project.id == Supervisor.project_id)
-    return query.where(_unreminded(), Supervisor.asked_at.is_(None), _over(), _nothing_written())
+    return query.where(_unreminded(), Supervisor.asked_at.is_(None), _is_report_due(), _nothing_written())
 
 
 def to_remind(now: datetime) -> Sequence[Supervisor]:
     """Return the supervisors asked at least `rules.REPORT_DAYS` ago who have no report and no reminder."""
-    return db.session.scalars(*_to_remind(now - timedelta(days=rules.REPORT_DAYS))).all()
+    return db.session.scalars(*_select_to_remind(now - timedelta(days=rules.REPORT_DAYS))).all()
 
 
 @built_once
-def _to_remind(until: datetime) -> Select[Supervisor]:
+def _select_to_remind(until: datetime) -> Select[Supervisor]:
     """Build the query for supervisors asked by `until` who have no report and no reminder."""
-    return select(Supervisor).where(_silent(until)).order_by(Supervisor.asked_at, Supervisor.id)
+    return select(Supervisor).where(_needs_reminder(until)).order_by(Supervisor.asked_at, Supervisor.id)
 
 
-def _silent(until: datetime) -> ColumnElement[bool]:
+def _needs_reminder(until: datetime) -> ColumnElement[bool]:
     """Return the SQL condition that a supervisor was asked for their final report by `until`, has not written it
     and has had no reminder.
     """
@@ -90,7 +90,7 @@ def may_owe(now: Moment) -> Exists:
     report. It can give false positives.
     """
     waited = exists().where(_unreminded(), Supervisor.asked_at <= now - timedelta(days=rules.REPORT_DAYS))
-    return select(literal(1)).where(waited | _unasked(select(Supervisor.id)).exists()).exists()
+    return select(literal(1)).where(waited | _filter_unasked(select(Supervisor.id)).exists()).exists()
 
 
 def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
@@ -98,17 +98,17 @@ def owing_lately(now: datetime) -> set[tuple[Any, ...]]:
     recently fell due, for the scheduler's change detection.
     """
     until = now - timedelta(days=rules.REPORT_DAYS)
-    return {tuple(row) for row in db.session.execute(*_owing_lately(until - LATELY, until))}
+    return {tuple(row) for row in db.session.execute(*_select_recently_due(until - LATELY, until))}
 
 
 @built_once
-def _owing_lately(since: datetime, until: datetime) -> Executable:
+def _select_recently_due(since: datetime, until: datetime) -> Executable:
     """Build the query for supervisors not yet asked for their due final report, plus those asked between `since`
     and `until` who need a reminder. Selects the seat id and two timestamps.
     """
     seat = select(Supervisor.id, Supervisor.state_since)
-    silent = seat.add_columns(Supervisor.asked_at).where(_silent(until), Supervisor.asked_at > since)
-    return _unasked(seat.add_columns(Project.state_since)).union_all(silent)
+    silent = seat.add_columns(Supervisor.asked_at).where(_needs_reminder(until), Supervisor.asked_at > since)
+    return _filter_unasked(seat.add_columns(Project.state_since)).union_all(silent)
 
 
 def _nothing_written() -> ColumnElement[bool]:
@@ -122,7 +122,7 @@ def visits_by(project_id: int, person_id: int) -> int:
     return db.session.scalar(query) or 0
 
 
-class Told(NamedTuple):
+class ReportRow(NamedTuple):
     """A supervisor's name and report for display; `report` is None if not written."""
 
     name: str
@@ -130,13 +130,13 @@ class Told(NamedTuple):
     report: SupervisorReport | None
 
 
-def told(project_id: int) -> Sequence[Told]:
+def list_reports(project_id: int) -> Sequence[ReportRow]:
     """Return the project's supervisors who were asked for or wrote a report, with their reports."""
-    return [Told(*row) for row in db.session.execute(*_told(project_id))]
+    return [ReportRow(*row) for row in db.session.execute(*_select_reports(project_id))]
 
 
 @built_once
-def _told(project_id: int) -> Executable:
+def _select_reports(project_id: int) -> Executable:
     """Build the query for (name, when asked, final report or None) of a project's supervisors who were asked for or
     wrote one.
     """

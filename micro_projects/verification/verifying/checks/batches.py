@@ -6,13 +6,15 @@ import re
 from collections.abc import Iterator
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
-from micro_projects.verification.verifying.postings import Ledger, Unseen, cycle_of, posting_of
+from micro_projects.verification.verifying.postings import Ledger, RedactedPostings, cycle_of, posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def check_batches(case: Case, ledgers: dict[str, Ledger], unseen: Unseen) -> Iterator[ReportLine]:
+def check_batches(
+    case: VerificationRun, ledgers: dict[str, Ledger], unseen: RedactedPostings
+) -> Iterator[ReportLine]:
     """Check that only a first batch books the grant, and that a batch receives, once, what another gave up."""
     received: set[tuple[str, int]] = set()
 

@@ -10,15 +10,15 @@ from collections.abc import Callable, Iterator, Sequence
 from hashlib import sha256
 
 from micro_projects.verification.verifying import shape, unsigned
-from micro_projects.verification.verifying.case import Case, Entry, Log
+from micro_projects.verification.verifying.case import Entry, Log, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
-from micro_projects.verification.verifying.known import Known
+from micro_projects.verification.verifying.known import TrustedCheckpoint
 from micro_projects.verification.verifying.report import (
-    Broken,
-    Cannot,
+    BrokenFile,
     Checked,
     Fault,
     ReportLine,
+    Unchecked,
     fault,
     report_unchecked,
 )
@@ -26,7 +26,7 @@ from micro_projects.verification.verifying.report import (
 OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
 
-def consistency(case: Case) -> Iterator[ReportLine]:
+def consistency(case: VerificationRun) -> Iterator[ReportLine]:
     """Check each log against the known checkpoints and its predecessor, and report unproven keys."""
     predecessors: list[tuple[str, str]] = []
 
@@ -37,7 +37,7 @@ def consistency(case: Case) -> Iterator[ReportLine]:
         predecessors.append(
             (shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin"))
         )
-        return _goes_on(case, entry)
+        return _check_succession(case, entry)
 
     yield from check_each_entry(case, check_entry, "log.begun")
     for name in () if case.record.files is None else case.record.unsigned:
@@ -48,14 +48,14 @@ def consistency(case: Case) -> Iterator[ReportLine]:
         yield report_unchecked(case.record.name, "nothing_known")
     proven_log_ids: set[str] = {log.id for log in case.logs.values() if log.witnessed}
     for trusted in case.known:
-        candidates = _meant(case, trusted)
+        candidates = _find_matching_logs(case, trusted)
         if not candidates:
             name = trusted.log or trusted.origin
             succeeded = {name} & {log for predecessor in predecessors for log in predecessor}
             report = report_unchecked if succeeded else fault  # a log that has a successor may be absent
             yield report(case.record.name, "known_log_missing", log=name)
             continue
-        attempts = [(log, list(_of(case, log, trusted))) for log in candidates]
+        attempts = [(log, list(_check_known_checkpoint(case, log, trusted))) for log in candidates]
         # A bare size and root does not name a log, so one matching log is enough.
         log, lines = min(attempts, key=lambda attempt: sum(isinstance(line, Fault) for line in attempt[1]))
         yield from lines
@@ -63,11 +63,11 @@ def consistency(case: Case) -> Iterator[ReportLine]:
             proven_log_ids.add(log.id)
     for log in case.logs.values():
         if log.keys and log.id not in proven_log_ids:
-            fingerprints = ", ".join(_fingerprint(key) for key in log.keys)
+            fingerprints = ", ".join(_format_fingerprint(key) for key in log.keys)
             yield report_unchecked(case.record.where(log.id, "key"), "key_unproved", fingerprint=fingerprints)
 
 
-def _proves_key(trusted: Known, lines: Sequence[ReportLine]) -> bool:
+def _proves_key(trusted: TrustedCheckpoint, lines: Sequence[ReportLine]) -> bool:
     """Return whether a checkpoint that the user supplied authenticates the log's signing key, given the report
     `lines` from comparing them.
 
@@ -76,17 +76,17 @@ def _proves_key(trusted: Known, lines: Sequence[ReportLine]) -> bool:
     if not trusted.fingerprint and not trusted.note:
         return False
     return not any(
-        isinstance(line, Fault) or (isinstance(line, Cannot) and line.code in OTHER_KEY) for line in lines
+        isinstance(line, Fault) or (isinstance(line, Unchecked) and line.code in OTHER_KEY) for line in lines
     )
 
 
-def _fingerprint(key: bytes) -> str:
+def _format_fingerprint(key: bytes) -> str:
     """Return a key's fingerprint as printed on notices: four groups of eight hex digits."""
     digits = sha256(key).hexdigest()
     return " ".join(digits[offset : offset + 8] for offset in range(0, 32, 8))
 
 
-def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
+def _check_succession(case: VerificationRun, entry: Entry) -> Iterator[ReportLine]:
     """Yield the verifier's report lines on whether a successor log's first entry (`log.begun`) cites its
     predecessor's last signed root, and on that log's unsigned entries.
     """
@@ -106,10 +106,10 @@ def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
             yield report_unchecked(
                 entry.where, "signed_lost", log=name[:64], first=predecessor.head.size, last=size - 1
             )
-    yield from unsigned.told(case, entry)
+    yield from unsigned.check_unsigned_entries(case, entry)
 
 
-def _meant(case: Case, trusted: Known) -> list[Log]:
+def _find_matching_logs(case: VerificationRun, trusted: TrustedCheckpoint) -> list[Log]:
     """Return the logs that a known checkpoint may refer to; all of them if it names none."""
     logs = case.logs.values()
     if trusted.log:
@@ -119,13 +119,15 @@ def _meant(case: Case, trusted: Known) -> list[Log]:
     return list(logs)
 
 
-def _of(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
+def _check_known_checkpoint(
+    case: VerificationRun, log: Log, trusted: TrustedCheckpoint
+) -> Iterator[ReportLine]:
     """Yield the verifier's report lines from comparing one log's root, and any key or content hash, with a
     checkpoint that the user supplied.
     """
     where = case.record.where(log.id, "checkpoint")
     if trusted.note:
-        yield from _signed(case, log, trusted)
+        yield from _check_note_signature(case, log, trusted)
     if log.head is None:
         yield report_unchecked(where, "no_leaves")
     elif trusted.size > log.head.size:
@@ -136,10 +138,12 @@ def _of(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
         yield fault(where, "forked", known=trusted.size)
     else:
         yield Checked(1)
-    yield from _on_paper(case, log, trusted)
+    yield from _check_printed_notice(case, log, trusted)
 
 
-def _signed(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
+def _check_note_signature(
+    case: VerificationRun, log: Log, trusted: TrustedCheckpoint
+) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the checkpoint note that the user supplied was signed by the log's key or a
     proven predecessor of it.
     """
@@ -157,11 +161,11 @@ def _signed(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
         except note.BadNote:
             return False
 
-    yield from _by_key(case, log, trusted.size, is_signed_by, fault(where, "known_other_key"))
+    yield from _check_key_chain(case, log, trusted.size, is_signed_by, fault(where, "known_other_key"))
 
 
-def _by_key(
-    case: Case, log: Log, size: int, is_trusted: Callable[[bytes], bool], mismatch: Fault
+def _check_key_chain(
+    case: VerificationRun, log: Log, size: int, is_trusted: Callable[[bytes], bool], mismatch: Fault
 ) -> Iterator[ReportLine]:
     """Yield the verifier fault `mismatch` unless the log's checkpoint was signed by a key that satisfies `is_trusted`,
     or by one rotated from it after log size `size`.
@@ -173,16 +177,18 @@ def _by_key(
     if any(is_trusted(key) for key in log.keys):
         return
     try:
-        rotations = handovers.listed(case.record.handovers(log.id))
-    except Broken:  # earlier releases provide no rotation proofs
+        rotations = handovers.parse_handovers(case.record.handovers(log.id))
+    except BrokenFile:  # earlier releases provide no rotation proofs
         yield report_unchecked(mismatch.where, "no_handover") if case.rotated(log) else mismatch
         return
-    trusted_keys = [key for key in handovers.named(rotations) if is_trusted(key.public)]
+    trusted_keys = [key for key in handovers.list_claimed_keys(rotations) if is_trusted(key.public)]
     if not any(key.public in log.keys for key in handovers.follow(trusted_keys, rotations, size)):
         yield mismatch
 
 
-def _on_paper(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
+def _check_printed_notice(
+    case: VerificationRun, log: Log, trusted: TrustedCheckpoint
+) -> Iterator[ReportLine]:
     """Check the content hash and key fingerprint from a printed notice against the log."""
     if trusted.index is not None:
         content_hash = log.contents.get(trusted.index)
@@ -197,7 +203,7 @@ def _on_paper(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
             yield report_unchecked(where, "no_keys_read")
         else:
             mismatch = fault(where, "sheet_key", fingerprint=trusted.fingerprint)
-            yield from _by_key(
+            yield from _check_key_chain(
                 case,
                 log,
                 trusted.size,

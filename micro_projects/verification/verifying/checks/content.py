@@ -12,16 +12,22 @@ from typing import Any
 from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import KEPT, LEAVES, RECORDS, Case, Entry, Log
+from micro_projects.verification.verifying.case import KEPT, LEAVES, RECORDS, Entry, Log, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
-from micro_projects.verification.verifying.reading.record import PART_NAME, Record
-from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
+from micro_projects.verification.verifying.reading.record import PART_NAME, LogSource
+from micro_projects.verification.verifying.report import (
+    BrokenFile,
+    Checked,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 AS_TEXT = {"text/plain", "application/json"}
 
 
 def content(
-    record: Record, log: Log, entry: Entry, told: dict[str, Any]
+    record: LogSource, log: Log, entry: Entry, told: dict[str, Any]
 ) -> Generator[ReportLine, None, None]:
     """Verify a log entry's manifest and content parts in its JSON form `told` against their hashes, yielding report
     lines.
@@ -49,18 +55,18 @@ def content(
             log.withheld.append((entry.index, name, entry.where))
             entry.withheld.append(name)
             continue
-        body = yield from _part(record, log, entry, line, shape.mapping(parts, name))
+        body = yield from _verify_part(record, log, entry, line, shape.mapping(parts, name))
         if body is not None:
             yield Checked(1)
-            _keep(entry, name, body)
+            _store_part(entry, name, body)
             if shape.text(line, "media") in AS_TEXT or name in ATTACHED:
                 bodies[name] = body
     if record.files is not None:
         log.told.append((entry, bodies))
 
 
-def _part(
-    record: Record, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
+def _verify_part(
+    record: LogSource, log: Log, entry: Entry, line: dict[str, Any], part: dict[str, Any]
 ) -> Generator[ReportLine, None, bytes | None]:
     """Verify one content part of a log entry against the size and salted hash in its manifest `line`; return its
     bytes, or yield a fault and return None.
@@ -78,7 +84,7 @@ def _part(
         where = record.where(log.id, f"parts/{entry.index}/{name}")
         try:
             body = record.part(log.id, entry.index, name, shape.text(part, "file"))
-        except Broken as broken:
+        except BrokenFile as broken:
             yield broken.fault
             return None
     size = shape.number(line, "size")
@@ -90,7 +96,7 @@ def _part(
     return body
 
 
-def _keep(entry: Entry, name: str, body: bytes) -> None:
+def _store_part(entry: Entry, name: str, body: bytes) -> None:
     """Store a verified part's content on `entry` if a later check needs it."""
     if name == "facts" and entry.kind.startswith(KEPT):
         entry.facts = shape.mapping(shape.load(body))
@@ -102,7 +108,7 @@ def _keep(entry: Entry, name: str, body: bytes) -> None:
         entry.said[name] = body.decode("utf-8")
 
 
-def withheld(case: Case) -> Iterator[ReportLine]:
+def withheld(case: VerificationRun) -> Iterator[ReportLine]:
     """Yield a verifier report line for each missing content part of a log entry: unchecked if a published redaction
     covers it, otherwise a fault.
     """
@@ -113,7 +119,7 @@ def withheld(case: Case) -> Iterator[ReportLine]:
         overturned on appeal.
         """
         if entry.kind == "redaction":
-            yield from _redaction(entry, in_force)
+            yield from _check_redaction(entry, in_force)
         elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
             in_force.pop(shape.text(entry.facts, "redaction"), None)  # restored on appeal
 
@@ -127,7 +133,7 @@ def withheld(case: Case) -> Iterator[ReportLine]:
                 yield report_unchecked(where, "part_redacted", part=part)
 
 
-def _redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
+def _check_redaction(entry: Entry, in_force: dict[str, set[tuple[str, int, str]]]) -> Iterator[ReportLine]:
     """Yield verifier faults if a redaction's log entry lacks two authorities or targets a later entry, and add the
     content it covers to `in_force`.
     """

@@ -10,14 +10,14 @@ from micro_projects.deliberation.forums import draw_rules
 from micro_projects.deliberation.forums.draw_rules import Cell, Quota
 from micro_projects.kernel.lot import population_hash as hash_of
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.limits import MOST_CODES
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
 @dataclass(slots=True)
-class Known:
+class ForumDrawState:
     """The published inputs of one forum draw, and who has been invited or has dropped out so far."""
 
     cells: dict[str, Cell]
@@ -29,26 +29,26 @@ class Known:
     gone: set[str] = field(default_factory=set)
 
 
-def draw(case: Case) -> Iterator[ReportLine]:
+def draw(case: VerificationRun) -> Iterator[ReportLine]:
     """Repeat each forum's participant selection and replacements, and report any difference."""
-    by_population: dict[str, Known] = {}
-    by_forum: dict[str, Known] = {}
+    by_population: dict[str, ForumDrawState] = {}
+    by_forum: dict[str, ForumDrawState] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry of a forum's random participant selection (population, order, result or
         replacement), yielding report lines.
         """
         if entry.kind == "forum.population":
-            state = _known(entry)
+            state = _parse_population(entry)
             by_population[shape.text(entry.facts, "population")] = state
             by_forum[entry.code] = state
-            yield from _fair(entry, state)
+            yield from _check_quotas(entry, state)
         elif entry.kind == "lot.drawn" and shape.text(entry.facts, "population") in by_population:
             by_population[shape.text(entry.facts, "population")].order = shape.texts(entry.facts, "order")
         elif entry.kind == "forum.drawn":
-            yield from _drawn(entry, by_forum.get(entry.code))
+            yield from _check_selection(entry, by_forum.get(entry.code))
         elif entry.kind == "forum.replaced":
-            yield from _replaced(entry, by_forum.get(entry.code))
+            yield from _check_replacement(entry, by_forum.get(entry.code))
 
     def note_redacted(entry: Entry) -> None:
         """Forget a forum's selection state when its population or a replacement is redacted, so that later steps
@@ -61,7 +61,7 @@ def draw(case: Case) -> Iterator[ReportLine]:
     yield from check_each_entry(case, check_entry, *kinds, untold=note_redacted)
 
 
-def _known(entry: Entry) -> Known:
+def _parse_population(entry: Entry) -> ForumDrawState:
     """Parse the strata, quotas and number of places from a `forum.population` entry. Raises `Malformed`."""
     facts = entry.facts
     dimensions = shape.texts(facts, "balanced_by")
@@ -83,10 +83,10 @@ def _known(entry: Entry) -> Known:
         )
         for quota in shape.get_list(facts, "quotas")
     )
-    return Known(cells, dimensions, limits, seats)
+    return ForumDrawState(cells, dimensions, limits, seats)
 
 
-def _fair(entry: Entry, state: Known) -> Iterator[ReportLine]:
+def _check_quotas(entry: Entry, state: ForumDrawState) -> Iterator[ReportLine]:
     """Check that a forum's strata match the population, quotas are proportional and no stratum is identifiably
     small.
     """
@@ -94,12 +94,12 @@ def _fair(entry: Entry, state: Known) -> Iterator[ReportLine]:
         yield fault(entry.where, "population")
     if state.limits != draw_rules.quotas(state.cells, state.dimensions, state.seats):
         yield fault(entry.where, "quotas")
-    if draw_rules.merged(state.cells) != state.cells:
+    if draw_rules.merge_small_strata(state.cells) != state.cells:
         yield fault(entry.where, "small_cells")
     yield Checked(1)
 
 
-def _drawn(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
+def _check_selection(entry: Entry, state: ForumDrawState | None) -> Iterator[ReportLine]:
     """Check a forum's published participants against a repeat of the selection."""
     if state is None or set(state.order) != set(state.cells):
         yield report_unchecked(entry.where, "not_prepared")
@@ -112,7 +112,7 @@ def _drawn(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
     yield Checked(1)
 
 
-def _replaced(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
+def _check_replacement(entry: Entry, state: ForumDrawState | None) -> Iterator[ReportLine]:
     """Check that the person invited to replace a forum participant is the one the rules select."""
     if state is None or not state.asked:
         yield report_unchecked(entry.where, "not_prepared")

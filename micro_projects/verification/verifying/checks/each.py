@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import ReportLine, fault, report_unchecked
 
 
 def check_each_entry(
-    case: Case,
+    case: VerificationRun,
     look: Callable[[Entry], Iterator[ReportLine]],
     *kinds: str,
     untold: Callable[[Entry], None] = lambda _: None,

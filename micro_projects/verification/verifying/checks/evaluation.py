@@ -8,7 +8,7 @@ from typing import Any
 from micro_projects.supervision.evaluations import rules
 from micro_projects.supervision.evaluations.rules import Tally
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -16,7 +16,7 @@ OF_PACK = {"least_answers": "evaluation_least", "solved_from": "solved"}
 """The thresholds that a result cites, mapped to their names in the cycle rules."""
 
 
-def evaluation(case: Case) -> Iterator[ReportLine]:
+def evaluation(case: VerificationRun) -> Iterator[ReportLine]:
     """Check each evaluation's invitees against the drawn order and recompute its result."""
     orders: dict[str, list[str]] = {}
     invited_counts: dict[tuple[str, int], int] = {}
@@ -45,17 +45,17 @@ def evaluation(case: Case) -> Iterator[ReportLine]:
         if entry.kind == "evaluation.asked":
             drawn = shape.texts(facts, "drawn")
             invited_counts[entry.code, number] = len(drawn)
-            yield from _asked(entry, drawn, orders.get(shape.text(facts, "lot")))
+            yield from _check_invitees(entry, drawn, orders.get(shape.text(facts, "lot")))
         else:
             project = entry.code.rpartition("-E5")[0]
-            yield from _result(entry, invited_counts.get((project, number)))
-            yield from _by_pack(entry, rulesets.get(project.rpartition("-")[0], {}))
+            yield from _check_result(entry, invited_counts.get((project, number)))
+            yield from _check_thresholds(entry, rulesets.get(project.rpartition("-")[0], {}))
         yield Checked(1)
 
     yield from check_each_entry(case, check_entry, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
 
 
-def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
+def _check_invitees(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the residents invited to evaluate a project are the first in the random draw's
     `order`, apart from those skipped; unchecked if the order is unknown.
     """
@@ -68,7 +68,7 @@ def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[
         yield fault(entry.where, "not_the_first")
 
 
-def _result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
+def _check_result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
     """Yield verifier faults in a published project evaluation's number invited, suppression of small samples,
     verdict and confidence interval.
     """
@@ -79,11 +79,11 @@ def _result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
     elif invited_count != published:
         yield fault(entry.where, "asked_others", said=published, asked=invited_count)
     min_answers, share = shape.number(facts, "least_answers"), shape.number(facts, "solved_from")
-    tally = _tally(facts)
+    tally = _parse_tally(facts)
     solved = rules.solved(tally, share, min_answers)
     hidden = "yes" not in shape.mapping(facts)
     not_drawn = shape.mapping(facts, "not_drawn")
-    too_few_not_drawn = rules.solved(_tally(not_drawn), share, min_answers) is None
+    too_few_not_drawn = rules.solved(_parse_tally(not_drawn), share, min_answers) is None
     if hidden != (solved is None) or ("yes" in not_drawn) == too_few_not_drawn:
         yield fault(entry.where, "few_shown", least=min_answers)
     good = solved is True and not hidden and shape.number(facts, "open_findings") == 0
@@ -95,14 +95,14 @@ def _result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
             yield fault(entry.where, "other_interval", low=low, high=high)
 
 
-def _by_pack(entry: Entry, ruleset: dict[str, int]) -> Iterator[ReportLine]:
+def _check_thresholds(entry: Entry, ruleset: dict[str, int]) -> Iterator[ReportLine]:
     """Check that an evaluation used the thresholds in its cycle's rules, which are fixed once published."""
     for key, expected in ruleset.items():
         if (published := shape.number(entry.facts, key)) != expected:
             yield fault(entry.where, "other_rule", what=key, said=published, right=expected)
 
 
-def _tally(facts: Any) -> Tally:
+def _parse_tally(facts: Any) -> Tally:
     """Return an evaluation's answer counts from its facts, with 0 for those not published."""
     fields = shape.mapping(facts)
     yes, marks = (shape.number(facts, key) if key in fields else 0 for key in ("yes", "marks"))

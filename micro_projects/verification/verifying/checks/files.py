@@ -9,12 +9,12 @@ from typing import Any
 
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case
+from micro_projects.verification.verifying.case import VerificationRun
 from micro_projects.verification.verifying.limits import MOST_MANIFEST
 from micro_projects.verification.verifying.progress import Progress
 from micro_projects.verification.verifying.reading.files import Files
 from micro_projects.verification.verifying.report import (
-    Broken,
+    BrokenFile,
     Checked,
     ReportLine,
     Unreadable,
@@ -28,13 +28,13 @@ _FOLLOWS_KEYS = "micro_projects/verification/verifying/handovers.py"
 """Every release whose verifier includes this module also includes rotation proofs in its bundles."""
 
 
-def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
+def files(case: VerificationRun, progress: Progress) -> Iterator[ReportLine]:
     """Compare each bundle file with the manifest, and store the manifest on `case` for later checks."""
     bundle_files = case.record.files
     if bundle_files is None:
         yield report_unchecked(case.record.name, "no_file_list")
         return
-    hashes = yield from _manifest(case, bundle_files)
+    hashes = yield from _load_manifest(case, bundle_files)
     for path in progress.over("files", sorted(bundle_files.sizes)):
         if path == MANIFEST:
             continue
@@ -43,7 +43,7 @@ def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
             continue
         try:
             digest = sha256(bundle_files.read(path)).hexdigest()
-        except Broken as broken:
+        except BrokenFile as broken:
             yield broken.fault
             continue
         if digest != hashes[path]:
@@ -53,7 +53,7 @@ def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
         yield fault(path, "missing")
 
 
-def _manifest(case: Case, bundle_files: Files) -> Generator[ReportLine, None, dict[str, Any]]:
+def _load_manifest(case: VerificationRun, bundle_files: Files) -> Generator[ReportLine, None, dict[str, Any]]:
     """Validate and store the bundle manifest; return its hashes by path. Raises `Unreadable` if it is unusable."""
     try:
         raw = bundle_files.read(MANIFEST, MOST_MANIFEST)
@@ -62,7 +62,7 @@ def _manifest(case: Case, bundle_files: Files) -> Generator[ReportLine, None, di
         shape.mapping(manifest, "logs")
         shape.text(manifest, "of")
         version = shape.number(manifest, "v")
-    except Broken as broken:
+    except BrokenFile as broken:
         raise Unreadable(MANIFEST, broken.fault.code, **broken.fault.facts) from None
     except shape.Malformed as error:
         raise Unreadable(MANIFEST, "malformed", key=error.key) from None
@@ -86,7 +86,7 @@ def _is_canonical(raw: bytes) -> bool:
     return True
 
 
-def complete(case: Case) -> Iterator[ReportLine]:
+def check_proofs_present(case: VerificationRun) -> Iterator[ReportLine]:
     """Yield a verifier fault for each inclusion or key rotation proof that an evidence bundle's entries need but it
     lacks, since anyone can rewrite the manifest.
     """
@@ -109,7 +109,7 @@ def complete(case: Case) -> Iterator[ReportLine]:
             )
 
 
-def agreed(case: Case) -> Iterator[ReportLine]:
+def check_manifest_against_logs(case: VerificationRun) -> Iterator[ReportLine]:
     """Yield verifier faults if an evidence bundle's manifest states log sizes, roots or a scope that its logs
     contradict.
     """
@@ -132,7 +132,7 @@ def agreed(case: Case) -> Iterator[ReportLine]:
         return
     cycle = code.rpartition("-")[0]
     notices = [entry for entry in case.of("notice.") if entry.subject.startswith(f"cycle:{cycle}-")]
-    if "/" in scope or not notices or _is_of_another(case):
+    if "/" in scope or not notices or _has_project_entries(case):
         yield fault(MANIFEST, "manifest_of", of=scope)
     elif not any(json.dumps(code) in json.dumps(entry.facts) for entry in notices):
         has_list_notice = any(
@@ -143,7 +143,7 @@ def agreed(case: Case) -> Iterator[ReportLine]:
         )  # D1 lists every proposal
 
 
-def _is_of_another(case: Case) -> bool:
+def _has_project_entries(case: VerificationRun) -> bool:
     """Return whether the bundle has entries about a proposal or project, other than money and redactions."""
     return any(
         subject.startswith(("proposal:", "project:")) and not kind.startswith(("money.", "redaction"))

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry, Place
+from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.checks.period import in_force
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
@@ -22,14 +22,14 @@ LAST_LEVEL = 2
 
 
 @dataclass(slots=True)
-class _Known:
+class _NoticeTracker:
     """The state of notices and objections, accumulated in log order."""
 
     last: dict[str, Entry]
     """Each objection's last entry with facts in the entire source."""
     untold: dict[str, list[Entry]] = field(default_factory=dict)
     """Objection entries without facts, by subject code."""
-    ended: dict[Place, list[Place]] = field(default_factory=dict)
+    ended: dict[LogPosition, list[LogPosition]] = field(default_factory=dict)
     """The entries without facts assumed to have ended an objection, each with that objection's candidate entries."""
     longer: set[str] = field(default_factory=set)
     """Notices whose latest extension has no facts."""
@@ -51,7 +51,7 @@ class _Known:
         elif step.kind.startswith("objection."):
             self.untold.setdefault(step.code, []).append(step)
 
-    def end(self, steps: list[Place], tried: set[Place]) -> bool:
+    def end(self, steps: list[LogPosition], tried: set[LogPosition]) -> bool:
         """Assign an objection one of the redacted log entries (positions in `steps`) that could have closed it;
         return whether that was possible.
 
@@ -78,24 +78,26 @@ class _Known:
             self.holding.setdefault((notice, against), {})[objection] = step
 
 
-def gate(case: Case) -> Iterator[ReportLine]:
+def gate(case: VerificationRun) -> Iterator[ReportLine]:
     """Yield the verifier's report lines on whether each notice released its hold on time, after any claimed letter
     box check and with no objection open.
 
     Needs `case.periods`, which the period check fills.
     """
-    tracker = _Known({str(step.facts.get("objection")): step for step in case.of("objection.") if step.facts})
+    tracker = _NoticeTracker(
+        {str(step.facts.get("objection")): step for step in case.of("objection.") if step.facts}
+    )
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Track one notice or objection log entry and, if it releases a notice's hold, return the report lines
         verifying that.
         """
-        return _look(case, entry, tracker)
+        return _track_entry(case, entry, tracker)
 
     yield from check_each_entry(case, check_entry, "notice.", "objection.", untold=tracker.miss)
 
 
-def _look(case: Case, entry: Entry, tracker: _Known) -> Iterator[ReportLine]:
+def _track_entry(case: VerificationRun, entry: Entry, tracker: _NoticeTracker) -> Iterator[ReportLine]:
     """Update the verifier's state `tracker` from one notice or objection log entry and, if it releases a notice's
     hold, yield the report lines verifying that.
     """
@@ -111,10 +113,12 @@ def _look(case: Case, entry: Entry, tracker: _Known) -> Iterator[ReportLine]:
         tracker.boxes.discard(code)  # the box must be checked again after the new last day
         tracker.longer.discard(code)
     elif entry.kind == "notice.released":
-        yield from _released(case, entry, code, tracker)
+        yield from _check_release(case, entry, code, tracker)
 
 
-def _released(case: Case, entry: Entry, code: str, tracker: _Known) -> Iterator[ReportLine]:
+def _check_release(
+    case: VerificationRun, entry: Entry, code: str, tracker: _NoticeTracker
+) -> Iterator[ReportLine]:
     """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
     box claim and open objections.
     """
@@ -133,7 +137,7 @@ def _released(case: Case, entry: Entry, code: str, tracker: _Known) -> Iterator[
         due = f"> {expected.isoformat()}" if has_redacted_extension else expected.isoformat()
         yield fault(entry.where, "time_wrong", what="gate_at", said=gate_at.isoformat(), right=due)
     for against in (PROCEDURE, subject, subject.partition(":")[2]):
-        for objection in _still_open(case, tracker, tracker.holding.get((code, against), {})):
+        for objection in _list_open_objections(case, tracker, tracker.holding.get((code, against), {})):
             yield fault(entry.where, "held", objection=objection[:64], notice=code[:64])
     subject_codes = (subject.partition(":")[2], code.rpartition("-")[0])
     is_uncertain = has_redacted_extension or any(
@@ -142,7 +146,9 @@ def _released(case: Case, entry: Entry, code: str, tracker: _Known) -> Iterator[
     yield report_unchecked(entry.where, "rests_withheld") if is_uncertain else Checked(1)
 
 
-def _still_open(case: Case, tracker: _Known, holding: dict[str, Entry]) -> list[str]:
+def _list_open_objections(
+    case: VerificationRun, tracker: _NoticeTracker, holding: dict[str, Entry]
+) -> list[str]:
     """Return the codes of up to ten objections in `holding` that were certainly open when a notice took effect.
 
     Those that a redacted log entry could have closed are removed from `holding`.
@@ -152,7 +158,7 @@ def _still_open(case: Case, tracker: _Known, holding: dict[str, Entry]) -> list[
     for objection, last in holding.items():
         has_later_entry = tracker.last[objection] is not last
         may_be_closed = not has_later_entry and tracker.end(
-            _ending(case, last, tracker.untold.get(last.code, [])), set()
+            _find_possible_closures(case, last, tracker.untold.get(last.code, [])), set()
         )
         (closed_codes if may_be_closed else open_codes).append(objection)
         if len(open_codes) == MOST_NAMED:
@@ -162,7 +168,7 @@ def _still_open(case: Case, tracker: _Known, holding: dict[str, Entry]) -> list[
     return open_codes
 
 
-def _ending(case: Case, last: Entry, redacted: list[Entry]) -> list[Place]:
+def _find_possible_closures(case: VerificationRun, last: Entry, redacted: list[Entry]) -> list[LogPosition]:
     """Return the positions of the redacted log entries in `redacted` that could have closed an objection after its
     last readable entry, `last`.
     """

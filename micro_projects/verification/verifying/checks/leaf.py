@@ -39,7 +39,7 @@ def entry_of(
     if log.tree is not None and merkle.leaf_hash(raw) != log.tree.leaf(index):
         yield fault(where, "other_leaf", index=index)
         return None
-    parsed = _entry(log.id, index, where, value)
+    parsed = _parse_entry(log.id, index, where, value)
     if isinstance(parsed, Fault):
         yield parsed
         return None
@@ -51,7 +51,7 @@ def entry_of(
     return entry
 
 
-def _entry(log: str, index: int, where: str, value: object) -> tuple[Entry, bytes] | Fault:
+def _parse_entry(log: str, index: int, where: str, value: object) -> tuple[Entry, bytes] | Fault:
     """Validate an entry's parsed JSON; return the `Entry` and its content hash, or a fault."""
     try:
         fields = shape.mapping(value)

@@ -9,17 +9,17 @@ from itertools import pairwise
 from typing import Any
 
 from micro_projects.execution.funds.rules import ACCOUNTS, FLOWS, OF_PROJECT, SOURCES, STRUCK
-from micro_projects.execution.funds.statement.adding_up import Moved, add_up
+from micro_projects.execution.funds.statement.adding_up import FlowTotal, add_up
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry, Place
+from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.batches import check_batches
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.postings import (
     POSTING,
     Ledger,
     Posting,
-    Unseen,
+    RedactedPostings,
     cycle_of,
     ledgers,
     posting_of,
@@ -27,22 +27,22 @@ from micro_projects.verification.verifying.postings import (
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def ledger(case: Case) -> Iterator[ReportLine]:
+def ledger(case: VerificationRun) -> Iterator[ReportLine]:
     """Recompute each cycle's ledger and check its statements, carry-overs, reversals and final accounts."""
     books_by_cycle: dict[str, Ledger] = {}
     yield from ledgers(case, books_by_cycle)
-    redacted_postings = Unseen(case)
+    redacted_postings = RedactedPostings(case)
     for cycle in sorted(books_by_cycle):
-        yield from _monthly(case, books_by_cycle[cycle], redacted_postings)
-        yield from _cycle(case, books_by_cycle[cycle])
-    yield from _carried(case, books_by_cycle, redacted_postings)
+        yield from _check_monthly_postings(case, books_by_cycle[cycle], redacted_postings)
+        yield from _replay_cycle(case, books_by_cycle[cycle])
+    yield from _check_carry_overs(case, books_by_cycle, redacted_postings)
     yield from check_batches(case, books_by_cycle, redacted_postings)
     reversed_postings: set[tuple[str, int]] = set()
     yield from check_each_entry(
-        case, lambda entry: _struck(entry, books_by_cycle, reversed_postings), "money.strike"
+        case, lambda entry: _check_income_reversal(entry, books_by_cycle, reversed_postings), "money.strike"
     )
 
-    postings_by_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
+    postings_by_project: dict[str, list[tuple[Posting, LogPosition]]] = defaultdict(list)
     for book in books_by_cycle.values():
         for number in sorted(book.postings):
             posting = book.postings[number]
@@ -54,12 +54,14 @@ def ledger(case: Case) -> Iterator[ReportLine]:
         """
         books = [book for book in books_by_cycle.values() if entry.code.startswith(f"{book.cycle}-")]
         numbered = books[0].monthly | books[0].postings if books else {}
-        return _final(entry, case.place(entry), postings_by_project, redacted_postings, numbered)
+        return _check_final_account(
+            entry, case.place(entry), postings_by_project, redacted_postings, numbered
+        )
 
     yield from check_each_entry(case, check_final_account, "notice.E4")
 
 
-def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
+def _replay_cycle(case: VerificationRun, book: Ledger) -> Iterator[ReportLine]:
     """Replay a cycle's published ledger postings and yield the verifier's report lines on its monthly and annual
     statements, or on missing postings.
     """
@@ -67,7 +69,7 @@ def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
     count = max(postings, default=0)
     redacted = [entry for entry in case.untold(*POSTING) if f"{entry.code}-".startswith(f"{book.cycle}-")]
     if len(postings) < count:
-        yield from _skipped(case, book, sorted(postings), redacted)
+        yield from _check_posting_gaps(case, book, sorted(postings), redacted)
         yield report_unchecked(book.cycle[:64], "postings_missing", count=count - len(postings), total=count)
         return
     balances: Counter[tuple[str, str]] = Counter()
@@ -76,29 +78,31 @@ def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
     month_end_numbers = {last for _, last in book.months}
     for number in range(1, count + 1):
         posting = postings[number]
-        yield from _post(book, posting, balances, sums)
+        yield from _apply_posting(book, posting, balances, sums)
         if number in month_end_numbers:
             sums_after[number] = sums.copy()
     for month, last in book.months:
-        if _untold_since(case, book, last, month, redacted):
+        if _has_redaction_since(case, book, last, month, redacted):
             yield report_unchecked(month.where, "rests_withheld")
         else:
-            yield from _balances(month, sums_after[last])
+            yield from _check_balances(month, sums_after[last])
     for year, last in book.years:
-        if _untold_since(case, book, last, year, redacted):
+        if _has_redaction_since(case, book, last, year, redacted):
             yield report_unchecked(year.where, "rests_withheld")
         else:
-            yield from _year(year, [postings[number] for number in range(1, last + 1)])
+            yield from _check_annual_statement(year, [postings[number] for number in range(1, last + 1)])
 
 
-def _skipped(case: Case, book: Ledger, numbers: list[int], redacted: list[Entry]) -> Iterator[ReportLine]:
+def _check_posting_gaps(
+    case: VerificationRun, book: Ledger, numbers: list[int], redacted: list[Entry]
+) -> Iterator[ReportLine]:
     """If all entries are available, report gaps in posting numbers that no redacted entry could explain."""
-    if not _every_entry(case):
+    if not _has_all_entries(case):
         return
     published, withheld = sorted(book.where), sorted(map(case.place, redacted))
     for previous, number in pairwise([0, *numbers]):
         index = bisect_left(published, number)
-        # no gap, or known only from a monthly statement (see `_monthly`)
+        # no gap, or known only from a monthly statement (see `_check_monthly_postings`)
         if number == previous + 1 or index == len(published):
             continue
         since = case.place(book.where[published[index - 1]]) if index else (0, -1)
@@ -107,7 +111,7 @@ def _skipped(case: Case, book: Ledger, numbers: list[int], redacted: list[Entry]
             yield fault(next_entry.where, "posting_gap", number=previous + 1)
 
 
-def _every_entry(case: Case) -> bool:
+def _has_all_entries(case: VerificationRun) -> bool:
     """Return whether the source has every entry of every log, including predecessor logs."""
     for first_entry in case.of("log.begun"):
         try:
@@ -119,7 +123,9 @@ def _every_entry(case: Case) -> bool:
     return all(log.whole for log in case.logs.values())
 
 
-def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, redacted: list[Entry]) -> bool:
+def _has_redaction_since(
+    case: VerificationRun, book: Ledger, last: int, statement: Entry, redacted: list[Entry]
+) -> bool:
     """Return whether a redacted money entry in `redacted` lies between ledger posting number `last` and a financial
     statement, so that its totals cannot be verified.
 
@@ -128,12 +134,14 @@ def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, redacte
     since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
     return any(
         since < case.place(entry) < until
-        and not any(case.place(month) <= until and _repeats(month, entry) for month, _ in book.months)
+        and not any(
+            case.place(month) <= until and _is_in_statement_period(month, entry) for month, _ in book.months
+        )
         for entry in redacted
     )
 
 
-def _repeats(month: Entry, entry: Entry) -> bool:
+def _is_in_statement_period(month: Entry, entry: Entry) -> bool:
     """Return whether the entry `entry` falls in the period covered by a monthly statement."""
     try:
         return shape.instant(month.facts, "since") <= entry.issued_at < shape.instant(month.facts, "until")
@@ -141,7 +149,7 @@ def _repeats(month: Entry, entry: Entry) -> bool:
         return False
 
 
-def _post(
+def _apply_posting(
     book: Ledger, posting: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
 ) -> Iterator[ReportLine]:
     """Apply a posting to the running balances, reporting a forbidden flow or an overdrawn account."""
@@ -164,17 +172,21 @@ def _post(
     yield Checked(1)
 
 
-def _monthly(case: Case, book: Ledger, redacted_postings: Unseen) -> Iterator[ReportLine]:
+def _check_monthly_postings(
+    case: VerificationRun, book: Ledger, redacted_postings: RedactedPostings
+) -> Iterator[ReportLine]:
     """Check that the postings in monthly statements match those published individually."""
     for number, posting in sorted(book.monthly.items()):
         original = book.postings.get(number)
         if original is not None and original != posting:
             yield fault(book.where[number].where, "posting_other", number=number)
-        elif original is None and _all_told(case, book, posting, redacted_postings):
+        elif original is None and _was_never_published(case, book, posting, redacted_postings):
             yield fault(book.months[0][0].where, "posting_unsaid", number=number)
 
 
-def _all_told(case: Case, book: Ledger, posting: Posting, redacted_postings: Unseen) -> bool:
+def _was_never_published(
+    case: VerificationRun, book: Ledger, posting: Posting, redacted_postings: RedactedPostings
+) -> bool:
     """Return whether a posting listed only in a monthly statement was certainly never published on its own: the log
     is complete and no redacted entry could hold it.
     """
@@ -182,7 +194,7 @@ def _all_told(case: Case, book: Ledger, posting: Posting, redacted_postings: Uns
     return case.logs[book.months[0][0].log].whole and posting.act not in redacted
 
 
-def _balances(month: Entry, expected: Counter[str]) -> Iterator[ReportLine]:
+def _check_balances(month: Entry, expected: Counter[str]) -> Iterator[ReportLine]:
     """Check a monthly statement's balances against the recomputed ones in `expected`."""
     try:
         published = shape.mapping(month.facts, "balances")
@@ -201,26 +213,28 @@ def _balances(month: Entry, expected: Counter[str]) -> Iterator[ReportLine]:
     yield Checked(1)
 
 
-def _year(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
+def _check_annual_statement(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
     """Check an annual statement against the totals of its postings."""
     valid_postings = [posting for posting in postings if {posting.gives, posting.receives} <= ACCOUNTS.keys()]
     expected = add_up(
-        Moved(posting.subject, posting.act, posting.gives, posting.receives, posting.fen)
+        FlowTotal(posting.subject, posting.act, posting.gives, posting.receives, posting.fen)
         for posting in valid_postings
     ).told()
     assert year.facts is not None
     for part, sums in expected.items():
-        if _in_order(year.facts.get(part)) != _in_order(sums):
+        if _sort_canonically(year.facts.get(part)) != _sort_canonically(sums):
             yield fault(year.where, "year_other", part=part)
     yield Checked(1)
 
 
-def _in_order(value: Any) -> Any:
+def _sort_canonically(value: Any) -> Any:
     """Return a list in a canonical order for comparison; other values are returned unchanged."""
     return sorted(canonical.dump(line) for line in value) if isinstance(value, list) else value
 
 
-def _carried(case: Case, books: dict[str, Ledger], redacted_postings: Unseen) -> Iterator[ReportLine]:
+def _check_carry_overs(
+    case: VerificationRun, books: dict[str, Ledger], redacted_postings: RedactedPostings
+) -> Iterator[ReportLine]:
     """Check that each amount brought forward equals what the earlier cycle carried over, and appears only once."""
     carried_cycles: set[str] = set()
     for cycle in sorted(books):
@@ -239,7 +253,7 @@ def _carried(case: Case, books: dict[str, Ledger], redacted_postings: Unseen) ->
             yield Checked(1)
 
 
-def _struck(
+def _check_income_reversal(
     entry: Entry, books: dict[str, Ledger], reversed_postings: set[tuple[str, int]]
 ) -> Iterator[ReportLine]:
     """Check that a reversal exactly mirrors the postings it names and that none is already in `reversed_postings`."""
@@ -253,18 +267,18 @@ def _struck(
         expected = Posting(number, act, posting.receives, posting.gives, posting.fen, posting.subject)
         original = (
             book.postings.get(number) or book.monthly.get(number) or expected
-        )  # a missing posting is reported by `_cycle`
+        )  # a missing posting is reported by `_replay_cycle`
         if original != expected or number >= posting.number or (cycle, number) in reversed_postings:
             yield fault(entry.where, "struck_other", number=number)
         reversed_postings.add((cycle, number))
     yield Checked(1)
 
 
-def _final(
+def _check_final_account(
     entry: Entry,
-    position: Place,
-    postings_by_project: dict[str, list[tuple[Posting, Place]]],
-    redacted_postings: Unseen,
+    position: LogPosition,
+    postings_by_project: dict[str, list[tuple[Posting, LogPosition]]],
+    redacted_postings: RedactedPostings,
     postings_by_number: dict[int, Posting],
 ) -> Iterator[ReportLine]:
     """Yield the verifier's report lines from comparing a project's final account notice (E4) with its ledger

@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from micro_projects.kernel.lot import Draw, redraw
 from micro_projects.kernel.lot import population_hash as hash_of
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.limits import MOST_CODES
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def lot(case: Case) -> Iterator[ReportLine]:
+def lot(case: VerificationRun) -> Iterator[ReportLine]:
     """Repeat every random draw and report any that differs or is incomplete."""
     prepared: dict[str, Entry] = {}
     waiting: dict[str, Entry] = {}
@@ -25,14 +25,14 @@ def lot(case: Case) -> Iterator[ReportLine]:
         """
         code = shape.text(entry.facts, "lot")
         if entry.kind == "lot.prepared":
-            yield from _prepared(entry)
+            yield from _check_population_hash(entry)
             if code in waiting:
                 yield report_unchecked(waiting[code].where, "not_drawn")
             prepared[code] = waiting[code] = entry
         elif entry.kind == "lot.drawn":
             waiting.pop(code, None)
-            yield from _drawn(case, entry, prepared.get(code))
-            yield from _once(entry, drawn.get(code))
+            yield from _check_draw_result(case, entry, prepared.get(code))
+            yield from _check_drawn_once(entry, drawn.get(code))
             drawn[code] = entry
 
     yield from check_each_entry(case, check_entry, "lot.")
@@ -40,11 +40,11 @@ def lot(case: Case) -> Iterator[ReportLine]:
         yield report_unchecked(waiting[code].where, "not_drawn")
 
 
-def _prepared(entry: Entry) -> Iterator[ReportLine]:
+def _check_population_hash(entry: Entry) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the population hash in a random draw's announcement matches its listed entrant
     codes.
     """
-    codes = _codes(entry, "codes")
+    codes = _parse_codes(entry, "codes")
     try:
         expected = hash_of(codes).hex()
     except ValueError:
@@ -53,7 +53,7 @@ def _prepared(entry: Entry) -> Iterator[ReportLine]:
         yield fault(entry.where, "population")
 
 
-def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportLine]:
+def _check_draw_result(case: VerificationRun, entry: Entry, prepared: Entry | None) -> Iterator[ReportLine]:
     """Repeat one random draw and check its order, log root and timing."""
     facts = entry.facts
     disclosed = Draw(
@@ -61,19 +61,19 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportL
         shape.digest(facts, "log_root"),
         shape.text(facts, "number"),
         shape.digest(facts, "seed"),
-        tuple(_codes(entry, "order")),
+        tuple(_parse_codes(entry, "order")),
     )
     if prepared is None:
         yield report_unchecked(entry.where, "not_prepared")
     else:
-        yield from _bound(case, entry, prepared, disclosed)
-    codes = _codes(prepared, "codes") if prepared is not None else list(disclosed.order)
+        yield from _check_seed_inputs(case, entry, prepared, disclosed)
+    codes = _parse_codes(prepared, "codes") if prepared is not None else list(disclosed.order)
     if not redraw(disclosed, codes):
         yield fault(entry.where, "redrawn")
     yield Checked(1)
 
 
-def _once(entry: Entry, previous: Entry | None) -> Iterator[ReportLine]:
+def _check_drawn_once(entry: Entry, previous: Entry | None) -> Iterator[ReportLine]:
     """Report a draw with two different results: a fault within one log, unchecked across logs."""
     if previous is None or shape.digest(previous.facts, "seed") == shape.digest(entry.facts, "seed"):
         return
@@ -83,7 +83,9 @@ def _once(entry: Entry, previous: Entry | None) -> Iterator[ReportLine]:
         yield report_unchecked(entry.where, "drawn_before", first=previous.where)
 
 
-def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[ReportLine]:
+def _check_seed_inputs(
+    case: VerificationRun, entry: Entry, prepared: Entry, disclosed: Draw
+) -> Iterator[ReportLine]:
     """Yield verifier faults unless a random draw used the log root from just after its entrants were published, and
     a public number that became known later.
     """
@@ -99,7 +101,7 @@ def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterat
         yield fault(prepared.where, "number_known", due=due.isoformat())
 
 
-def _codes(entry: Entry, key: str) -> list[str]:
+def _parse_codes(entry: Entry, key: str) -> list[str]:
     """Return the draw codes under `key` in an entry's facts. Raises `Malformed` if invalid or too many."""
     codes = shape.texts(entry.facts, key)
     if len(codes) > MOST_CODES:

@@ -7,18 +7,24 @@ from itertools import zip_longest
 from typing import Any
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Log
+from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.checks.page_figures import PAGE, compare_figures
 from micro_projects.verification.verifying.readable.page import SignedLog, read_revision, render_page
 from micro_projects.verification.verifying.readable.vocabulary import load_revisions
-from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
+from micro_projects.verification.verifying.report import (
+    BrokenFile,
+    Checked,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 _RENDERER = "verifier/micro_projects/verification/verifying/readable/"
 """A bundle that ships this folder was made by a release whose pages state their revision."""
 _MALFORMED = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 
 
-def page(case: Case) -> Iterator[ReportLine]:
+def page(case: VerificationRun) -> Iterator[ReportLine]:
     """Regenerate an evidence bundle's `index.html` from its signed entries and yield report lines on any
     difference.
 
@@ -33,7 +39,7 @@ def page(case: Case) -> Iterator[ReportLine]:
         return
     try:
         actual = bundle_files.read(PAGE)
-    except Broken as broken:
+    except BrokenFile as broken:
         yield broken.fault
         return
     revision = read_revision(actual)
@@ -46,7 +52,7 @@ def page(case: Case) -> Iterator[ReportLine]:
         yield _compare_page(case, actual, revision or len(load_revisions()))
 
 
-def _compare_page(case: Case, actual: bytes, revision: int) -> ReportLine:
+def _compare_page(case: VerificationRun, actual: bytes, revision: int) -> ReportLine:
     """Regenerate the readable page and compare it with `actual`; a fault names the first differing line."""
     logs = [
         SignedLog(
@@ -69,7 +75,7 @@ def _compare_page(case: Case, actual: bytes, revision: int) -> ReportLine:
     return Checked(1) if line is None else fault(PAGE, "page_differs", line=line)
 
 
-def _read_forms(case: Case, log: Log) -> Iterator[dict[str, Any]]:
+def _read_forms(case: VerificationRun, log: Log) -> Iterator[dict[str, Any]]:
     """Yield the parsed JSON form of each of a log's readable entries."""
     for disclosure in case.record.disclosures(log.id, log.size):
         if isinstance(disclosure.raw, bytes):

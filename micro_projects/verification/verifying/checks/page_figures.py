@@ -15,7 +15,7 @@ from html.parser import HTMLParser
 from typing import Any
 
 from micro_projects.disclosure.facts.own_parts import whole_facts
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 PAGE = "index.html"
@@ -28,7 +28,7 @@ _LABELS = frozenset({"caption", "dt", "h4", "th"})
 _TIME = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9:.]{5,15}(?:Z|[+-][0-9]{2}:[0-9]{2})?)?")
 _ZONE = timezone(timedelta(hours=8))
 """Pages use China's time zone."""
-Key = tuple[str, int]
+EntryKey = tuple[str, int]
 
 
 @dataclass
@@ -38,10 +38,10 @@ class _Row:
     tag: str
     words: list[str] = field(default_factory=list)
     labels: list[str] = field(default_factory=list)
-    about: list[Key] = field(default_factory=list)
+    about: list[EntryKey] = field(default_factory=list)
 
 
-class _Rows(HTMLParser):
+class _RowParser(HTMLParser):
     """An HTML parser that collects top-level table rows and list items, with all other text in `outside`."""
 
     def __init__(self) -> None:
@@ -77,14 +77,14 @@ class _Rows(HTMLParser):
             (row.labels if self._label else row.words).append(data)
 
 
-def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
+def compare_figures(case: VerificationRun, page: bytes) -> Iterator[ReportLine]:
     """Yield report lines from comparing each row of an older evidence bundle's HTML page with the log entries it
     links to.
 
     Entries that the page leaves out are faults, and the page is always reported as unauthenticated.
     """
     try:
-        parser = _Rows()
+        parser = _RowParser()
         parser.feed(page.decode("utf-8"))
         parser.close()
     except UnicodeError:
@@ -94,8 +94,8 @@ def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
         (log.id, entry.index): (entry, parts) for log in case.logs.values() for entry, parts in log.told
     }
     for row in parser.rows:
-        yield from _row(row, published)
-    yield from _outside(
+        yield from _check_row(row, published)
+    yield from _check_text_outside_rows(
         case, parser.outside, b"".join(part for _, parts in published.values() for part in parts.values())
     )
     linked_keys = {key for row in parser.rows for key in row.about}
@@ -104,7 +104,9 @@ def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
     yield report_unchecked(PAGE, "page_words")
 
 
-def _row(row: _Row, published: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
+def _check_row(
+    row: _Row, published: Mapping[EntryKey, tuple[Entry, Mapping[str, bytes]]]
+) -> Iterator[ReportLine]:
     """Yield verifier faults if a row of an evidence bundle's HTML page has figures or a summary that are not in the
     log entries it links to.
     """
@@ -114,7 +116,7 @@ def _row(row: _Row, published: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) 
             return
     linked_entries = [published[key] for key in row.about]
     row_text = "".join(row.words)
-    allowed = set[str]().union(*(_sayable(entry, parts) for entry, parts in linked_entries))
+    allowed = set[str]().union(*(_collect_allowed_tokens(entry, parts) for entry, parts in linked_entries))
     entries = ", ".join(f"{log} {index}" for log, index in row.about) or "—"
     figures = [word for word in _WORD.findall(" ".join(row.words)) if _FIGURE.search(word)]
     figures += [word for word in _WORD.findall(" ".join(row.labels)) if _LARGE.search(word)]
@@ -123,12 +125,14 @@ def _row(row: _Row, published: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) 
             yield fault(PAGE, "page_figure", figure=word, entries=entries)
     if row.tag == "li":
         for entry, parts in linked_entries[:1]:
-            if "text" in parts and _close(parts["text"].decode()) not in _close(row_text):
+            if "text" in parts and _remove_whitespace(parts["text"].decode()) not in _remove_whitespace(
+                row_text
+            ):
                 yield fault(PAGE, "page_sentence", log=entry.log, index=entry.index)
     yield Checked(len(linked_entries))
 
 
-def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
+def _check_text_outside_rows(case: VerificationRun, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
     """Check that amounts, roots and key hashes outside the page's rows also occur in the logs."""
     heads = "".join(log.head.root.hex() for log in case.logs.values() if log.head)
     for word in _WORD.findall(" ".join([*row.words, *row.labels])):
@@ -137,17 +141,17 @@ def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
             yield fault(PAGE, "page_figure", figure=word, entries="—")
 
 
-def _is_key(case: Case, word: str) -> bool:
+def _is_key(case: VerificationRun, word: str) -> bool:
     """Return whether `word` is the hex SHA-256 of one of the logs' keys."""
     return any(word == sha256(key).hexdigest() for log in case.logs.values() for key in log.keys)
 
 
-def _close(text: str) -> str:
+def _remove_whitespace(text: str) -> str:
     """Return `text` with all whitespace removed."""
     return "".join(text.split())
 
 
-def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
+def _collect_allowed_tokens(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
     """Return every word and number, including formatted amounts and dates, that an evidence bundle's page may
     legitimately show for a log entry.
     """
@@ -156,11 +160,11 @@ def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
     texts += [body.decode() for name, body in parts.items() if name != "facts"]
     texts += [word for name in entry.withheld for word in (name, *name.split("-"))]
     numbers: set[int] = set()
-    _gather(facts, texts, numbers)
+    _collect_json_values(facts, texts, numbers)
     all_text = " ".join(texts)
     tokens = set(_WORD.findall(all_text))
     for iso_time in _TIME.findall(all_text):
-        tokens |= _clock(iso_time)
+        tokens |= _list_time_tokens(iso_time)
     for number in numbers:
         magnitude = abs(number)
         tokens |= {
@@ -172,22 +176,22 @@ def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
     return tokens
 
 
-def _gather(value: Any, texts: list[str], numbers: set[int]) -> None:
+def _collect_json_values(value: Any, texts: list[str], numbers: set[int]) -> None:
     """Add the keys and strings in a JSON value to `texts`, and its integers to `numbers`."""
     if isinstance(value, dict):
         texts += value
         for item in value.values():
-            _gather(item, texts, numbers)
+            _collect_json_values(item, texts, numbers)
     elif isinstance(value, list):
         for item in value:
-            _gather(item, texts, numbers)
+            _collect_json_values(item, texts, numbers)
     elif isinstance(value, int):
         numbers.add(int(value))
     elif isinstance(value, str):
         texts.append(value)
 
 
-def _clock(iso_time: str) -> set[str]:
+def _list_time_tokens(iso_time: str) -> set[str]:
     """Return the numbers that may appear when an ISO time is displayed, including the previous day's for deadlines."""
     try:
         at = datetime.fromisoformat(iso_time)

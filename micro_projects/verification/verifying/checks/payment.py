@@ -13,10 +13,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.checks.returned import Sources, returned
-from micro_projects.verification.verifying.postings import Posting, Unseen, posting_of
+from micro_projects.verification.verifying.postings import Posting, RedactedPostings, posting_of
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 HANDS = ("requested", "verified", "released")
@@ -30,7 +30,7 @@ MORE_TO_BIND = {"supplement", "contribute", "reduce", "replace", "penalty"}
 
 
 @dataclass(slots=True)
-class _Money:
+class _ProjectTotals:
     """Each project's financial state, accumulated in log order."""
 
     resolved: dict[str, int] = field(default_factory=dict)
@@ -53,10 +53,10 @@ class _Money:
     sources: defaultdict[str, Sources] = field(default_factory=lambda: defaultdict(Sources))
 
 
-def payment(case: Case) -> Iterator[ReportLine]:
+def payment(case: VerificationRun) -> Iterator[ReportLine]:
     """Check each project's commitments, contracts, payments and reversals in log order."""
-    totals = _Money()
-    redacted_postings = Unseen(case)
+    totals = _ProjectTotals()
+    redacted_postings = RedactedPostings(case)
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record the project costs on a frozen ballot, or verify one of a project's money log entries, yielding
@@ -69,7 +69,7 @@ def payment(case: Case) -> Iterator[ReportLine]:
                 totals.resolved[code], totals.frozen_in[code] = shape.number(line, "cost"), entry.log
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
             redacted_acts = redacted_postings.before(entry.subject, case.place(entry))
-            yield from _project(entry, totals, redacted_acts)
+            yield from _check_project_entry(entry, totals, redacted_acts)
             yield from returned(entry, totals.sources[entry.code], unseen=redacted_acts)
 
     def note_redacted(entry: Entry) -> None:
@@ -89,7 +89,9 @@ def payment(case: Case) -> Iterator[ReportLine]:
     yield from check_each_entry(case, check_entry, "round.frozen", "money.", untold=note_redacted)
 
 
-def _project(entry: Entry, totals: _Money, redacted_acts: set[str]) -> Iterator[ReportLine]:
+def _check_project_entry(
+    entry: Entry, totals: _ProjectTotals, redacted_acts: set[str]
+) -> Iterator[ReportLine]:
     """Apply one of a project's money log entries to the running totals in `totals` and yield the verifier's report
     lines for it.
 
@@ -98,20 +100,20 @@ def _project(entry: Entry, totals: _Money, redacted_acts: set[str]) -> Iterator[
     code = entry.code
     assert entry.facts is not None
     for line in shape.get_list(entry.facts, "postings"):
-        _post(posting_of(line, entry.subject), code, totals)
+        _apply_posting(posting_of(line, entry.subject), code, totals)
     # Between two logs a later ballot can be missing.
     if entry.kind == "money.commit" and totals.frozen_in.get(code) == entry.log:
-        yield from _committed(entry, code, totals)
+        yield from _check_commitment(entry, code, totals)
     if entry.kind == "money.opening":
         yield from _check_opening(entry)
     if entry.kind == "money.contract":
-        yield from _contract(entry, code, totals, redacted_acts)
+        yield from _check_contract(entry, code, totals, redacted_acts)
     if entry.kind == "money.reverse":
-        yield from _reversed(entry, code, totals)
+        yield from _check_reversal(entry, code, totals)
     if entry.kind in PAYS:
-        totals.requests[code, str(entry.facts.get("number"))] = _whole(entry)
-        yield from _hands(entry)
-        yield from _invoice(entry, totals)
+        totals.requests[code, str(entry.facts.get("number"))] = _sum_postings(entry)
+        yield from _check_separation_of_duties(entry)
+        yield from _check_invoice(entry, totals)
         if not totals.contracted[code]:
             yield report_unchecked(entry.where, "no_contract", project=code[:64])
         elif totals.paid[code] > totals.contracted[code]:
@@ -138,19 +140,19 @@ def _check_opening(entry: Entry) -> Iterator[ReportLine]:
                 yield fault(entry.where, "sum_other", what=name, said=str(stated), right=posted[name])
 
 
-def _whole(entry: Entry) -> int:
+def _sum_postings(entry: Entry) -> int:
     """Return the total of an entry's postings, in fen."""
     assert entry.facts is not None
     return sum(posting_of(line, entry.subject).fen for line in shape.get_list(entry.facts, "postings"))
 
 
-def _reversed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
+def _check_reversal(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator[ReportLine]:
     """Check a payment reversal's approvers and amount, and free its invoice."""
     assert entry.facts is not None
-    proposed, confirmed, released = _tokens(shape.mapping(entry.facts, "hands"), BACK)
+    proposed, confirmed, released = _parse_handler_tokens(shape.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
         yield fault(entry.where, "reversed_alone")
-    number, reversed_fen = shape.number(entry.facts, "number", 1), _whole(entry)
+    number, reversed_fen = shape.number(entry.facts, "number", 1), _sum_postings(entry)
     paid = totals.requests.pop((code, str(number)), None)
     if paid is None:
         yield report_unchecked(entry.where, "no_payment", number=number)
@@ -162,7 +164,7 @@ def _reversed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
     yield Checked(1)
 
 
-def _post(posting: Posting, code: str, totals: _Money) -> None:
+def _apply_posting(posting: Posting, code: str, totals: _ProjectTotals) -> None:
     """Apply one posting to the project's committed, contracted, supplement and paid totals."""
     if posting.act == "reverse":
         if posting.receives == "contracted":
@@ -183,7 +185,7 @@ def _post(posting: Posting, code: str, totals: _Money) -> None:
             totals.contracted[code] -= posting.fen
 
 
-def _committed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
+def _check_commitment(entry: Entry, code: str, totals: _ProjectTotals) -> Iterator[ReportLine]:
     """Report, once per project, a commitment above the cost on the ballot."""
     fen, limit = totals.committed[code], totals.resolved.get(code)
     if limit is not None and fen > limit and code not in totals.faulted:
@@ -191,14 +193,16 @@ def _committed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
         yield fault(entry.where, "over_resolved", project=code[:64], fen=fen, most=limit)
 
 
-def _contract(entry: Entry, code: str, totals: _Money, redacted_acts: set[str]) -> Iterator[ReportLine]:
+def _check_contract(
+    entry: Entry, code: str, totals: _ProjectTotals, redacted_acts: set[str]
+) -> Iterator[ReportLine]:
     """Check that a project's contracted amount does not exceed its voted cost plus supplements."""
     assert entry.facts is not None
     voted_cost = totals.resolved.get(code, totals.committed.get(code))
     if voted_cost is None:
         yield report_unchecked(entry.where, "not_resolved", project=code[:64])
         return
-    yield from _committed(entry, code, totals)
+    yield from _check_commitment(entry, code, totals)
     limit = voted_cost + totals.supplements[code]
     if totals.contracted[code] > limit:
         overspend_fault = fault(
@@ -212,18 +216,18 @@ def _contract(entry: Entry, code: str, totals: _Money, redacted_acts: set[str]) 
     yield Checked(1)
 
 
-def _hands(entry: Entry) -> Iterator[ReportLine]:
+def _check_separation_of_duties(entry: Entry) -> Iterator[ReportLine]:
     """Check that three different people requested, verified and released a payment."""
     assert entry.facts is not None
     if "hands" not in entry.facts:
         yield report_unchecked(entry.where, "hands_unknown")
         return
-    tokens = _tokens(shape.mapping(entry.facts, "hands"), HANDS)
+    tokens = _parse_handler_tokens(shape.mapping(entry.facts, "hands"), HANDS)
     if len(set(tokens)) != len(tokens):
         yield fault(entry.where, "same_hand")
 
 
-def _tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> list[str]:
+def _parse_handler_tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> list[str]:
     """Return the pseudonymous tokens of the people who handled a payment, for the roles in `roles`.
 
     Raises `Malformed` unless each is 16 hex digits.
@@ -235,7 +239,7 @@ def _tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> list[str]:
     return tokens
 
 
-def _invoice(entry: Entry, totals: _Money) -> Iterator[ReportLine]:
+def _check_invoice(entry: Entry, totals: _ProjectTotals) -> Iterator[ReportLine]:
     """Record a payment's invoice and report it if it was already paid."""
     assert entry.facts is not None
     if "invoice" not in entry.facts:
@@ -253,6 +257,6 @@ def _invoice(entry: Entry, totals: _Money) -> Iterator[ReportLine]:
         totals.freed.remove(freed)
         del totals.invoices[key]
         yield report_unchecked(entry.where, "rests_withheld")
-        yield from _invoice(entry, totals)
+        yield from _check_invoice(entry, totals)
     else:
         yield fault(entry.where, "invoice_twice", number=key[1][:40], first=first.where)

@@ -15,23 +15,23 @@ from micro_projects.verification.verifying.calendars import (
     NoZone,
     Stated,
     calendar_of,
-    counted,
-    extended,
-    stated,
+    parse_stated_period,
+    recompute_extension,
+    recompute_period,
 )
-from micro_projects.verification.verifying.case import Case, Entry, Place
+from micro_projects.verification.verifying.case import Entry, LogPosition, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import (
-    Cannot,
     Checked,
     Fault,
     ReportLine,
+    Unchecked,
     fault,
     report_unchecked,
 )
 
 
-def period(case: Case) -> Iterator[ReportLine]:
+def period(case: VerificationRun) -> Iterator[ReportLine]:
     """Recompute every notice period and extension, report differences and store the periods in `case.periods`."""
     calendars: dict[str, Calendar] = {}
     redacted_extensions: set[str] = set()
@@ -51,10 +51,10 @@ def period(case: Case) -> Iterator[ReportLine]:
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Verify the period stated in one log entry that posts or extends a notice, yielding report lines."""
         if entry.kind == "notice.extended":
-            yield from _extended(case, entry, calendars, entry.subject in redacted_extensions)
+            yield from _check_extension(case, entry, calendars, entry.subject in redacted_extensions)
             redacted_extensions.discard(entry.subject)
         elif "period" in shape.mapping(entry.facts):
-            yield from _posted(case, entry, calendars)
+            yield from _check_posted_period(case, entry, calendars)
 
     def note_redacted(entry: Entry) -> None:
         """Note that a notice has an extension whose facts are redacted, so that its current end is unknown."""
@@ -66,9 +66,11 @@ def period(case: Case) -> Iterator[ReportLine]:
     yield from check_each_entry(case, check_entry, "notice.", untold=note_redacted)
 
 
-def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterator[ReportLine]:
+def _check_posted_period(
+    case: VerificationRun, entry: Entry, calendars: dict[str, Calendar]
+) -> Iterator[ReportLine]:
     """Record a notice's stated period and check it against a recomputation from the calendar."""
-    published = stated(entry)
+    published = parse_stated_period(entry)
     if published is None:
         return  # the notice has no period
     case.periods.setdefault(shape.text(entry.facts, "notice"), []).append((case.place(entry), published))
@@ -76,11 +78,11 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
     if calendar is None:
         yield report_unchecked(entry.where, "no_calendar", version=published.calendar[:40])
         return
-    expected = counted(entry.issued_at, published.days, calendar)
+    expected = recompute_period(entry.issued_at, published.days, calendar)
     lines = [
-        _same(entry.where, "ends_at", published.ends, expected.ends),
-        _same(entry.where, "gate_confirmed_at", published.confirmed, expected.gate_confirmed),
-        _same(entry.where, "gate_unconfirmed_at", published.unconfirmed, expected.gate_unconfirmed),
+        _compare_time(entry.where, "ends_at", published.ends, expected.ends),
+        _compare_time(entry.where, "gate_confirmed_at", published.confirmed, expected.gate_confirmed),
+        _compare_time(entry.where, "gate_unconfirmed_at", published.unconfirmed, expected.gate_unconfirmed),
     ]
     yield from (line for line in lines if line is not None)
     if published.provisional != expected.provisional:
@@ -88,8 +90,8 @@ def _posted(case: Case, entry: Entry, calendars: dict[str, Calendar]) -> Iterato
     yield Checked(1)
 
 
-def _extended(
-    case: Case, entry: Entry, calendars: dict[str, Calendar], has_redacted_extension: bool
+def _check_extension(
+    case: VerificationRun, entry: Entry, calendars: dict[str, Calendar], has_redacted_extension: bool
 ) -> Iterator[ReportLine]:
     """Recompute a published notice extension, add it to `case.periods` and yield the verifier's report lines.
 
@@ -118,34 +120,35 @@ def _extended(
         periods.append((case.place(entry), updated))
         yield report_unchecked(entry.where, "no_calendar", version=missing[0][:40])
         return
-    expected = extended(entry, previous, calendars[version], calendars.get(previous.calendar))
+    expected = recompute_extension(entry, previous, calendars[version], calendars.get(previous.calendar))
     if (
         has_redacted_extension and expected.ends != ends
     ):  # the redacted extension may have switched calendar version
         alternatives = (
-            extended(entry, previous, calendars[version], calendar) for calendar in calendars.values()
+            recompute_extension(entry, previous, calendars[version], calendar)
+            for calendar in calendars.values()
         )
         expected = next((candidate for candidate in alternatives if candidate.ends == ends), expected)
     confirmed = no_sooner(expected.gate_confirmed, previous.confirmed)
     unconfirmed = no_sooner(expected.gate_unconfirmed, previous.unconfirmed)
     periods.append((case.place(entry), replace(updated, confirmed=confirmed, unconfirmed=unconfirmed)))
     lines = [
-        _same(entry.where, "ended_at", shape.instant(facts, "ended_at"), previous.ends),
-        _same(entry.where, "ends_at", ends, expected.ends),
+        _compare_time(entry.where, "ended_at", shape.instant(facts, "ended_at"), previous.ends),
+        _compare_time(entry.where, "ends_at", ends, expected.ends),
     ]
     yield from (line for line in lines if line is not None)
     yield Checked(1)
 
 
-def in_force(periods: list[tuple[Place, Stated]], at: Place) -> Stated | None:
+def in_force(periods: list[tuple[LogPosition, Stated]], at: LogPosition) -> Stated | None:
     """Return the period a notice had just before log position `at`, or None."""
     index = bisect_left(periods, at, key=itemgetter(0))
     return periods[index - 1][1] if index else None
 
 
-def _same(
+def _compare_time(
     where: str, field_name: str, published: datetime | None, expected: datetime
-) -> Fault | Cannot | None:
+) -> Fault | Unchecked | None:
     """Compare a stated time with the recomputed one; return a report line, or None if they match."""
     if published is None:
         return report_unchecked(where, "time_not_disclosed", what=field_name)

@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 from micro_projects.kernel.tlog import merkle
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Log
+from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.limits import MOST_NOTE
-from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault
+from micro_projects.verification.verifying.report import BrokenFile, Checked, ReportLine, fault
 
 
-def proofs(case: Case) -> Iterator[ReportLine]:
+def proofs(case: VerificationRun) -> Iterator[ReportLine]:
     """Check every inclusion proof in a bundle. This is skipped when verifying a URL."""
     bundle_files = case.record.files
     if bundle_files is None:
@@ -23,8 +23,8 @@ def proofs(case: Case) -> Iterator[ReportLine]:
                 return
             try:
                 proof = shape.load(bundle_files.read(path, MOST_NOTE))
-                is_valid = _leads(log, proof) and path == f"{folder}{proof['index']}.json"
-            except Broken as broken:
+                is_valid = _is_valid_proof(log, proof) and path == f"{folder}{proof['index']}.json"
+            except BrokenFile as broken:
                 yield broken.fault
                 continue
             except shape.Malformed as error:
@@ -36,7 +36,7 @@ def proofs(case: Case) -> Iterator[ReportLine]:
                 yield fault(path, "bad_proof")
 
 
-def _leads(log: Log, proof: object) -> bool:
+def _is_valid_proof(log: Log, proof: object) -> bool:
     """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
     index, size = shape.number(proof, "index"), shape.number(proof, "size")

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Any
 
-from micro_projects.execution.procurement.receipt import Quoted
+from micro_projects.execution.procurement.receipt import QuotationContent
 from micro_projects.kernel import canonical
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
 
-def quotation(case: Case) -> Iterator[ReportLine]:
+def quotation(case: VerificationRun) -> Iterator[ReportLine]:
     """Check each project's quotation openings, receipts and awards in log order."""
     opening_times: dict[str, datetime] = {}
     quotes_by_project: dict[str, set[tuple[str, int]]] = {}
@@ -37,7 +37,7 @@ def quotation(case: Case) -> Iterator[ReportLine]:
                 yield report_unchecked(entry.where, "older_rules")
                 return
             for position, quote in enumerate(lines, 1):
-                yield from _receipt(entry, position, quote)
+                yield from _check_receipt(entry, position, quote)
         else:
             project = entry.code.rpartition("-E1")[0]
             awarded = (
@@ -62,7 +62,7 @@ def quotation(case: Case) -> Iterator[ReportLine]:
     )
 
 
-def _receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[ReportLine]:
+def _check_receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the receipt hash of the `position`th opened quotation matches its published
     contractor, price, days and text.
     """
@@ -80,7 +80,7 @@ def _receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[Rep
     )
     contractor, salt = shape.text(quote, "contractor"), shape.text(quote, "salt")
     try:
-        expected = Quoted(entry.code, number, contractor, fen, days, text, salt).receipt()
+        expected = QuotationContent(entry.code, number, contractor, fen, days, text, salt).receipt()
     except canonical.NotCanonical:
         expected = ""
     if expected != shape.text(quote, "receipt"):

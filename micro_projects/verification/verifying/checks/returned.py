@@ -53,9 +53,9 @@ def returned(
             sources.pledged.subtract(sources.moved.pop(number, {}))
     elif entry.kind == "money.penalty":
         fen = sum(posting.fen for posting in postings)
-        yield from unchecked_lines if "contract" in unseen else _penalty(entry, fen, sources.contract)
+        yield from unchecked_lines if "contract" in unseen else _check_penalty(entry, fen, sources.contract)
     elif sources.pledged or "given_back" in facts:
-        yield from unchecked_lines if unseen - WITHIN else _shares(entry, postings, sources)
+        yield from unchecked_lines if unseen - WITHIN else _check_refund_shares(entry, postings, sources)
     if entry.kind == "money.contribute":
         sources.pledged[shape.number(facts, "number", 1)] += sum(posting.fen for posting in postings)
     if postings and entry.kind in ("money.contribute", "money.reclaim"):
@@ -71,7 +71,7 @@ def returned(
         )
 
 
-def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[ReportLine]:
+def _check_penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[ReportLine]:
     """Check that a late penalty of `fen` does not exceed what the contract allows. It may be lower."""
     if "penalty_share" not in contract:
         return
@@ -85,7 +85,7 @@ def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[Repor
     yield Checked(1)
 
 
-def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[ReportLine]:
+def _check_refund_shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[ReportLine]:
     """Check that the refund to each contributor is proportional to their share, and deduct it from `sources`."""
     refunded: Counter[str] = Counter()
     for posting in postings:

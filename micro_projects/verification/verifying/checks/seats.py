@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from micro_projects.supervision.oversight.supervisors import seat_rules
-from micro_projects.supervision.oversight.supervisors.seat_rules import Standing
+from micro_projects.supervision.oversight.supervisors.seat_rules import SeatCandidate
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
 
@@ -17,20 +17,20 @@ MOST_CODES, MOST_PLACES = 10_000, 20
 
 
 @dataclass(slots=True)
-class Known:
+class SeatingState:
     """A project's supervisor seats: their number, the candidates in drawn order and the current holders."""
 
     places: int = 0
-    drawn: dict[str, Standing] = field(default_factory=dict)
+    drawn: dict[str, SeatCandidate] = field(default_factory=dict)
     office: set[str] = field(default_factory=set)
     untold: set[str] = field(default_factory=set, kw_only=True)
     """The kinds of its entries without facts. `supervision.seats` is cleared at the next known seating."""
 
 
-def seats(case: Case) -> Iterator[ReportLine]:
+def seats(case: VerificationRun) -> Iterator[ReportLine]:
     """Recompute each project's supervisors and their replacements, and report any difference."""
-    candidates_by_draw: dict[str, dict[str, Standing]] = {}
-    projects: dict[str, Known] = {}
+    candidates_by_draw: dict[str, dict[str, SeatCandidate]] = {}
+    projects: dict[str, SeatingState] = {}
 
     def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry about drawing a project's resident supervisors (candidates, order or
@@ -39,8 +39,8 @@ def seats(case: Case) -> Iterator[ReportLine]:
         if entry.kind == "supervision.population" and "households" not in shape.mapping(entry.facts):
             yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
-            candidates_by_draw[shape.text(entry.facts, "lot")] = _standing(entry)
-            projects.setdefault(entry.code, Known()).places = _places(entry)
+            candidates_by_draw[shape.text(entry.facts, "lot")] = _parse_candidates(entry)
+            projects.setdefault(entry.code, SeatingState()).places = _parse_seat_count(entry)
         elif entry.kind == "lot.drawn" and shape.text(entry.facts, "lot") in candidates_by_draw:
             candidates = candidates_by_draw[shape.text(entry.facts, "lot")]
             order = shape.texts(entry.facts, "order")
@@ -48,20 +48,20 @@ def seats(case: Case) -> Iterator[ReportLine]:
                 yield fault(entry.where, "population")
             projects[entry.code].drawn |= {code: candidates[code] for code in order if code in candidates}
         elif entry.kind == "supervision.seats":
-            yield from _seated(entry, projects.get(entry.code))
+            yield from _check_seating(entry, projects.get(entry.code))
 
     def note_redacted(entry: Entry) -> None:
         """Note that a log entry about a project's resident supervisors is redacted, so that later mismatches may
         count as unchecked.
         """
-        projects.setdefault(entry.code, Known()).untold.add(entry.kind)
+        projects.setdefault(entry.code, SeatingState()).untold.add(entry.kind)
 
     yield from check_each_entry(
         case, check_entry, "supervision.population", "supervision.seats", "lot.drawn", untold=note_redacted
     )
 
 
-def _places(entry: Entry) -> int:
+def _parse_seat_count(entry: Entry) -> int:
     """Return an entry's number of supervisor seats. Raises `Malformed` unless it is from 1 to `MOST_PLACES`."""
     seat_count = shape.number(entry.facts, "places", 1)
     if seat_count > MOST_PLACES:
@@ -69,7 +69,7 @@ def _places(entry: Entry) -> int:
     return seat_count
 
 
-def _standing(entry: Entry) -> dict[str, Standing]:
+def _parse_candidates(entry: Entry) -> dict[str, SeatCandidate]:
     """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
     tiers, households = shape.mapping(facts, "tiers"), shape.mapping(facts, "households")
@@ -77,12 +77,12 @@ def _standing(entry: Entry) -> dict[str, Standing]:
     if not tiers or len(tiers) > MOST_CODES or any(tier not in seat_rules.TIERS for tier in tiers.values()):
         raise shape.Malformed("tiers")
     return {
-        code: Standing(code, tier, code in in_grid, shape.text(households, code))
+        code: SeatCandidate(code, tier, code in in_grid, shape.text(households, code))
         for code, tier in tiers.items()
     }
 
 
-def _seated(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
+def _check_seating(entry: Entry, state: SeatingState | None) -> Iterator[ReportLine]:
     """Check an entry's list of supervisors against a repeat of the seating rules."""
     if state is None or not state.drawn:
         yield report_unchecked(entry.where, "not_prepared")

@@ -7,9 +7,15 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 from micro_projects.kernel.tlog import merkle
-from micro_projects.verification.verifying.case import Case, Log
+from micro_projects.verification.verifying.case import Log, VerificationRun
 from micro_projects.verification.verifying.heads import BadHead, Head, head_of
-from micro_projects.verification.verifying.report import Broken, Checked, ReportLine, fault, report_unchecked
+from micro_projects.verification.verifying.report import (
+    BrokenFile,
+    Checked,
+    ReportLine,
+    fault,
+    report_unchecked,
+)
 
 if TYPE_CHECKING:
     from micro_projects.kernel.tlog import cosignature, note
@@ -17,7 +23,7 @@ if TYPE_CHECKING:
 MOST_KEY_LINES = 32
 
 
-def read_heads(case: Case) -> Iterator[ReportLine]:
+def read_heads(case: VerificationRun) -> Iterator[ReportLine]:
     """Parse each log's checkpoint into `log.head` without verifying signatures, yielding a fault for any that is
     missing, malformed or of another log.
     """
@@ -26,19 +32,19 @@ def read_heads(case: Case) -> Iterator[ReportLine]:
             case.logs[name].head = Head("", 0, merkle.EMPTY_ROOT)  # its successor lists its entries
         else:
             yield report_unchecked(case.record.name, "log_unsigned", log=name[:64])
-    for log in _signed(case):
+    for log in _list_signed_logs(case):
         where = case.record.where(log.id, "checkpoint")
         try:
             log.head = head_of(case.record.checkpoint(log.id))
             if not log.head.origin.endswith(f"/log/{log.id}"):
                 yield fault(where, "other_log", origin=log.head.origin)
-        except Broken as broken:
+        except BrokenFile as broken:
             yield broken.fault
         except BadHead:
             yield fault(where, "bad_checkpoint")
 
 
-def signature(case: Case) -> Iterator[ReportLine]:
+def signature(case: VerificationRun) -> Iterator[ReportLine]:
     """Verify each checkpoint's signatures and cosignatures. A missing `cryptography` package is a fault."""
     try:
         import cryptography  # noqa: F401 - asked for here, so that a machine without it says so and nothing passes
@@ -46,24 +52,24 @@ def signature(case: Case) -> Iterator[ReportLine]:
         for log in case.logs.values():
             yield fault(case.record.where(log.id, "checkpoint"), "no_cryptography")
         return
-    for log in _signed(case):
-        yield from _of_log(case, log)
+    for log in _list_signed_logs(case):
+        yield from _check_log_signature(case, log)
 
 
-def _signed(case: Case) -> list[Log]:
+def _list_signed_logs(case: VerificationRun) -> list[Log]:
     """Return the logs that are expected to have a checkpoint."""
     return [log for log in case.logs.values() if log.id not in case.record.unsigned]
 
 
-def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
+def _check_log_signature(case: VerificationRun, log: Log) -> Iterator[ReportLine]:
     """Verify one log's checkpoint signature and cosignatures, retaining only the keys that signed."""
     from micro_projects.kernel.tlog import note
 
     where = case.record.where(log.id, "checkpoint")
     try:
         raw = case.record.checkpoint(log.id)
-        keys = yield from _keys(case, log)
-    except Broken as broken:
+        keys = yield from _parse_log_keys(case, log)
+    except BrokenFile as broken:
         yield broken.fault
         return
     if log.head is None or not keys:
@@ -78,10 +84,10 @@ def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
     if any(name != log.head.origin for name in signed_note.verified):
         yield fault(where, "other_origin", origin=log.head.origin)
     yield Checked(len(signed_note.verified))
-    yield from _cosignatures(case, log, signed_note)
+    yield from _check_cosignatures(case, log, signed_note)
 
 
-def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
+def _parse_log_keys(case: VerificationRun, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
     """Parse and return a log's public keys, yielding a fault for each invalid line or if there are none."""
     from micro_projects.kernel.tlog import note
 
@@ -102,7 +108,7 @@ def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifie
     return keys
 
 
-def _cosignatures(case: Case, log: Log, signed_note: note.Note) -> Iterator[ReportLine]:
+def _check_cosignatures(case: VerificationRun, log: Log, signed_note: note.Note) -> Iterator[ReportLine]:
     """Verify the witness cosignatures in the checkpoint note and in the file next to the bundle."""
     log_key_hashes = {key.key_hash for key in signed_note.keys}
     lines = [sig.line for sig in signed_note.signatures if sig.key_hash not in log_key_hashes]
@@ -112,16 +118,16 @@ def _cosignatures(case: Case, log: Log, signed_note: note.Note) -> Iterator[Repo
     where = f"{case.record.name}.cosignatures" if sidecar is not None else ""
     sidecar_lines = (sidecar or b"").decode("utf-8-sig", "replace").splitlines()
     lines += [line + "\n" for line in sidecar_lines if line.startswith("\u2014 ")]
-    witnesses = yield from _witnesses(case)
+    witnesses = yield from _parse_witness_keys(case)
     for line in dict.fromkeys(lines):
-        for result in _cosigned(
+        for result in _check_cosignature(
             where or case.record.where(log.id, "checkpoint"), line, signed_note.text, witnesses
         ):
             log.witnessed |= isinstance(result, Checked)
             yield result
 
 
-def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
+def _parse_witness_keys(case: VerificationRun) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
     """Parse and return the witness keys that the user supplied, yielding a fault for each invalid one."""
     from micro_projects.kernel.tlog import cosignature, note
 
@@ -134,7 +140,7 @@ def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verif
     return verifiers
 
 
-def _cosigned(
+def _check_cosignature(
     where: str, line: str, text: str, witnesses: list[cosignature.Verifier]
 ) -> Iterator[ReportLine]:
     """Verify one cosignature line over the checkpoint `text`; one from an unknown witness is unchecked."""

@@ -21,11 +21,11 @@ from micro_projects.disclosure.log.kinds import KINDS
 from micro_projects.disclosure.open_data import making
 from micro_projects.disclosure.open_data.tables.cells import restored
 from micro_projects.disclosure.open_data.tables.dataset import Dataset
-from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, Disclosure, Where
+from micro_projects.disclosure.open_data.tables.disclosed import ATTACHED, DatasetScope, Disclosure
 from micro_projects.kernel.batch import split_slug
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.report import (
-    Broken,
+    BrokenFile,
     Checked,
     Fault,
     ReportLine,
@@ -36,7 +36,7 @@ from micro_projects.verification.verifying.scope import is_other_batch
 
 FOLDER = "data/"
 PROGRAMS = ("check.html", "verifier/")
-_OTHERS = (FOLDER, "logs/", "verifier/")
+_KNOWN_FOLDERS = (FOLDER, "logs/", "verifier/")
 DESCRIBED = ("dictionary.csv", "dictionary.json")
 """Files that describe a release's columns rather than the log."""
 _NOTICE = re.compile(rf"(-.+?)-(?:{'|'.join(KINDS)})(?:\.[0-9]+)?$")
@@ -46,11 +46,11 @@ It is never the second segment, as a community may be `FT-C1`.
 """
 _FRACTION = re.compile(rb'("datePublished": "[0-9T:-]{19})\.[0-9]{6}')
 """Earlier releases dated documents to the microsecond, while the log has whole seconds."""
-_WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
+_MALFORMED_ERRORS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
 """The exceptions that malformed facts can cause."""
 
 
-def tables(case: Case) -> Iterator[ReportLine]:
+def tables(case: VerificationRun) -> Iterator[ReportLine]:
     """Regenerate and compare a bundle's data files, reporting as unchecked any that cannot be regenerated."""
     bundle_files = case.record.files
     if bundle_files is None:
@@ -59,7 +59,7 @@ def tables(case: Case) -> Iterator[ReportLine]:
         if any(file_path.startswith(path) for file_path in bundle_files.sizes):
             yield report_unchecked(path, "program_unproved")
     for path in bundle_files.sizes:
-        if not path.startswith(_OTHERS) and path not in (*PROGRAMS, "index.html", "manifest.json"):
+        if not path.startswith(_KNOWN_FOLDERS) and path not in (*PROGRAMS, "index.html", "manifest.json"):
             yield report_unchecked(path, "table_not_made")
     paths = [path for path in bundle_files.sizes if path.startswith(FOLDER) and path not in case.doubted]
     if any(where.startswith("logs/") for where in case.doubted):
@@ -69,36 +69,38 @@ def tables(case: Case) -> Iterator[ReportLine]:
     for path in paths:
         try:
             data_files[path.removeprefix(FOLDER)] = _FRACTION.sub(rb"\1", bundle_files.read(path))
-        except Broken as broken:
+        except BrokenFile as broken:
             yield broken.fault
-    data = _dataset(case, data_files)
+    data = _build_dataset(case, data_files)
     if any(
         path.startswith("verifier/") for path in bundle_files.sizes
     ):  # the bundle was made by the application
         present_paths = bundle_files.sizes.keys() | case.doubted
-        yield from (report_unchecked(path, "left_out") for path in _lacking(data, present_paths))
-    legacy_variants = _as_earlier(data) if data else ()
+        yield from (report_unchecked(path, "left_out") for path in _list_missing_files(data, present_paths))
+    legacy_variants = _build_legacy_variants(data) if data else ()
     for name, body in sorted(data_files.items()):
-        line = _compared(FOLDER + name, body, _made(data, name))
-        if isinstance(line, Fault) and any(_is_of(variant, name, body) for variant in legacy_variants):
+        line = _compare_file(FOLDER + name, body, _regenerate_file(data, name))
+        if isinstance(line, Fault) and any(
+            _matches_dataset(variant, name, body) for variant in legacy_variants
+        ):
             line = report_unchecked(FOLDER + name, "table_earlier")
         yield line
 
 
-def _lacking(data: Dataset | None, present_paths: AbstractSet[str]) -> list[str]:
+def _list_missing_files(data: Dataset | None, present_paths: AbstractSet[str]) -> list[str]:
     """Return the readable files that a complete bundle would have but `present_paths` lacks.
 
     A proposal that never became a project has no data files.
     """
     paths = [path for path in ("check.html", "index.html") if path not in present_paths]
-    with suppress(*_WRONG):
+    with suppress(*_MALFORMED_ERRORS):
         if data and (not data.only or data.only in data.lives):
             absent = (name for name in making.names(data) if FOLDER + name not in present_paths)
-            paths += [FOLDER + name for name in absent if _made(data, name) is not None]
+            paths += [FOLDER + name for name in absent if _regenerate_file(data, name) is not None]
     return paths
 
 
-def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
+def _build_legacy_variants(data: Dataset) -> tuple[Dataset, ...]:
     """Return copies of an open data dataset with each compatibility flag set, to reproduce the files that earlier
     releases of the application generated.
     """
@@ -114,42 +116,44 @@ def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
     )
 
 
-def _is_of(data: Dataset, name: str, body: bytes) -> bool:
+def _matches_dataset(data: Dataset, name: str, body: bytes) -> bool:
     """Return whether regenerating the file `name` from `data` agrees with `body`."""
-    regenerated = _made(data, name)
-    return regenerated is not None and not isinstance(_compared(FOLDER + name, body, regenerated), Fault)
+    regenerated = _regenerate_file(data, name)
+    return regenerated is not None and not isinstance(_compare_file(FOLDER + name, body, regenerated), Fault)
 
 
-def _made(data: Dataset | None, name: str) -> bytes | None:
+def _regenerate_file(data: Dataset | None, name: str) -> bytes | None:
     """Regenerate the data file `name`, or return None if that is not possible."""
     try:
         return making.make(data, name) if data is not None else None
-    except _WRONG:
+    except _MALFORMED_ERRORS:
         return None
 
 
-def _dataset(case: Case, data_files: Mapping[str, bytes]) -> Dataset | None:
+def _build_dataset(case: VerificationRun, data_files: Mapping[str, bytes]) -> Dataset | None:
     """Build the open data `Dataset` from the bundle's verified entries; None if they are absent or malformed."""
     scope = case.manifest["of"] if case.manifest else ""
     try:
         disclosures = [
-            _disclosure(entry, parts)
+            _to_disclosure(entry, parts)
             for log in case.logs.values()
             for entry, parts in log.told
             if entry.subject and not is_other_batch(scope, entry.kind, entry.subject)
         ]
-        titles = _titles(data_files)
-        disclosures = [_called(disclosure, titles.get(disclosure.about, "")) for disclosure in disclosures]
+        titles = _collect_titles(data_files)
+        disclosures = [
+            _attach_title(disclosure, titles.get(disclosure.about, "")) for disclosure in disclosures
+        ]
         return (
-            Dataset(_where(scope, data_files), disclosures, "" if "/" in scope else scope)
+            Dataset(_infer_publisher(scope, data_files), disclosures, "" if "/" in scope else scope)
             if disclosures
             else None
         )
-    except _WRONG:
+    except _MALFORMED_ERRORS:
         return None
 
 
-def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
+def _to_disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
     """Convert a verified entry and its parts to the open data `Disclosure` type."""
     kind, _, code = entry.subject.partition(":")
     return Disclosure(
@@ -167,23 +171,23 @@ def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
     )
 
 
-def _titles(data_files: Mapping[str, bytes]) -> dict[str, str]:
+def _collect_titles(data_files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the proposal titles used in the bundle's tables, by code."""
     titles: dict[str, str] = {}
     for name in ("projects.csv", "proposals.csv"):
-        for row in _rows(data_files.get(name, b"")):
+        for row in _parse_csv_rows(data_files.get(name, b"")):
             titles[str(row.get("code"))] = str(row.get("title") or "")
     return titles
 
 
-def _called(disclosure: Disclosure, title: str) -> Disclosure:
+def _attach_title(disclosure: Disclosure, title: str) -> Disclosure:
     """Return the log entry with its proposal's `title` attached if its signed summary contains that title,
     otherwise unchanged.
     """
     return replace(disclosure, named={"title": title}) if title and title in disclosure.text else disclosure
 
 
-def _where(scope: str, data_files: Mapping[str, bytes]) -> Where:
+def _infer_publisher(scope: str, data_files: Mapping[str, bytes]) -> DatasetScope:
     """Return the community, year, office and base URL needed to regenerate the open data of the evidence bundle for
     `scope`.
 
@@ -205,7 +209,7 @@ def _where(scope: str, data_files: Mapping[str, bytes]) -> Where:
         *parts, year, _number = scope.split("-")
         place = "-".join(parts)
     budget_year, batch = split_slug(year)
-    return Where(
+    return DatasetScope(
         place,
         unescape(
             extract_value(r"<title>([^<\n]*)公示</title>") or extract_value(r"X-WR-CALNAME:([^\r\n]*)公示期")
@@ -219,33 +223,33 @@ def _where(scope: str, data_files: Mapping[str, bytes]) -> Where:
     )
 
 
-def _compared(path: str, bundled: bytes, regenerated: bytes | None) -> ReportLine:
+def _compare_file(path: str, bundled: bytes, regenerated: bytes | None) -> ReportLine:
     """Compare a bundle's data file with the regenerated one and return the report line."""
     if regenerated is None:
         return report_unchecked(path, "table_not_made")
     if bundled == regenerated:
         return Checked(1)
     try:
-        actual, recomputed = _value(path, bundled), _value(path, regenerated)
-    except _WRONG:
+        actual, recomputed = _parse_data_file(path, bundled), _parse_data_file(path, regenerated)
+    except _MALFORMED_ERRORS:
         return fault(path, "malformed", key=path.rpartition(".")[2])
-    difference = next(_differences(actual, recomputed, ""), None)
+    difference = next(_iter_differences(actual, recomputed, ""), None)
     if difference is not None and not path.endswith(DESCRIBED):
         location, stated, expected = difference
         return fault(path, "table_other", place=location, said=stated, right=expected)
-    return report_unchecked(path, "table_shape", what=_shape(actual, recomputed))
+    return report_unchecked(path, "table_shape", what=_describe_column_mismatch(actual, recomputed))
 
 
-def _value(path: str, body: bytes) -> Any:
+def _parse_data_file(path: str, body: bytes) -> Any:
     """Parse a data file for comparison: CSV as dicts, JSON as a value, anything else as lines."""
     if path.endswith(".csv"):
-        return _rows(body)
+        return _parse_csv_rows(body)
     if path.endswith(".json"):
         return json.loads(body)
     return body.decode().splitlines()
 
 
-def _rows(body: bytes) -> list[dict[str, Any]]:
+def _parse_csv_rows(body: bytes) -> list[dict[str, Any]]:
     """Parse CSV into dicts with cell escaping removed, since releases differ in what they escape."""
     reader = csv.DictReader(io.StringIO(body.decode("utf-8-sig"), newline=""))
     return [
@@ -254,23 +258,23 @@ def _rows(body: bytes) -> list[dict[str, Any]]:
     ]
 
 
-def _differences(stated: Any, expected: Any, path: str) -> Iterator[tuple[str, str, str]]:
+def _iter_differences(stated: Any, expected: Any, path: str) -> Iterator[tuple[str, str, str]]:
     """Yield (path, stated, expected) for each difference between two JSON values, ignoring keys only one has."""
     if isinstance(stated, dict) and isinstance(expected, dict):
         for key in stated.keys() & expected.keys():
             if key == "roles" and set(stated[key]) <= set(expected[key]):
                 continue  # older releases did not repeat a party's earlier roles
-            yield from _differences(stated[key], expected[key], f"{path} {key}".strip())
+            yield from _iter_differences(stated[key], expected[key], f"{path} {key}".strip())
     elif isinstance(stated, list) and isinstance(expected, list):
         if len(stated) != len(expected):
             yield path or "rows", str(len(stated)), str(len(expected))
         for number, (stated_item, expected_item) in enumerate(zip(stated, expected, strict=False), 1):
-            yield from _differences(stated_item, expected_item, f"{path} {number}".strip())
+            yield from _iter_differences(stated_item, expected_item, f"{path} {number}".strip())
     elif stated != expected:
         yield path, str(stated), str(expected)
 
 
-def _shape(bundled: Any, regenerated: Any) -> str:
+def _describe_column_mismatch(bundled: Any, regenerated: Any) -> str:
     """Return the names of the columns that only one of two tables has, for the report."""
     first_rows = [
         table[0] if isinstance(table, list) and table else table for table in (bundled, regenerated)

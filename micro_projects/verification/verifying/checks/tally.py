@@ -9,7 +9,7 @@ from typing import Any
 from micro_projects.kernel import canonical
 from micro_projects.kernel.refusal import Refused
 from micro_projects.verification.verifying import shape
-from micro_projects.verification.verifying.case import Case, Entry
+from micro_projects.verification.verifying.case import Entry, VerificationRun
 from micro_projects.verification.verifying.checks.each import check_each_entry
 from micro_projects.verification.verifying.recount import Result, ballots_of, count_again, least_score
 from micro_projects.verification.verifying.report import Checked, ReportLine, fault, report_unchecked
@@ -18,7 +18,7 @@ _NOT_FROZEN = {"hash", "public_key"}
 
 
 @dataclass(slots=True)
-class _Round:
+class _RoundEntries:
     """The latest entries of each kind about one voting round."""
 
     frozen: Entry | None = None
@@ -30,24 +30,24 @@ class _Round:
     """The order of each of the round's random draws, keyed by its sorted codes."""
 
 
-def tally(case: Case) -> Iterator[ReportLine]:
+def tally(case: VerificationRun) -> Iterator[ReportLine]:
     """Recount every voting round and report any difference from the published result."""
-    rounds: dict[str, _Round] = {}
+    rounds: dict[str, _RoundEntries] = {}
 
     def collect_entry(entry: Entry) -> Iterator[ReportLine]:
         """File one log entry under its voting round for the later recount, and return any faults in it."""
-        return _collect(entry, rounds)
+        return _collect_round_entry(entry, rounds)
 
     yield from check_each_entry(case, collect_entry, "round.", "notice.D3", "lot.drawn")
     for code, entries in sorted(rounds.items()):
         try:
-            yield from _recount(code, entries)
+            yield from _recount_round(code, entries)
         except shape.Malformed as error:
             entry = entries.result or entries.counted or entries.frozen
             yield fault(entry.where if entry else code[:64], "malformed", key=error.key[:64])
 
 
-def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
+def _collect_round_entry(entry: Entry, rounds: dict[str, _RoundEntries]) -> Iterator[ReportLine]:
     """Record an entry under its voting round in `rounds`, checking the hash of frozen terms."""
     facts = entry.facts
     assert facts is not None
@@ -59,7 +59,7 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
         return
     if "round" not in facts:
         return
-    entries = rounds.setdefault(shape.text(facts, "round"), _Round())
+    entries = rounds.setdefault(shape.text(facts, "round"), _RoundEntries())
     if entry.kind == "round.frozen":
         entries.frozen = entry
         expected = canonical.sha256_of(
@@ -77,7 +77,7 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
         entries.result = entry
 
 
-def _recount(code: str, entries: _Round) -> Iterator[ReportLine]:
+def _recount_round(code: str, entries: _RoundEntries) -> Iterator[ReportLine]:
     """Recount one round and compare the result, or report why it cannot be recounted."""
     if entries.counted is None and entries.result is None:
         return  # still running or void, so no result to check
@@ -100,17 +100,17 @@ def _recount(code: str, entries: _Round) -> Iterator[ReportLine]:
         yield fault(entries.result.where, problem, round=code[:64])
         return
     try:
-        result = count_again(facts, ballots, _ties(entries))
+        result = count_again(facts, ballots, _get_tie_ranks(entries))
     except (Refused, ValueError):
         raise shape.Malformed("projects") from None
     if result.needs_lot:
         yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])
         return
-    yield from _compare(code, entries, result, least_score(facts, len(ballots)))
+    yield from _compare_result(code, entries, result, least_score(facts, len(ballots)))
     yield Checked(1)
 
 
-def _ties(entries: _Round) -> dict[str, int] | None:
+def _get_tie_ranks(entries: _RoundEntries) -> dict[str, int] | None:
     """Return a voting round's tie-break ranks by project code; None if there was no tie, and empty if its random
     draw is missing.
     """
@@ -120,39 +120,47 @@ def _ties(entries: _Round) -> dict[str, int] | None:
     return {shape.text(entries.tie, draw_code): rank for rank, draw_code in enumerate(order, 1)}
 
 
-def _compare(code: str, entries: _Round, expected: Result, min_score: int | None) -> Iterator[ReportLine]:
+def _compare_result(
+    code: str, entries: _RoundEntries, expected: Result, min_score: int | None
+) -> Iterator[ReportLine]:
     """Compare every published figure about a round's result with the recount `expected`."""
     if entries.counted is not None:
         facts, where = entries.counted.facts, entries.counted.where
         result = shape.mapping(facts, "result")
-        yield from _same(where, code, "ballots", shape.number(facts, "ballots"), expected.ballots)
+        yield from _check_figure(where, code, "ballots", shape.number(facts, "ballots"), expected.ballots)
         for field_name in ("order", "votes", "spent", *(["scores"] if "scores" in result else [])):
-            yield from _same(where, code, field_name, result.get(field_name), getattr(expected, field_name))
-        yield from _same(where, code, "winners", result.get("winners"), expected.winners)
+            yield from _check_figure(
+                where, code, field_name, result.get(field_name), getattr(expected, field_name)
+            )
+        yield from _check_figure(where, code, "winners", result.get("winners"), expected.winners)
         score = shape.mapping(facts, "least").get("score")
         if min_score is not None or score is not None:
-            yield from _same(where, code, "least", score, None if min_score is None else str(min_score))
+            yield from _check_figure(
+                where, code, "least", score, None if min_score is None else str(min_score)
+            )
     if entries.adopted is not None:
         facts, where = entries.adopted.facts, entries.adopted.where
-        yield from _same(where, code, "winners", shape.number(facts, "winners"), len(expected.winners))
-        yield from _same(where, code, "spent", shape.number(facts, "spent"), expected.spent)
+        yield from _check_figure(
+            where, code, "winners", shape.number(facts, "winners"), len(expected.winners)
+        )
+        yield from _check_figure(where, code, "spent", shape.number(facts, "spent"), expected.spent)
     assert entries.result is not None and entries.frozen is not None and entries.frozen.facts is not None
     facts, where = entries.result.facts, entries.result.where
-    yield from _same(where, code, "ballots", facts and facts.get("ballots"), expected.ballots)
-    yield from _same(
+    yield from _check_figure(where, code, "ballots", facts and facts.get("ballots"), expected.ballots)
+    yield from _check_figure(
         where, code, "frozen_hash", facts and facts.get("frozen_hash"), entries.frozen.facts.get("hash")
     )
     lines = {shape.text(line, "code"): line for line in shape.get_list(facts, "projects")}
-    yield from _same(where, code, "projects", sorted(lines), sorted(expected.votes))
+    yield from _check_figure(where, code, "projects", sorted(lines), sorted(expected.votes))
     for project, line in lines.items():
         published = (line.get("votes"), line.get("funded"), line.get("cost"))
         recounted = (expected.votes.get(project), project in expected.winners, expected.costs.get(project))
-        yield from _same(where, code, project[:40], list(published), list(recounted))
+        yield from _check_figure(where, code, project[:40], list(published), list(recounted))
         if "score" in line:
-            yield from _same(where, code, project[:40], line["score"], expected.scores.get(project))
+            yield from _check_figure(where, code, project[:40], line["score"], expected.scores.get(project))
 
 
-def _same(
+def _check_figure(
     where: str, code: str, field_name: str, published: object, expected: object
 ) -> Iterator[ReportLine]:
     """Yield a fault if the published figure `published` differs from the recounted `expected`."""
@@ -162,11 +170,11 @@ def _same(
             "tally_other",
             round=code[:64],
             what=field_name,
-            said=_short(published),
-            right=_short(expected),
+            said=_truncate(published),
+            right=_truncate(expected),
         )
 
 
-def _short(value: object) -> str:
+def _truncate(value: object) -> str:
     """Return a value as a string of at most 80 characters."""
     return str(value)[:80]

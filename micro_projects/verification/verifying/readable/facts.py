@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta, timezone
 from html import escape
 from typing import Any
 
-from micro_projects.disclosure.facts.own_parts import Withheld
+from micro_projects.disclosure.facts.own_parts import RedactedText
 
 CHINA = timezone(timedelta(hours=8))
 _INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)", re.ASCII)
@@ -65,7 +65,7 @@ class FactRenderer:
         lines, sections = [], []
         for key in sorted(facts, key=self._rank_key):
             value = facts[key]
-            if not isinstance(value, Withheld) and value in (None, "", [], {}):
+            if not isinstance(value, RedactedText) and value in (None, "", [], {}):
                 continue
             if isinstance(value, dict):
                 sections.append(self._render_section(key, value))
@@ -147,7 +147,7 @@ class FactRenderer:
 
     def _format_text(self, key: str, text: str) -> str:
         """Format a string as a redaction placeholder, code label, time or date, or else return it unchanged."""
-        if isinstance(text, Withheld):
+        if isinstance(text, RedactedText):
             return "（已依法遮盖）"
         if name := self._find_code_name(key, text) or self._find_code_name(self.parent, text):
             return name

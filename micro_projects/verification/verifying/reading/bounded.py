@@ -11,15 +11,15 @@ if TYPE_CHECKING:
 GOOD = (200, 201)
 
 
-class TooMuch(Exception):  # noqa: N818 - an answer, not an error
+class ResponseTooLarge(Exception):  # noqa: N818 - an answer, not an error
     """The response exceeded its size limit."""
 
 
-class TooLong(Exception):  # noqa: N818 - an answer, not an error
+class ResponseTooSlow(Exception):  # noqa: N818 - an answer, not an error
     """The response exceeded its total time limit."""
 
 
-class Answer(NamedTuple):
+class HttpResponse(NamedTuple):
     """An HTTP status, redirect location and body. The body is empty unless the status is 200 or 201."""
 
     status: int
@@ -27,7 +27,7 @@ class Answer(NamedTuple):
     body: bytes
 
 
-def answer(
+def send_request(
     client: httpx.Client,
     method: str,
     address: str,
@@ -36,20 +36,20 @@ def answer(
     seconds: float,
     accept: str = "*/*",
     content: bytes | None = None,
-) -> Answer:
+) -> HttpResponse:
     """Send one HTTP request and return the response.
 
-    Raises `TooMuch` above `most` bytes and `TooLong` after `seconds`; httpx errors propagate.
+    Raises `ResponseTooLarge` above `most` bytes and `ResponseTooSlow` after `seconds`; httpx errors propagate.
     """
     deadline = time.monotonic() + seconds
     with client.stream(method, address, content=content, headers={"Accept": accept}) as response:
         if response.status_code not in GOOD:
-            return Answer(response.status_code, response.headers.get("Location", ""), b"")
+            return HttpResponse(response.status_code, response.headers.get("Location", ""), b"")
         body = bytearray()
         for chunk in response.iter_bytes(65_536):
             body += chunk
             if len(body) > most:
-                raise TooMuch
+                raise ResponseTooLarge
             if time.monotonic() > deadline:
-                raise TooLong
-        return Answer(response.status_code, "", bytes(body))
+                raise ResponseTooSlow
+        return HttpResponse(response.status_code, "", bytes(body))

@@ -12,14 +12,14 @@ from micro_projects.verification.verifying.limits import (
     MOST_LOGS,
     MOST_NOTE,
 )
-from micro_projects.verification.verifying.reading.files import Files, below
+from micro_projects.verification.verifying.reading.files import Files, list_child_names
 from micro_projects.verification.verifying.reading.folder import FolderFiles
-from micro_projects.verification.verifying.reading.record import LOG_NAME, Told, turn
+from micro_projects.verification.verifying.reading.record import LOG_NAME, RawEntry, succession_sort_key
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
-from micro_projects.verification.verifying.report import Broken, Unreadable
+from micro_projects.verification.verifying.report import BrokenFile, Unreadable
 
 _INDEX = re.compile(r"(0|[1-9][0-9]{0,15})\.json", re.ASCII)
-_ADDED = re.compile(r"(?:^|/)(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$")
+_OS_METADATA_FILE = re.compile(r"(?:^|/)(?:\.DS_Store|\._[^/]*|Thumbs\.db|desktop\.ini)$")
 """Files that macOS and Windows add to folders when browsing, copying or zipping."""
 
 
@@ -35,9 +35,9 @@ class Bundle:
         self.name = files.name
         if "manifest.json" not in files.sizes:
             raise Unreadable(files.name, "no_manifest")
-        if stray_path := min(filter(_ADDED.search, files.sizes), default=""):
+        if stray_path := min(filter(_OS_METADATA_FILE.search, files.sizes), default=""):
             raise Unreadable(stray_path, "file_added")
-        self._logs = below(files.sizes, "logs/")
+        self._logs = list_child_names(files.sizes, "logs/")
         if not self._logs or len(self._logs) > MOST_LOGS:
             raise Unreadable(files.name, "no_logs", most=MOST_LOGS)
         for log in self._logs:
@@ -45,7 +45,7 @@ class Bundle:
                 raise Unreadable(f"logs/{log}", "log_name")
         self.unsigned = [
             log
-            for log in sorted(self._logs, key=turn)[:-1]
+            for log in sorted(self._logs, key=succession_sort_key)[:-1]
             if not any(self.where(log, name) in files.sizes for name in ("checkpoint", "key"))
         ]
         self._disclosures: dict[str, list[tuple[int, str]]] = {log: [] for log in self._logs}
@@ -90,19 +90,19 @@ class Bundle:
         """Return how many of the log's entries are in the bundle."""
         return len(self._disclosures[log])
 
-    def disclosures(self, log: str, size: int) -> Iterator[Told]:
+    def disclosures(self, log: str, size: int) -> Iterator[RawEntry]:
         """Yield each of the log's entries in the bundle, in index order; an unreadable one carries its fault."""
         for index, path in sorted(self._disclosures[log]):
             try:
-                yield Told(index, path, self._files.read(path, MOST_DISCLOSURE))
-            except Broken as broken:
-                yield Told(index, path, broken.fault)
+                yield RawEntry(index, path, self._files.read(path, MOST_DISCLOSURE))
+            except BrokenFile as broken:
+                yield RawEntry(index, path, broken.fault)
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `Broken` if `file` points elsewhere."""
+        """Return a binary part from `logs/<log>/parts/<index>/<name>`. Raises `BrokenFile` if `file` points elsewhere."""
         path = f"parts/{index}/{name}"
         if file != path:
-            raise Broken(self.where(log, path), "part_elsewhere", file=file)
+            raise BrokenFile(self.where(log, path), "part_elsewhere", file=file)
         return self._files.read(self.where(log, path), MOST_FILE)
 
     def close(self) -> None:

@@ -27,7 +27,7 @@ class Files(Protocol):
         """Return each file's size by path, without reading the files."""
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """Return a file's bytes. Raises `Broken` if it is missing, damaged or larger than `most`."""
+        """Return a file's bytes. Raises `BrokenFile` if it is missing, damaged or larger than `most`."""
 
 
 def checked_path(path: str) -> str:
@@ -42,7 +42,7 @@ def checked_path(path: str) -> str:
     return path
 
 
-class Census:
+class FileInventory:
     """A running list of a bundle's files that enforces the limits on count and size and rejects duplicates."""
 
     def __init__(self, name: str) -> None:
@@ -73,6 +73,6 @@ class Census:
         return path
 
 
-def below(sizes: Iterable[str], folder: str) -> list[str]:
+def list_child_names(sizes: Iterable[str], folder: str) -> list[str]:
     """Return the sorted names directly inside `folder`, which ends in a slash, given all file paths."""
     return sorted({path[len(folder) :].split("/", 1)[0] for path in sizes if path.startswith(folder)})

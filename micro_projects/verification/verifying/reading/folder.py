@@ -8,10 +8,12 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from micro_projects.verification.verifying.limits import MOST_DEPTH, MOST_FILE, MOST_FILES
-from micro_projects.verification.verifying.reading.files import Census
-from micro_projects.verification.verifying.report import Broken, Unreadable
+from micro_projects.verification.verifying.reading.files import FileInventory
+from micro_projects.verification.verifying.report import BrokenFile, Unreadable
 
-_OPEN = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)  # Windows has neither flag
+_OPEN_FLAGS = (
+    os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
+)  # Windows has neither flag
 
 
 class FolderFiles:
@@ -24,7 +26,7 @@ class FolderFiles:
         """
         self.name = folder.name or str(folder)
         self._folder = folder
-        inventory = Census(self.name)
+        inventory = FileInventory(self.name)
         for path, size in self._walk(folder, "", 1):
             inventory.add(path, size)
         self._census = inventory
@@ -38,17 +40,17 @@ class FolderFiles:
         """Do nothing, since no files are held open."""
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """Return a file's bytes. Raises `Broken` if it is missing, has become a link or is larger than `most`."""
+        """Return a file's bytes. Raises `BrokenFile` if it is missing, has become a link or is larger than `most`."""
         if path not in self._census.sizes:
-            raise Broken(path, "missing")
+            raise BrokenFile(path, "missing")
         try:
-            handle = os.open(self._folder / path, _OPEN)
+            handle = os.open(self._folder / path, _OPEN_FLAGS)
             with os.fdopen(handle, "rb") as file:
                 data = file.read(most + 1)
         except OSError:
-            raise Broken(path, "damaged") from None
+            raise BrokenFile(path, "damaged") from None
         if len(data) > most:
-            raise Broken(path, "file_too_large", size=self._census.sizes[path], most=most)
+            raise BrokenFile(path, "file_too_large", size=self._census.sizes[path], most=most)
         return data
 
     def _walk(self, folder: Path, prefix: str, depth: int) -> Iterator[tuple[str, int]]:
@@ -66,7 +68,7 @@ class FolderFiles:
             for count, entry in enumerate(entries):
                 if count > MOST_FILES:
                     raise Unreadable(self.name, "too_many_files", most=MOST_FILES)
-                path = prefix + _readable(entry.name)
+                path = prefix + _require_utf8_name(entry.name)
                 file_stat = entry.stat(follow_symlinks=False)
                 if stat.S_ISDIR(file_stat.st_mode):
                     yield from self._walk(Path(entry.path), path + "/", depth + 1)
@@ -76,7 +78,7 @@ class FolderFiles:
                     raise Unreadable(path, "link")
 
 
-def _readable(name: str) -> str:
+def _require_utf8_name(name: str) -> str:
     """Return a file name unchanged. Raises `Unreadable` if it is not valid UTF-8."""
     try:
         name.encode("utf-8")

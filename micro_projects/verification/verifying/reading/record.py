@@ -1,4 +1,4 @@
-"""The `Record` interface, through which the checks read a bundle or a server."""
+"""The `LogSource` interface, through which the checks read a bundle or a server."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ LOG_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,63}", re.ASCII)
 PART_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", re.ASCII)
 
 
-def turn(log: str) -> tuple[int, str]:
+def succession_sort_key(log: str) -> tuple[int, str]:
     """Return a sort key that puts log ids in order of succession, so that QH-10 follows QH-9."""
     return len(log), log
 
 
-class Told(NamedTuple):
+class RawEntry(NamedTuple):
     """An entry's raw JSON form, or the fault from reading it. `at` is the index implied by its location."""
 
     at: int
@@ -26,8 +26,8 @@ class Told(NamedTuple):
     raw: bytes | Fault
 
 
-class Record(Protocol):
-    """A source of log data for the checks. Methods raise `Broken` for missing or damaged data."""
+class LogSource(Protocol):
+    """A source of log data for the checks. Methods raise `BrokenFile` for missing or damaged data."""
 
     @property
     def name(self) -> str:
@@ -62,7 +62,7 @@ class Record(Protocol):
     def count(self, log: str, size: int) -> int:
         """Return about how many entries `disclosures` will yield for a log of `size`."""
 
-    def disclosures(self, log: str, size: int) -> Iterator[Told]:
+    def disclosures(self, log: str, size: int) -> Iterator[RawEntry]:
         """Yield the available entries among the log's first `size`."""
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:

@@ -24,9 +24,15 @@ from micro_projects.verification.verifying.limits import (
 )
 from micro_projects.verification.verifying.reading import bounded
 from micro_projects.verification.verifying.reading.bundle import Bundle
-from micro_projects.verification.verifying.reading.record import LOG_NAME, PART_NAME, Record, Told, turn
+from micro_projects.verification.verifying.reading.record import (
+    LOG_NAME,
+    PART_NAME,
+    LogSource,
+    RawEntry,
+    succession_sort_key,
+)
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
-from micro_projects.verification.verifying.report import Broken, Unreadable, fault
+from micro_projects.verification.verifying.report import BrokenFile, Unreadable, fault
 
 try:
     import httpx
@@ -34,13 +40,13 @@ except ImportError:  # a bundle's verifier needs httpx only for URLs
     httpx = None  # type: ignore[assignment]
 
 BATCH = 256
-_NOT_NOW = (408, 429, *range(500, 600))
+_TEMPORARY_STATUSES = (408, 429, *range(500, 600))
 """Statuses that mean the server or its proxy is temporarily unavailable, rather than a fault in the log."""
-_LOCAL = {"127.0.0.1", "::1", "localhost"}
+_LOCAL_HOSTS = {"127.0.0.1", "::1", "localhost"}
 
 
-def open_address(address: str) -> Record:
-    """Open an application URL, one of its `/log/<log>` URLs or a `.zip` URL as a `Record`. Raises `Unreadable`."""
+def open_address(address: str) -> LogSource:
+    """Open an application URL, one of its `/log/<log>` URLs or a `.zip` URL as a `LogSource`. Raises `Unreadable`."""
     try:
         parts = urlsplit(address)
         if parts.port == 0:  # reading `port` also raises for an invalid one
@@ -54,7 +60,7 @@ def open_address(address: str) -> Record:
     site = Site(f"{parts.scheme}://{parts.netloc}")
     try:
         if parts.path.endswith(".zip"):
-            return _Fetched(site, address)
+            return _DownloadedBundle(site, address)
         segments = parts.path.strip("/").split("/")
         required_log = (
             segments[1]
@@ -77,7 +83,7 @@ class Site:
         self.base = base
         self._left = MOST_FETCHED
         # Bypass any configured proxy for local hosts.
-        trust_env = urlsplit(base).hostname not in _LOCAL
+        trust_env = urlsplit(base).hostname not in _LOCAL_HOSTS
         self._client = httpx.Client(timeout=TIMEOUT, follow_redirects=False, trust_env=trust_env)
 
     def close(self) -> None:
@@ -87,7 +93,7 @@ class Site:
     def get(self, path: str, most: int, accept: str = "*/*") -> bytes:
         """Fetch `path` and return the body, following redirects only within the site.
 
-        Raises `Broken` if it is missing, too large or redirects elsewhere, and `Unreadable` if the server is
+        Raises `BrokenFile` if it is missing, too large or redirects elsewhere, and `Unreadable` if the server is
         unavailable.
         """
         address = self.base + path
@@ -95,26 +101,26 @@ class Site:
             status, location, body = self._once(address, most, accept)
             if status == 200:
                 return body
-            if status in _NOT_NOW:
+            if status in _TEMPORARY_STATUSES:
                 raise Unreadable(address, "not_now", status=status)
             if status not in (301, 302, 303, 307, 308):
-                raise Broken(path, "missing" if status == 404 else "status", status=status)
+                raise BrokenFile(path, "missing" if status == 404 else "status", status=status)
             address = str(httpx.URL(address).join(location))
             if not address.startswith(self.base + "/"):
-                raise Broken(path, "redirected")
-        raise Broken(path, "redirected")
+                raise BrokenFile(path, "redirected")
+        raise BrokenFile(path, "redirected")
 
-    def _once(self, address: str, max_bytes: int, accept: str) -> bounded.Answer:
-        """Send one GET request within the remaining byte budget. Raises `Broken` or `Unreadable` on failure."""
+    def _once(self, address: str, max_bytes: int, accept: str) -> bounded.HttpResponse:
+        """Send one GET request within the remaining byte budget. Raises `BrokenFile` or `Unreadable` on failure."""
         try:
-            response = bounded.answer(
+            response = bounded.send_request(
                 self._client, "GET", address, most=min(max_bytes, self._left), seconds=LONGEST, accept=accept
             )
-        except bounded.TooMuch:
+        except bounded.ResponseTooLarge:
             if max_bytes < self._left:
-                raise Broken(address, "file_too_large", size=f"> {max_bytes}", most=max_bytes) from None
+                raise BrokenFile(address, "file_too_large", size=f"> {max_bytes}", most=max_bytes) from None
             raise Unreadable(self.base, "too_large", most=MOST_FETCHED) from None
-        except bounded.TooLong:
+        except bounded.ResponseTooSlow:
             raise Unreadable(address, "no_answer", kind="timeout") from None
         except (httpx.HTTPError, httpx.InvalidURL, UnicodeError) as error:
             raise Unreadable(address, "no_answer", kind=type(error).__name__) from None
@@ -123,7 +129,7 @@ class Site:
 
 
 class Server:
-    """A `Record` backed by an application's log API (docs/reference/log-format.md).
+    """A `LogSource` backed by an application's log API (docs/reference/log-format.md).
 
     All logs are read, because they depend on each other; `only` names one that must be among them.
     """
@@ -149,11 +155,11 @@ class Server:
             self.unsigned = sorted(
                 {shape.text(log_info, "id") for log_info in log_infos if log_info.get("size") == 0}
             )
-        except Broken as broken:
+        except BrokenFile as broken:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
         except shape.Malformed as error:
             raise Unreadable(site.base + "/log", "malformed", key=error.key) from None
-        self._logs = sorted(logs, key=turn) if not only or only in logs else []
+        self._logs = sorted(logs, key=succession_sort_key) if not only or only in logs else []
         while self._logs and self._logs[-1] in self.unsigned:
             self._logs.pop()
         if not 0 < len(self._logs) <= MOST_LOGS or not all(LOG_NAME.fullmatch(log) for log in self._logs):
@@ -192,7 +198,7 @@ class Server:
         """Return how many of the log's entries can be read from the server: all `size` of them."""
         return size
 
-    def disclosures(self, log: str, size: int) -> Iterator[Told]:
+    def disclosures(self, log: str, size: int) -> Iterator[RawEntry]:
         """Yield the log's first `size` entries, fetched in batches.
 
         A server has them all, so a missing one is a fault.
@@ -202,20 +208,20 @@ class Server:
             first = batch * BATCH
             try:
                 lines = self._site.get(path, MOST_FILE).split(b"\n")
-            except Broken as broken:
-                yield Told(first, path, broken.fault)
+            except BrokenFile as broken:
+                yield RawEntry(first, path, broken.fault)
                 continue
             for index, raw in zip(
                 range(first, min(first + BATCH, size)), chain(lines, repeat(b"")), strict=False
             ):
                 where = f"/disclosures/{log}/{index}.json"
-                yield Told(index, where, raw or fault(where, "missing"))
+                yield RawEntry(index, where, raw or fault(where, "missing"))
 
     def part(self, log: str, index: int, name: str, file: str) -> bytes:
-        """Fetch a binary part from its standard URL. Raises `Broken` if `file` points elsewhere."""
+        """Fetch a binary part from its standard URL. Raises `BrokenFile` if `file` points elsewhere."""
         path = f"/disclosures/{log}/{index}/parts/{name}"
         if file != f"parts/{name}" or not PART_NAME.fullmatch(name):
-            raise Broken(path, "part_elsewhere", file=file)
+            raise BrokenFile(path, "part_elsewhere", file=file)
         return self._site.get(path, MOST_FILE)
 
     def close(self) -> None:
@@ -223,7 +229,7 @@ class Server:
         self._site.close()
 
 
-class _Fetched(Bundle):
+class _DownloadedBundle(Bundle):
     """A bundle downloaded to a temporary file, which is deleted on close."""
 
     def __init__(self, site: Site, address: str) -> None:
@@ -237,7 +243,7 @@ class _Fetched(Bundle):
             path.write_bytes(site.get(address.removeprefix(site.base), MOST_ARCHIVE))
             site.close()
             super().__init__(ZipFiles(path))
-        except Broken as broken:
+        except BrokenFile as broken:
             self._folder.cleanup()
             raise Unreadable(address, broken.fault.code, **broken.fault.facts) from None
 

@@ -6,13 +6,13 @@ from pathlib import Path
 
 from micro_projects.verification.verifying.reading.bundle import Bundle
 from micro_projects.verification.verifying.reading.folder import FolderFiles
-from micro_projects.verification.verifying.reading.record import Record
+from micro_projects.verification.verifying.reading.record import LogSource
 from micro_projects.verification.verifying.reading.zip_file import ZipFiles
 from micro_projects.verification.verifying.report import Unreadable
 
 
-def open_record(what: str) -> Record:
-    """Open the URL, folder or ZIP file `what` as a `Record`. Raises `Unreadable` if that fails."""
+def open_record(what: str) -> LogSource:
+    """Open the URL, folder or ZIP file `what` as a `LogSource`. Raises `Unreadable` if that fails."""
     if what.startswith(("http://", "https://")):
         from micro_projects.verification.verifying.reading.server import open_address
 

@@ -20,8 +20,8 @@ from micro_projects.verification.verifying.limits import (
     MOST_FILES,
     MOST_RATIO,
 )
-from micro_projects.verification.verifying.reading.files import Census
-from micro_projects.verification.verifying.report import Broken, Unreadable
+from micro_projects.verification.verifying.reading.files import FileInventory
+from micro_projects.verification.verifying.report import BrokenFile, Unreadable
 
 _END = struct.Struct("<4s4H2LH")
 _LOCATOR = struct.Struct("<4sLQL")
@@ -34,7 +34,7 @@ _UNIX, _KIND, _LINK, _REGULAR = 3, 0o170000, 0o120000, 0o100000
 _FULL16, _FULL32 = 0xFFFF, 0xFFFFFFFF
 
 
-class _Listing(NamedTuple):
+class _CentralDirectory(NamedTuple):
     files: int
     size: int
     offset: int
@@ -78,26 +78,26 @@ class ZipFiles:
         self._file.close()
 
     def read(self, path: str, most: int = MOST_FILE) -> bytes:
-        """Return a file's unpacked bytes. Raises `Broken` if it is missing, larger than `most` or fails its CRC."""
+        """Return a file's unpacked bytes. Raises `BrokenFile` if it is missing, larger than `most` or fails its CRC."""
         member = self._members.get(path)
         if member is None:
-            raise Broken(path, "missing")
+            raise BrokenFile(path, "missing")
         if member.size > most:
-            raise Broken(path, "file_too_large", size=member.size, most=most)
+            raise BrokenFile(path, "file_too_large", size=member.size, most=most)
         data = self._unpacked(path, member)
         if len(data) != member.size or zlib.crc32(data) != member.crc:
-            raise Broken(path, "damaged")
+            raise BrokenFile(path, "damaged")
         return data
 
     def _unpacked(self, path: str, member: _Member) -> bytes:
-        """Return a ZIP member's decompressed bytes. Raises `Broken` if its local header or data is invalid."""
+        """Return a ZIP member's decompressed bytes. Raises `BrokenFile` if its local header or data is invalid."""
         self._file.seek(member.offset)
         header = self._file.read(_LOCAL.size)
         if len(header) < _LOCAL.size or header[:4] != b"PK\x03\x04":
-            raise Broken(path, "damaged")
+            raise BrokenFile(path, "damaged")
         _, _, flags, method, _, _, _, _, _, name_length, extra_length = _LOCAL.unpack(header)
         if self._file.read(name_length) != member.name or method != member.method or flags & _ENCRYPTED:
-            raise Broken(path, "damaged")  # the local header contradicts the central directory
+            raise BrokenFile(path, "damaged")  # the local header contradicts the central directory
         self._file.seek(extra_length, os.SEEK_CUR)
         compressed = self._file.read(member.packed)
         if member.method == _STORED:
@@ -106,9 +106,9 @@ class ZipFiles:
         try:
             data = decompressor.decompress(compressed, member.size + 1)
         except zlib.error:
-            raise Broken(path, "damaged") from None
+            raise BrokenFile(path, "damaged") from None
         if not decompressor.eof or decompressor.unused_data:
-            raise Broken(path, "damaged")
+            raise BrokenFile(path, "damaged")
         return data
 
     def _read_list(self, length: int) -> dict[str, _Member]:
@@ -119,7 +119,7 @@ class ZipFiles:
         if directory.size > MOST_DIRECTORY:
             raise Unreadable(self.name, "list_too_long", most=MOST_DIRECTORY)
         self._file.seek(directory.offset)
-        inventory, members = Census(self.name), dict[str, _Member]()
+        inventory, members = FileInventory(self.name), dict[str, _Member]()
         member_count = compressed_total = 0
         for member in self._walk(self._file.read(directory.size), directory.files):
             member_count, compressed_total = member_count + 1, compressed_total + member.packed + _LOCAL.size
@@ -133,7 +133,7 @@ class ZipFiles:
         self._sizes = inventory.sizes
         return members
 
-    def _find_list(self, length: int) -> _Listing:
+    def _find_list(self, length: int) -> _CentralDirectory:
         """Locate the central directory from the end record of a ZIP of `length` bytes. Raises `Unreadable`."""
         start = max(0, length - _END.size - _FULL16)
         self._file.seek(start)
@@ -156,9 +156,9 @@ class ZipFiles:
             return self._find_list64(end)
         if offset + size != end:
             raise Unreadable(self.name, "not_a_zip")
-        return _Listing(count, size, offset)
+        return _CentralDirectory(count, size, offset)
 
-    def _find_list64(self, end: int) -> _Listing:
+    def _find_list64(self, end: int) -> _CentralDirectory:
         """Locate the central directory from the ZIP64 records before offset `end`. Raises `Unreadable`."""
         self._file.seek(max(0, end - _LOCATOR.size))
         locator = self._file.read(_LOCATOR.size)
@@ -178,7 +178,7 @@ class ZipFiles:
             or offset + size != position
         ):
             raise Unreadable(self.name, "not_a_zip")
-        return _Listing(count, size, offset)
+        return _CentralDirectory(count, size, offset)
 
     def _walk(self, listing: bytes, count: int) -> Iterator[_Member]:
         """Yield the `count` validated members in the central directory's bytes. Raises `Unreadable`."""

@@ -29,7 +29,7 @@ Floor = tuple[float, float]
 
 
 @dataclass(slots=True)
-class Look:
+class PriceBounds:
     """Current bounds on one project's ρ: low ≤ ρ ≤ high.
 
     `votes`: if all supporters with money can pay equally, their number (ρ is then exactly 1/votes); else 0.
@@ -46,7 +46,7 @@ class Look:
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
+class TieBreak:
     """A broken tie: `first` was bought ahead of `rest`, which had the same ρ, as purchase `number` (from 0)."""
 
     first: int
@@ -56,10 +56,10 @@ class Choice:
 
 
 @dataclass(slots=True)
-class Bought:
+class RunPurchase:
     """One purchase. The price per supporter is numerator/denominator, in the run's unit.
 
-    `full` voters paid the price and `part` paid less. `high` and `votes` are as in `Look`. `tied`: other projects
+    `full` voters paid the price and `part` paid less. `high` and `votes` are as in `PriceBounds`. `tied`: other projects
     with the same ρ. `floors`: bounds on the projects evaluated before this purchase.
     """
 
@@ -88,8 +88,8 @@ class SharesRun:
     """
 
     start: Fraction
-    bought: list[Bought] = field(default_factory=list)
-    ties: list[Choice] = field(default_factory=list)
+    bought: list[RunPurchase] = field(default_factory=list)
+    ties: list[TieBreak] = field(default_factory=list)
     short: list[int] = field(default_factory=list)
     excluded: dict[int, tuple[int, str]] = field(default_factory=dict)
 
@@ -99,7 +99,7 @@ class SharesRun:
         return [purchase.project for purchase in self.bought]
 
 
-class Hints:
+class CarriedBounds:
     """Bounds carried over from a run with a lower per-voter budget, valid while both runs make the same purchases.
 
     `rise` bounds how much more any voter has than in that run. It starts as the difference between the budgets and
@@ -116,13 +116,13 @@ class Hints:
         self.slack = float(start) * 2.0**-49
 
     @property
-    def bought(self) -> Bought | None:
+    def bought(self) -> RunPurchase | None:
         """The purchase that the earlier Equal Shares run, with a lower per-voter budget, made at the current step;
         None if it had ended.
         """
         return self.purchases[self.number] if self.number < len(self.purchases) else None
 
-    def follow(self, here: Bought) -> bool:
+    def follow(self, here: RunPurchase) -> bool:
         """Step past one purchase of the earlier Equal Shares run with a lower per-voter budget.
 
         Return False, without advancing, if this run's purchase `here` differs from it.
@@ -171,7 +171,7 @@ class Run(ABC):
         self.taken: dict[str, int] = {}
         self.known: dict[int, Bound] = {}
         self.heap: list[tuple[Bound, int]] = []
-        self.hints: Hints | None = None
+        self.hints: CarriedBounds | None = None
         self.floors: dict[int, Floor] = {}  # The latest bound for each project.
         self.found: dict[int, Floor] = {}  # The bounds found for the current purchase.
         self.tied: tuple[int, ...] = ()
@@ -183,7 +183,7 @@ class Run(ABC):
         """
 
     @abstractmethod
-    def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
+    def look(self, project: int, known: Bound, ceiling: Bound) -> PriceBounds | None:
         """Return bounds on a project's Equal Shares price per supporter per unit of cost (ρ), or None if its
         supporters cannot afford it.
 
@@ -191,11 +191,11 @@ class Run(ABC):
         """
 
     @abstractmethod
-    def rho(self, look: Look) -> Fraction:
+    def rho(self, look: PriceBounds) -> Fraction:
         """Return the exact ρ (price per supporter per unit of cost) of the evaluated project."""
 
     @abstractmethod
-    def pay(self, look: Look) -> Bought:
+    def pay(self, look: PriceBounds) -> RunPurchase:
         """Charge a project's supporters for it in an Equal Shares count and return the purchase."""
 
     @abstractmethod
@@ -234,12 +234,12 @@ class Run(ABC):
         }
         self.heap = [(bound, project) for project, bound in self.known.items()]
         heapify(self.heap)
-        self.hints = None if lower is None else Hints(lower, self.course.start)
+        self.hints = None if lower is None else CarriedBounds(lower, self.course.start)
         self.floors = {}
         while cheapest := self._cheapest(prove):
             best, others = cheapest
             previous = self.hints.bought if self.hints else None
-            if prove and (previous is None or not _proved(previous, best, others)):
+            if prove and (previous is None or not _is_purchase_proven(previous, best, others)):
                 return None
             purchase = self.pay(best)
             purchase.tied = self.tied
@@ -254,7 +254,7 @@ class Run(ABC):
         self.course.ties = list(self._open_choices())
         return self.course
 
-    def _cheapest(self, prove: bool) -> tuple[Look, list[Look]] | None:
+    def _cheapest(self, prove: bool) -> tuple[PriceBounds, list[PriceBounds]] | None:
         """Return the next Equal Shares purchase, the project with the lowest price per supporter per unit of cost,
         and the others evaluated; None if nothing is affordable.
 
@@ -265,7 +265,7 @@ class Run(ABC):
         self.found = self.hints.floors() if self.hints else {}
         self.floors |= self.found
         reach: Bound = previous.high if prove and previous is not None else 0.0
-        candidates: list[Look] = []
+        candidates: list[PriceBounds] = []
         if previous is not None and (known_bound := self.known.pop(previous.project, None)) is not None:
             self._look(candidates, previous.project, known_bound, inf)
         ceiling = min((bounds.high for bounds in candidates), default=inf)
@@ -286,7 +286,7 @@ class Run(ABC):
             heappush(self.heap, (bounds.low, bounds.project))
         return best, others
 
-    def _look(self, candidates: list[Look], project: int, known_bound: Bound, ceiling: Bound) -> None:
+    def _look(self, candidates: list[PriceBounds], project: int, known_bound: Bound, ceiling: Bound) -> None:
         """Append bounds on a project's Equal Shares price per unit of cost to `candidates`, or record it as
         unaffordable.
 
@@ -294,7 +294,7 @@ class Run(ABC):
         """
         low, _ = self.floors.get(project, (0.0, 0.0))
         if low > ceiling:
-            candidates.append(Look(project, max(known_bound, low), inf))
+            candidates.append(PriceBounds(project, max(known_bound, low), inf))
             return
         bounds = self.look(project, max(known_bound, low), ceiling)
         if bounds is None:
@@ -304,7 +304,7 @@ class Run(ABC):
         if bounds.floor is not None:
             self.found[project] = self.floors[project] = bounds.floor
 
-    def _decide(self, overlapping: list[Look]) -> Look:
+    def _decide(self, overlapping: list[PriceBounds]) -> PriceBounds:
         """Return the project with the lowest exact Equal Shares price per unit of cost among those whose bounds
         overlap; break a tie by rank and record it.
         """
@@ -316,11 +316,11 @@ class Run(ABC):
         )
         self.tied = tuple(bounds.project for bounds in tied[1:])
         if self.tied:
-            choice = Choice(tied[0].project, self.tied, lowest_rho, len(self.course.bought))
+            choice = TieBreak(tied[0].project, self.tied, lowest_rho, len(self.course.bought))
             self.course.ties.append(choice)
         return tied[0]
 
-    def _open_choices(self) -> Iterator[Choice]:
+    def _open_choices(self) -> Iterator[TieBreak]:
         """Yield the broken Equal Shares ties whose order could affect the result.
 
         A tie cannot matter if the other tied projects were bought next at the same price per unit of cost: every
@@ -346,7 +346,7 @@ class Run(ABC):
                     self.known.pop(other, None)
 
 
-def _proved(lower: Bought, best: Look, others: list[Look]) -> bool:
+def _is_purchase_proven(lower: RunPurchase, best: PriceBounds, others: list[PriceBounds]) -> bool:
     """Return whether Equal Shares provably buys `best` at this step for every per-voter budget between an earlier,
     lower run's and this run's.
 

@@ -40,7 +40,7 @@ class Electorate:
         )
 
 
-def backed(data: RoundData, ballot: Ballot) -> Iterable[str]:
+def list_supported_projects(data: RoundData, ballot: Ballot) -> Iterable[str]:
     """Return the projects a ballot supports, each once: all it names or, on a points ballot, those given more than
     0.
     """

@@ -16,7 +16,7 @@ MOST_VOTERS = 2**52
 """The largest voter count handled with floats, which hold it exactly; above it, plain fractions are used."""
 
 
-class Shares(Protocol):
+class SharesBackend(Protocol):
     """A backend that runs Equal Shares from any per-voter budget.
 
     `backers`: project → its distinct supporting ballots.
@@ -37,7 +37,7 @@ class Shares(Protocol):
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run: ...
 
 
-def shares_of(data: RoundData, rule: Rule) -> Shares:
+def shares_of(data: RoundData, rule: Rule) -> SharesBackend:
     """Build the Equal Shares backend for `data`. numpy is imported lazily, so greedy counts never load it."""
     electorate = Electorate.of(data, rule)
     if electorate.voters <= MOST_VOTERS:

@@ -9,21 +9,21 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from micro_projects.voting.counting.equal_shares.course import Run
-from micro_projects.voting.counting.equal_shares.engine import Shares, shares_of
-from micro_projects.voting.counting.equal_shares.trace import Flow, Stand, Trace
+from micro_projects.voting.counting.equal_shares.engine import SharesBackend, shares_of
+from micro_projects.voting.counting.equal_shares.trace import ProjectPosition, SupporterFunds, Trace
 from micro_projects.voting.counting.rules import Count
 
 
 @dataclass(frozen=True, slots=True)
-class _Again:
+class _Replay:
     """An Equal Shares count prepared for replay."""
 
     counted: Count
     trace: Trace
-    shares: Shares
+    shares: SharesBackend
 
     @classmethod
-    def of(cls, counted: Count) -> _Again:
+    def of(cls, counted: Count) -> _Replay:
         """Prepare the replay of a count; raises ValueError if its rule is not an Equal Shares rule."""
         trace = counted.allocation.trace
         if trace is None:
@@ -41,31 +41,31 @@ class _Again:
             yield run
 
 
-def flows(counted: Count) -> dict[str, Flow]:
+def flows(counted: Count) -> dict[str, SupporterFunds]:
     """Return, by project id, what its supporters started with, paid for each purchase and have left.
 
     Raises ValueError if the count did not use Equal Shares.
     """
-    replay = _Again.of(counted)
+    replay = _Replay.of(counted)
     *_, run = replay.runs()
     unit, flows_by_project = replay.shares.electorate.unit, {}
     for index, project in enumerate(counted.data.projects):
         votes = replay.shares.votes(index)
         paid = tuple(amount * unit for amount in run.paid(index))
-        flows_by_project[project.id] = Flow(
+        flows_by_project[project.id] = SupporterFunds(
             project.id, votes, votes * replay.trace.start, paid, run.together(index) * unit
         )
     return flows_by_project
 
 
-def stands(counted: Count, project: str) -> tuple[Stand, ...]:
+def trace_project_positions(counted: Count, project: str) -> tuple[ProjectPosition, ...]:
     """Return a project's position before each Equal Shares purchase and after the last: its supporters' combined
     balance and its price per supporter per unit of cost (None if unaffordable).
 
     Stops when it, or another project of its exclusive group, is bought. Raises ValueError for another counting
     rule.
     """
-    replay = _Again.of(counted)
+    replay = _Replay.of(counted)
     index = counted.standing.places[project]
     groups = counted.rule.groups()
     ending_purchases = {
@@ -73,11 +73,11 @@ def stands(counted: Count, project: str) -> tuple[Stand, ...]:
         *(other for other in groups if set(groups[other]) & set(groups.get(project, ()))),
     }
     bought = [purchase.project for purchase in replay.trace.purchases]
-    positions: list[Stand] = []
+    positions: list[ProjectPosition] = []
     if index in replay.shares.electorate.open and replay.shares.votes(index):
         for number, run in enumerate(replay.runs()):
             positions.append(
-                Stand(number, run.together(index) * replay.shares.electorate.unit, run.stand(index))
+                ProjectPosition(number, run.together(index) * replay.shares.electorate.unit, run.stand(index))
             )
             if number < len(bought) and bought[number] in ending_purchases:
                 break

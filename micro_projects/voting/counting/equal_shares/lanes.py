@@ -23,14 +23,14 @@ from sys import float_info
 
 import numpy as np
 
-from micro_projects.voting.counting.equal_shares.numpy import LEAST, NEAR, ULP, Floats, Mask, Places, Shares
+from micro_projects.voting.counting.equal_shares.numpy import LEAST, NEAR, ULP, Floats, Indexes, Mask, Shares
 
 OFTEN = 2
 """Unaffordable projects are dropped every this many steps."""
 
 
 @dataclass(frozen=True, slots=True)
-class Buys:
+class RunPurchases:
     """The projects bought at one per-voter budget, in order.
 
     `short`: whether some other project remained unaffordable. `prices`: what a supporter pays for each, in the
@@ -44,13 +44,13 @@ class Buys:
     errors: Sequence[float] = field(default=(), compare=False)
     whole: bool = True
 
-    def first(self, many: int) -> Buys:
+    def first(self, many: int) -> RunPurchases:
         """Return a copy of this Equal Shares outcome with only its first `many` purchases, marked as incomplete."""
-        return Buys(self.projects[:many], True, self.prices[:many], self.errors[:many], whole=False)
+        return RunPurchases(self.projects[:many], True, self.prices[:many], self.errors[:many], whole=False)
 
 
 @dataclass(slots=True)
-class _Table:
+class _RunStates:
     """The state of all runs. `left` and `low` are indexed by (project, start), `money` by (start, distinct ballot)."""
 
     money: Floats
@@ -65,10 +65,10 @@ class _Table:
     """Starts that floats cannot decide, or that lie beyond the end of the count."""
     whole: Mask
     bought: list[list[tuple[int, float, float]]]
-    """For each start, its purchases as (project, price, error); see `Buys`."""
+    """For each start, its purchases as (project, price, error); see `RunPurchases`."""
 
 
-class Lanes:
+class ParallelRuns:
     """Vectorised Equal Shares for one electorate. A project's *line* is its table row, in tie-breaking order."""
 
     def __init__(self, shares: Shares, rank: Sequence[int]) -> None:
@@ -97,7 +97,9 @@ class Lanes:
             self.out |= np.outer(members, members)
         self.alone = self.out.sum(axis=1) == 1
 
-    def before(self, project: int, starts: Sequence[Fraction | float], without: Sequence[Buys]) -> list[Buys]:
+    def before(
+        self, project: int, starts: Sequence[Fraction | float], without: Sequence[RunPurchases]
+    ) -> list[RunPurchases]:
         """For each Equal Shares per-voter budget in `starts`, return the purchases that are certainly made before
         `project` could be bought.
 
@@ -131,9 +133,9 @@ class Lanes:
     def bought(
         self,
         starts: Sequence[Fraction | float],
-        begun: Sequence[Buys] = (),
+        begun: Sequence[RunPurchases] = (),
         budget: tuple[float, float] | None = None,
-    ) -> list[Buys | None]:
+    ) -> list[RunPurchases | None]:
         """Run Equal Shares in floats for all per-voter budgets in `starts` at once; return the purchases at each,
         or None where floats cannot decide.
 
@@ -141,7 +143,9 @@ class Lanes:
         overshoot allowance), only the point where raising the per-voter budget (Add1) must stop is sought among
         these ascending starts: later results may be None and earlier ones incomplete.
         """
-        table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
+        table = self._begin(
+            np.array([float(start) for start in starts]), begun or [RunPurchases()] * len(starts)
+        )
         zeros = np.zeros(len(starts))
         for line in np.flatnonzero(self.costs == 0).tolist():
             self._enter(table, np.full(len(starts), line), table.left[line].copy(), zeros, zeros)
@@ -155,16 +159,18 @@ class Lanes:
                 with np.errstate(divide="ignore", invalid="ignore"):
                     self._buy(table)
             turn += 1
-        results: list[Buys | None] = []
+        results: list[RunPurchases | None] = []
         has_unbought = np.asarray(table.left.any(axis=0))
         for bought, short, unsure, complete in zip(
             table.bought, has_unbought, table.unsure, table.whole, strict=True
         ):
             projects, prices, errors = list(zip(*bought, strict=True)) or [(), (), ()]
-            results.append(None if unsure else Buys(projects, bool(short), prices, errors, bool(complete)))
+            results.append(
+                None if unsure else RunPurchases(projects, bool(short), prices, errors, bool(complete))
+            )
         return results
 
-    def _begin(self, starts: Floats, earlier_purchases: Sequence[Buys]) -> _Table:
+    def _begin(self, starts: Floats, earlier_purchases: Sequence[RunPurchases]) -> _RunStates:
         """Build the arrays of balances and remaining projects for parallel Equal Shares runs, one per per-voter
         budget in `starts`, as they stand after the known purchases `earlier_purchases`.
         """
@@ -188,11 +194,11 @@ class Lanes:
         with np.errstate(divide="ignore"):
             low = np.where(unbought, NEAR / voters, np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
-        return _Table(
+        return _RunStates(
             balances, balance_error, rounding, unbought, low, self.costs @ taken, unsure, ~unsure, bought
         )
 
-    def _drop_too_dear(self, table: _Table) -> None:
+    def _drop_too_dear(self, table: _RunStates) -> None:
         """In each parallel Equal Shares run, rule out the projects that their supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
         voters = self.supports[lines] * self.weights
@@ -200,7 +206,7 @@ class Lanes:
         max_funds *= 1 + 4 * (len(self.weights) + 2) * ULP
         table.low[lines] = np.where(max_funds < self.costs[lines, None], np.inf, table.low[lines])
 
-    def _drop_needless(self, table: _Table, budget: float, spending_limit: float) -> None:
+    def _drop_needless(self, table: _RunStates, budget: float, spending_limit: float) -> None:
         """Stop those parallel Equal Shares runs whose per-voter budget cannot be the final one when it is raised
         step by step (Add1).
 
@@ -216,7 +222,7 @@ class Lanes:
         (skippable,) = ((within_budget & short)[:-1] & within_budget[1:]).nonzero()
         table.whole[skippable], table.low[:, skippable] = False, np.inf
 
-    def _buy(self, table: _Table) -> None:
+    def _buy(self, table: _RunStates) -> None:
         """Make the next purchase in every parallel Equal Shares run.
 
         A run ends if it has none, or none that floats can decide.
@@ -245,13 +251,13 @@ class Lanes:
             self._pay(table, line, columns, voter_price[columns])
         self._enter(table, first, buys, voter_price, error)
 
-    def _places(self, line: int, columns: Places) -> Places:
+    def _places(self, line: int, columns: Indexes) -> Indexes:
         """Return the flat indexes, in the balance array, of the supporters of project `line` in the parallel Equal
         Shares runs `columns`.
         """
         return columns[:, None] * len(self.weights) + self.backers[line]
 
-    def _pay(self, table: _Table, line: int, columns: Places, voter_price: Floats) -> None:
+    def _pay(self, table: _RunStates, line: int, columns: Indexes, voter_price: Floats) -> None:
         """Charge the supporters of project `line` the price `voter_price` in the parallel Equal Shares runs `columns`,
         zeroing balances that are surely spent.
         """
@@ -264,7 +270,9 @@ class Lanes:
         balances *= has_balance
         table.money.reshape(-1, copy=False)[indexes] = balances
 
-    def _enter(self, table: _Table, lines: Places, buys: Mask, voter_price: Floats, error: Floats) -> None:
+    def _enter(
+        self, table: _RunStates, lines: Indexes, buys: Mask, voter_price: Floats, error: Floats
+    ) -> None:
         """Record, for each parallel Equal Shares run where `buys` is true, the purchase of its project in `lines`
         at price `voter_price`, and exclude that project's group.
         """
@@ -280,7 +288,7 @@ class Lanes:
             table.bought[column].append((self.open[line_numbers[column]], prices[column], errors[column]))
 
     def _price(
-        self, table: _Table, line: int, columns: Places, ceiling: Floats
+        self, table: _RunStates, line: int, columns: Indexes, ceiling: Floats
     ) -> tuple[Floats, Floats, Floats] | None:
         """For project `line` in the parallel Equal Shares runs `columns`, return the price per supporter, its error
         bound and an upper bound on the price per unit of cost (inf if unknown).

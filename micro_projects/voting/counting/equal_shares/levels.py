@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Protocol
 
-from micro_projects.voting.counting.equal_shares.course import Choice, SharesRun
+from micro_projects.voting.counting.equal_shares.course import SharesRun, TieBreak
 
 
-class Runs(Protocol):
+class RunFunction(Protocol):
     """A function that runs Equal Shares from a per-voter budget; see `Run.go` for `lower` and `prove`."""
 
     def __call__(
@@ -29,7 +29,7 @@ MOST_PATIENCE = 16
 
 
 @dataclass(frozen=True, slots=True)
-class Raised:
+class Add1Result:
     """The result of Add1: the winning run and the number of `raises` that led to it.
 
     `beyond`: the first run that exceeds the budget, if any. `ties`: the distinct ties met on the way.
@@ -38,7 +38,7 @@ class Raised:
     course: SharesRun
     raises: int
     beyond: SharesRun | None
-    ties: list[Choice]
+    ties: list[TieBreak]
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class Level:
     course: SharesRun
 
 
-def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
+def iter_budget_levels(run: RunFunction, first: Fraction, step: Fraction, since: int = 0) -> Iterator[Level]:
     """Run Equal Shares at per-voter budgets `first` + n·`step`, from n = `since` until nothing more can be bought.
 
     Yield each range of n that makes the same purchases, with its last run.
@@ -77,18 +77,20 @@ def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterato
         stride = stride if not same_purchases else 2 * stride if cooldown <= 0 else 1
 
 
-def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]) -> Raised:
+def run_add1(
+    run: RunFunction, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]
+) -> Add1Result:
     """Raise the Equal Shares per-voter budget from `first` by `step` (Add1) until `within` rejects a run's
     spending. Return the last accepted run, the number of raises, the rejected run and the ties met.
 
     The run at `first` is always affordable: n voters have at most budget/n each.
     """
-    levels = climb(run, first, step)
+    levels = iter_budget_levels(run, first, step)
     accepted = next(levels)
     ties = dict.fromkeys(accepted.course.ties)
     for level in levels:
         ties.update(dict.fromkeys(level.course.ties))
         if not within(level.course):
-            return Raised(accepted.course, accepted.last, level.course, list(ties))
+            return Add1Result(accepted.course, accepted.last, level.course, list(ties))
         accepted = level
-    return Raised(accepted.course, accepted.last, None, list(ties))
+    return Add1Result(accepted.course, accepted.last, None, list(ties))

@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from fractions import Fraction
 from math import floor
 
-from micro_projects.voting.counting.equal_shares.course import Bought, SharesRun
-from micro_projects.voting.counting.equal_shares.engine import Shares, shares_of
-from micro_projects.voting.counting.equal_shares.levels import Raised, Runs, raised
+from micro_projects.voting.counting.equal_shares.course import RunPurchase, SharesRun
+from micro_projects.voting.counting.equal_shares.engine import SharesBackend, shares_of
+from micro_projects.voting.counting.equal_shares.levels import Add1Result, RunFunction, run_add1
 from micro_projects.voting.counting.equal_shares.ties import completion_ties, decided_ties
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
 from micro_projects.voting.counting.purse import AllocationStep, BudgetState, Terms, spend
@@ -29,7 +29,7 @@ class Outcome:
     completion.
     """
 
-    found: Raised
+    found: Add1Result
     turns: tuple[AllocationStep, ...]
     completion: Completion | None
 
@@ -44,7 +44,7 @@ class Method:
     """An Equal Shares variant applied to one scored round. `rising`: Add1; `completed`: greedy completion."""
 
     standing: ScoredRound
-    shares: Shares
+    shares: SharesBackend
     rising: bool
     completed: bool
 
@@ -100,14 +100,14 @@ class Method:
             return True
         return not set(backers[one]).isdisjoint(backers[two])
 
-    def _course(self, rank: Sequence[int]) -> Raised:
+    def _course(self, rank: Sequence[int]) -> Add1Result:
         """Run Equal Shares with this tie-breaking order, raising the per-voter budget stepwise under Add1."""
         run = self.runs(rank)
         if self.rising:
-            return raised(run, *self.starts(), lambda shares_run: self.within(shares_run.projects))
+            return run_add1(run, *self.starts(), lambda shares_run: self.within(shares_run.projects))
         shares_run = run(self._share / self.shares.electorate.unit)
         assert shares_run is not None
-        return Raised(shares_run, 0, None, shares_run.ties)
+        return Add1Result(shares_run, 0, None, shares_run.ties)
 
     @property
     def _share(self) -> Fraction:
@@ -115,7 +115,7 @@ class Method:
         data = self.standing.data
         return Fraction(data.budget, data.cast) if data.cast else Fraction(0)
 
-    def runs(self, rank: Sequence[int]) -> Runs:
+    def runs(self, rank: Sequence[int]) -> RunFunction:
         """Return a function that runs Equal Shares from a per-voter budget, breaking ties by `rank`."""
 
         def run(start: Fraction, lower: SharesRun | None = None, prove: bool = False) -> SharesRun | None:
@@ -140,7 +140,7 @@ class Method:
         spent = sum(costs)
         return spent <= budget or (spent <= budget + overshoot * budget and spent - costs[-1] <= budget)
 
-    def _project(self, bought: Bought) -> Project:
+    def _project(self, bought: RunPurchase) -> Project:
         """Return the project that a purchase refers to."""
         return self.standing.data.projects[bought.project]
 
@@ -194,7 +194,7 @@ class Method:
             rest_steps = []
             for project, budget_state in zip(completion.contest, completion.purses, strict=False):
                 step = budget_state.look(completion.terms, project.id, project.cost)
-                rest_steps.append(_completed(step))
+                rest_steps.append(_relabel_as_completed(step))
             remaining = completion.purses[-1].remaining
         else:
             bought = {step.project for step in steps}
@@ -233,7 +233,7 @@ class Method:
         )
 
 
-def _completed(step: AllocationStep) -> AllocationStep:
+def _relabel_as_completed(step: AllocationStep) -> AllocationStep:
     """Relabel a project's ``funded`` outcome as ``completed``, meaning funded from the budget that Equal Shares
     left over; return other outcomes unchanged.
     """
@@ -264,18 +264,18 @@ def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocat
         spent=sum(costs[project] for project in outcome.winners),
         turns=outcome.turns,
         ties=tuple(ties),
-        trace=_trace(method, outcome),
+        trace=_build_trace(method, outcome),
     )
 
 
-def _trace(method: Method, outcome: Outcome) -> Trace:
+def _build_trace(method: Method, outcome: Outcome) -> Trace:
     """Build the record of an Equal Shares count (per-voter budget, purchases, raises, greedy completion), with
     amounts converted back to the round's unit.
     """
     unit, result = method.shares.electorate.unit, outcome.found
     costs = [project.cost for project in method.standing.data.projects]
 
-    def to_purchase(bought: Bought) -> Purchase:
+    def to_purchase(bought: RunPurchase) -> Purchase:
         """Convert an internal purchase record to a `Purchase` in the round's own currency units."""
         cost, price = costs[bought.project], bought.price * unit
         name = method.standing.data.projects[bought.project].id

@@ -3,7 +3,7 @@
 **Exact balances.** A voter has the start (the per-voter budget) minus the prices they paid in full, or nothing once
 they paid less than a price. So any set of voters has start·N − Σ priceₖ·Nₖ, where N counts its voters with money
 and Nₖ those who paid priceₖ in full: a few integer products over a common denominator that grows with each purchase
-(`_Run.owned`). Every price is computed exactly in this way and then rounded once.
+(`_FloatRun.owned`). Every price is computed exactly in this way and then rounded once.
 
 **Float balances** (`money`) are the rounded start minus rounded prices. With u = 2⁻⁵³, K purchases and every figure
 at most the start s, the error is at most (2K+1)·u·s; `slip` is (K+1)·2·u·s, which is no less.
@@ -30,12 +30,12 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Look, Run, SharesRun
+from micro_projects.voting.counting.equal_shares.course import Bound, PriceBounds, Run, RunPurchase, SharesRun
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
 from micro_projects.voting.counting.round_data import RoundData
 
 Floats = NDArray[np.float64]
-Places = NDArray[np.intp]
+Indexes = NDArray[np.intp]
 Mask = NDArray[np.bool_]
 
 ULP = 2.0**-53
@@ -44,10 +44,10 @@ LEAST = 1e-300
 """The smallest float balance of a voter with money left; 0 is reserved for voters who have exactly nothing."""
 
 
-_Living = tuple[Places, Floats, float]
+_ActiveBackers = tuple[Indexes, Floats, float]
 
 
-def _total(amounts: Floats, mask: Mask) -> float:
+def _sum_masked(amounts: Floats, mask: Mask) -> float:
     """Sum the `amounts` selected by the mask.
 
     Large arrays avoid the matrix product, whose threads cost more than they save.
@@ -56,13 +56,13 @@ def _total(amounts: Floats, mask: Mask) -> float:
 
 
 @dataclass(frozen=True, slots=True)
-class _Seen:
+class _PayerSplit:
     """Which supporters certainly could not pay in full at a project's last evaluation.
 
     `part`: whether any of them has money.
     """
 
-    backers: Places
+    backers: Indexes
     money: Floats
     poor: Mask
     payers: int
@@ -75,7 +75,7 @@ class Shares:
 
     electorate: Electorate
     weights: Floats
-    backers: tuple[Places, ...]
+    backers: tuple[Indexes, ...]
     voters: tuple[int, ...]
 
     @classmethod
@@ -117,10 +117,10 @@ class Shares:
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
         """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
-        return _Run(self, start, rank)
+        return _FloatRun(self, start, rank)
 
 
-class _Run(Run):
+class _FloatRun(Run):
     """A run with float balances backed by exact integer records.
 
     `marks[b, k]`: whether distinct ballot b paid price k in full. `parts[k]`: the ballots that paid less, emptying
@@ -139,11 +139,11 @@ class _Run(Run):
         self.slip = self.unit_slip
         self.money: Floats = np.full(count, float(start))
         self.marks: NDArray[np.uint8] = np.zeros((count, len(shares.electorate.open)), np.uint8)
-        self.parts: list[Places] = []
+        self.parts: list[Indexes] = []
         # (factor by which the denominator grew, the price over the new denominator)
         self.prices: list[tuple[int, int]] = []
         self.weights = shares.weights
-        self.living: dict[int, _Living] = {}
+        self.living: dict[int, _ActiveBackers] = {}
         self.votes = shares.voters
 
     def bound(self, votes: int) -> Bound:
@@ -154,7 +154,7 @@ class _Run(Run):
 
     # Float arithmetic
 
-    def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
+    def look(self, project: int, known: Bound, ceiling: Bound) -> PriceBounds | None:
         """Return float bounds on a project's Equal Shares price per supporter per unit of cost, or None if its
         supporters cannot afford it.
 
@@ -163,7 +163,7 @@ class _Run(Run):
         """
         cost = self.costs[project]
         if not cost:
-            return Look(project, 0.0, 0.0, exact=Fraction(0))
+            return PriceBounds(project, 0.0, 0.0, exact=Fraction(0))
         active, balances = self._living(project)
         backers, weights, voter_count = active
         sums = weights * balances
@@ -172,33 +172,33 @@ class _Run(Run):
         price, votes = float(cost), self.votes[project]
         cutoff = float(known) * price * NEAR
         poor = balances < cutoff
-        poor_count = _total(weights, poor)
+        poor_count = _sum_masked(weights, poor)
         while True:
             rich_count = voter_count - poor_count
             if rich_count <= 0:
                 return self._exact_look(project, backers, 0.0, inf)
-            poor_total = _total(sums, poor)
+            poor_total = _sum_masked(sums, poor)
             voter_price = (price - poor_total) / rich_count
             error = self._error(poor_count, rich_count, price, voter_price, len(balances))
             low: Bound = (voter_price - error) / price * NEAR
             floor = (float(low), (votes - rich_count) / (rich_count * price) / NEAR)
             low = max(known, low)
             if low > ceiling:
-                return Look(project, low, inf, floor=floor)
+                return PriceBounds(project, low, inf, floor=floor)
             previous_count, previous_cutoff = poor_count, cutoff
             cutoff = max(cutoff, voter_price + error)
             poor = balances < cutoff
-            poor_count = _total(weights, poor)
+            poor_count = _sum_masked(weights, poor)
             if poor_count == previous_count:
                 break
         if (
             previous_cutoff > voter_price - error
-            and _total(weights, balances < voter_price - error) != poor_count
+            and _sum_masked(weights, balances < voter_price - error) != poor_count
         ):
             return self._exact_look(project, backers, voter_price - error, voter_price + error)
-        payer_split = _Seen(backers, balances, poor, int(rich_count), bool(poor_total))
+        payer_split = _PayerSplit(backers, balances, poor, int(rich_count), bool(poor_total))
         if not poor_total:  # Every supporter with money pays equally: ρ = 1/votes.
-            return Look(
+            return PriceBounds(
                 project,
                 1 / rich_count * NEAR,
                 1 / rich_count / NEAR,
@@ -206,9 +206,9 @@ class _Run(Run):
                 floor=floor,
                 seen=payer_split,
             )
-        return Look(project, low, (voter_price + error) / price / NEAR, floor=floor, seen=payer_split)
+        return PriceBounds(project, low, (voter_price + error) / price / NEAR, floor=floor, seen=payer_split)
 
-    def _living(self, project: int) -> tuple[_Living, Floats]:
+    def _living(self, project: int) -> tuple[_ActiveBackers, Floats]:
         """Return the project's (supporting ballots, their voter counts, total voters) and each ballot's balance.
 
         Ballots with nothing left are pruned once they make up more than a quarter.
@@ -230,7 +230,7 @@ class _Run(Run):
         """
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
-    def _affordable(self, cost: int, active: _Living, total: float) -> bool:
+    def _affordable(self, cost: int, active: _ActiveBackers, total: float) -> bool:
         """Return whether the supporters' combined balance covers `cost`, using integers if the float `total` is too
         close.
         """
@@ -242,11 +242,11 @@ class _Run(Run):
 
     # Exact integer arithmetic
 
-    def owned(self, backers: Places) -> int:
+    def owned(self, backers: Indexes) -> int:
         """Return the exact combined balance of these ballots' voters, as a numerator over the common denominator."""
         return self._kept(backers[self.money[backers] > 0])
 
-    def _kept(self, backers: Places) -> int:
+    def _kept(self, backers: Indexes) -> int:
         """Return these voters' Equal Shares starting budgets minus the prices they paid in full, as a numerator
         over the common denominator.
         """
@@ -257,12 +257,12 @@ class _Run(Run):
             balance = balance * growth - price * int(voters)
         return balance
 
-    def _exact_look(self, project: int, backers: Places, low: float, high: float) -> Look:
+    def _exact_look(self, project: int, backers: Indexes, low: float, high: float) -> PriceBounds:
         """Compute a project's price per unit of cost (rho) exactly, with float bounds around it."""
         remaining_cost, payers, full = self._divide(project, backers, low, high)
         rho = Fraction(remaining_cost, payers * self.denominator * self.costs[project])
         approximate = float(rho)
-        return Look(
+        return PriceBounds(
             project,
             approximate * NEAR,
             approximate / NEAR,
@@ -270,7 +270,7 @@ class _Run(Run):
             rho,
         )
 
-    def _divide(self, project: int, backers: Places, low: float, high: float) -> tuple[int, int, Mask]:
+    def _divide(self, project: int, backers: Indexes, low: float, high: float) -> tuple[int, int, Mask]:
         """Split a project's cost exactly among its Equal Shares supporters. Return the cost left for those who pay
         in full (times the common denominator), their number, and their mask in `backers`.
 
@@ -297,7 +297,7 @@ class _Run(Run):
                 return remaining_cost, payers, full
             high = inf
 
-    def _amounts(self, backers: Places, members: Places) -> list[tuple[int, Places]]:
+    def _amounts(self, backers: Indexes, members: Indexes) -> list[tuple[int, Indexes]]:
         """Group `members` (indexes into `backers`) by exact balance; return (balance, members) pairs, lowest first."""
         if not len(members):
             return []
@@ -321,7 +321,7 @@ class _Run(Run):
             balance = balance * growth - (price if was_paid else 0)
         return balance
 
-    def rho(self, look: Look) -> Fraction:
+    def rho(self, look: PriceBounds) -> Fraction:
         """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, computing and
         caching it if needed.
         """
@@ -334,19 +334,19 @@ class _Run(Run):
         assert look.exact is not None
         return look.exact
 
-    def _between(self, bounds: Look) -> tuple[float, float]:
+    def _between(self, bounds: PriceBounds) -> tuple[float, float]:
         """Return balances (low, high): a supporter below low pays all they have; one at or above high pays the full
         price.
         """
         cost = float(self.costs[bounds.project])
         return float(bounds.low) * cost * NEAR - self.slip, float(bounds.high) * cost / NEAR + self.slip
 
-    def pay(self, look: Look) -> Bought:
+    def pay(self, look: PriceBounds) -> RunPurchase:
         """Charge each supporter the exact price, or their whole balance if less, and update the float balances."""
         if not self.costs[look.project]:
             backers = self.shares.backers[look.project]
             self._enter(backers, backers[:0], 1, 0)
-            return Bought(look.project, 0, 1, self.votes[look.project], 0, 0.0, 0)
+            return RunPurchase(look.project, 0, 1, self.votes[look.project], 0, 0.0, 0)
         remaining_cost, payers, full, emptied = self._shared(look)
         divisor = gcd(remaining_cost, payers)
         self._enter(full, emptied, payers // divisor, remaining_cost // divisor)
@@ -359,7 +359,7 @@ class _Run(Run):
                     self.money[full[members]] = 0
         self.money[emptied] = 0
         partial_payers = int(self.weights[emptied].sum())
-        return Bought(
+        return RunPurchase(
             look.project,
             remaining_cost // divisor,
             self.denominator,
@@ -369,13 +369,13 @@ class _Run(Run):
             look.votes,
         )
 
-    def _shared(self, bounds: Look) -> tuple[int, int, Places, Places]:
+    def _shared(self, bounds: PriceBounds) -> tuple[int, int, Indexes, Indexes]:
         """Work out who pays for an Equal Shares purchase.
 
         Return the cost left for full payers (times the common denominator), their number, their ballots, and the
         ballots whose balance is used up.
         """
-        payer_split: _Seen | None = bounds.seen
+        payer_split: _PayerSplit | None = bounds.seen
         if payer_split is None:
             backers = self.living[bounds.project][0]
             remaining_cost, payers, full = self._divide(bounds.project, backers, *self._between(bounds))
@@ -391,7 +391,7 @@ class _Run(Run):
         )
         return remaining_cost, payer_split.payers, payer_split.backers[~payer_split.poor], emptied
 
-    def _enter(self, payers: Places, emptied: Places, growth: int, price: int) -> None:
+    def _enter(self, payers: Indexes, emptied: Indexes, growth: int, price: int) -> None:
         """Record an Equal Shares purchase in the exact integer accounts: who paid in full, whose balance was used
         up, and the price. `growth` multiplies the common denominator.
         """

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 
-from micro_projects.voting.counting.equal_shares.course import Bought, Bound, Look, Run, SharesRun
-from micro_projects.voting.counting.equal_shares.electorate import Electorate, backed
+from micro_projects.voting.counting.equal_shares.course import Bound, PriceBounds, Run, RunPurchase, SharesRun
+from micro_projects.voting.counting.equal_shares.electorate import Electorate, list_supported_projects
 from micro_projects.voting.counting.round_data import RoundData
 
 
@@ -25,7 +25,7 @@ class Shares:
         backers: list[list[int]] = [[] for _ in data.projects]
         indexes = {project.id: index for index, project in enumerate(data.projects)}
         for number, (ballot, _) in enumerate(data.ballots):
-            for project in backed(data, ballot):
+            for project in list_supported_projects(data, ballot):
                 backers[indexes[project]].append(number)
         return cls(electorate, tuple(times for _, times in data.ballots), tuple(map(tuple, backers)))
 
@@ -51,10 +51,10 @@ class Shares:
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
         """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
-        return _Run(self, start, rank)
+        return _ExactRun(self, start, rank)
 
 
-class _Run(Run):
+class _ExactRun(Run):
     """A run with exact balances. `left` is the per-voter balance for each distinct ballot."""
 
     def __init__(self, shares: Shares, start: Fraction, rank: Sequence[int]) -> None:
@@ -72,7 +72,7 @@ class _Run(Run):
         """
         return Fraction(1, votes)
 
-    def look(self, project: int, known: Bound, ceiling: Bound) -> Look | None:
+    def look(self, project: int, known: Bound, ceiling: Bound) -> PriceBounds | None:
         """Compute a project's exact Equal Shares price per supporter per unit of cost, or return None if its
         supporters cannot afford it.
 
@@ -81,7 +81,7 @@ class _Run(Run):
         cost = self.costs[project]
         backers, weights = self.shares.backers[project], self.shares.weights
         if not cost:
-            return Look(project, Fraction(0), Fraction(0), exact=Fraction(0))
+            return PriceBounds(project, Fraction(0), Fraction(0), exact=Fraction(0))
         if sum(self.left[row] * weights[row] for row in backers) < cost:
             return None
         remaining_cost, payers = Fraction(cost), sum(weights[row] for row in backers)
@@ -94,16 +94,16 @@ class _Run(Run):
             remaining_cost -= balance * weight
             payers -= weight
         rho = remaining_cost / (payers * cost)
-        return Look(project, rho, rho, 0 if has_partial_payers else payers, rho)
+        return PriceBounds(project, rho, rho, 0 if has_partial_payers else payers, rho)
 
-    def rho(self, look: Look) -> Fraction:
+    def rho(self, look: PriceBounds) -> Fraction:
         """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, already stored in
         `look`.
         """
         assert look.exact is not None
         return look.exact
 
-    def pay(self, look: Look) -> Bought:
+    def pay(self, look: PriceBounds) -> RunPurchase:
         """Charge each supporter the price, or their whole balance if less, and return the purchase."""
         price = self.rho(look) * self.costs[look.project]
         full_payers = partial_payers = 0
@@ -115,7 +115,7 @@ class _Run(Run):
             payments[number] = min(balance, price)
             self.left[number] = balance - payments[number]
         self.payments.append(payments)
-        return Bought(
+        return RunPurchase(
             look.project,
             price.numerator,
             price.denominator,

@@ -20,8 +20,8 @@ from fractions import Fraction
 from itertools import groupby
 from typing import Protocol
 
-from micro_projects.voting.counting.equal_shares.course import Choice
-from micro_projects.voting.counting.equal_shares.levels import Raised
+from micro_projects.voting.counting.equal_shares.course import TieBreak
+from micro_projects.voting.counting.equal_shares.levels import Add1Result
 from micro_projects.voting.counting.equal_shares.trace import Completion
 from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.tied import ties_that_mattered
@@ -35,7 +35,7 @@ class Outcome(Protocol):
     """The result of a count under one tie-breaking order."""
 
     @property
-    def found(self) -> Raised: ...
+    def found(self) -> Add1Result: ...
 
     @property
     def winners(self) -> tuple[str, ...]: ...
@@ -51,7 +51,7 @@ class Trial:
     """
 
     rank: Sequence[int]
-    choices: tuple[Choice, ...]
+    choices: tuple[TieBreak, ...]
     outcome: Outcome
 
 
@@ -71,10 +71,10 @@ class Trials:
     among: Callable[[int, int], bool]
     cautious: bool
     left: int = MOST_TRIALS
-    completing: Callable[[Outcome], Sequence[Choice]] = lambda outcome: ()
+    completing: Callable[[Outcome], Sequence[TieBreak]] = lambda outcome: ()
 
     def differing(
-        self, choice: Choice, kept: Sequence[Choice], made: tuple[Choice, ...] = ()
+        self, choice: TieBreak, kept: Sequence[TieBreak], made: tuple[TieBreak, ...] = ()
     ) -> Trial | None:
         """Search for an Equal Shares recount that preserves the tie decisions `kept`, decides the tie `choice`
         differently and funds other projects. Return it, or None.
@@ -83,7 +83,7 @@ class Trials:
         """
         for alternative in self._worth_trying(choice):
             rest = tuple(index for index in (choice.first, *choice.rest) if index != alternative)
-            new_choice = Choice(alternative, rest, choice.rho)
+            new_choice = TieBreak(alternative, rest, choice.rho)
             rank = self._order([*kept, new_choice])
             if rank is None:
                 continue  # The preserved choices already decide this tie.
@@ -104,7 +104,7 @@ class Trials:
                 return Trial(rank, (*made, new_choice, *completion_choices), self.count(rank))
         return None
 
-    def _worth_trying(self, choice: Choice) -> Iterator[int]:
+    def _worth_trying(self, choice: TieBreak) -> Iterator[int]:
         """Yield the tied alternatives to the chosen project that could lead to different winners."""
         tied = (choice.first, *choice.rest)
         independent = {
@@ -119,7 +119,7 @@ class Trials:
                 if project not in independent and self.among(choice.first, project)
             )
 
-    def _order(self, choices: Sequence[Choice]) -> list[int] | None:
+    def _order(self, choices: Sequence[TieBreak]) -> list[int] | None:
         """Return the used ranking changed as little as needed to satisfy `choices`, or None if they contradict each
         other.
         """
@@ -163,14 +163,16 @@ def decided_ties(
     for kind, is_comparable in kinds:
         trials = Trials(rank, winners, count, related, is_comparable, cautious=kind == "lot")
         if kind == "lot" and standing.ties.joint:
-            trials.completing = lambda other_outcome: _completing(standing, outcome, other_outcome)
-        fixed_choices: list[Choice] = []
+            trials.completing = lambda other_outcome: _find_completion_choices(
+                standing, outcome, other_outcome
+            )
+        fixed_choices: list[TieBreak] = []
         for choice in outcome.found.ties:
             if trial := trials.differing(choice, fixed_choices):
-                indexes = _equals(standing, kind, trial)
+                indexes = _find_reordered_ties(standing, kind, trial)
                 if kind == "lot":
-                    indexes |= _passed(standing, trials, trial, indexes)
-                ties.append(_report(standing, kind, outcome, rank, trial, indexes))
+                    indexes |= _find_displaced_projects(standing, trials, trial, indexes)
+                ties.append(_build_tie_report(standing, kind, outcome, rank, trial, indexes))
             fixed_choices.append(choice)
     return ties
 
@@ -186,7 +188,7 @@ def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
     return ties
 
 
-def _completing(scored: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
+def _find_completion_choices(scored: ScoredRound, used: Outcome, other: Outcome) -> list[TieBreak]:
     """Return tie decisions under which a random draw changes what the Equal Shares recount `other` funds from its
     leftover budget.
 
@@ -199,12 +201,12 @@ def _completing(scored: ScoredRound, used: Outcome, other: Outcome) -> list[Choi
         if tie.decided_by == "lot":
             order = [scored.places[name] for name in tie.other_order]
             return [
-                Choice(first, tuple(order[position:])) for position, first in enumerate(order[:-1], start=1)
+                TieBreak(first, tuple(order[position:])) for position, first in enumerate(order[:-1], start=1)
             ]
     return []
 
 
-def _equals(scored: ScoredRound, kind: TieRule, trial: Trial) -> set[int]:
+def _find_reordered_ties(scored: ScoredRound, kind: TieRule, trial: Trial) -> set[int]:
     """Return the indexes of the projects in the ties that the recount `trial` decided differently; for a random
     draw, only those of equal cost.
     """
@@ -214,12 +216,14 @@ def _equals(scored: ScoredRound, kind: TieRule, trial: Trial) -> set[int]:
     return {index for index in tied if kind != "lot" or projects[index].cost in costs}
 
 
-def _passed(scored: ScoredRound, trials: Trials, trial: Trial, reordered: set[int]) -> set[int]:
+def _find_displaced_projects(
+    scored: ScoredRound, trials: Trials, trial: Trial, reordered: set[int]
+) -> set[int]:
     """Return the indexes of further projects whose tie-breaking order must change to get the winners of the recount
     `trial`; empty if reordering the tied projects `reordered` is enough.
     """
     winners = frozenset(trial.outcome.winners)
-    tied = reordered | _tied(scored, trial.outcome)
+    tied = reordered | _find_tied_projects(scored, trial.outcome)
     used_order, trial_order = (
         sorted(tied, key=trials.rank.__getitem__),
         sorted(tied, key=trial.rank.__getitem__),
@@ -233,7 +237,7 @@ def _passed(scored: ScoredRound, trials: Trials, trial: Trial, reordered: set[in
     return set() if frozenset(recount.winners) == winners else moved
 
 
-def _tied(scored: ScoredRound, outcome: Outcome) -> set[int]:
+def _find_tied_projects(scored: ScoredRound, outcome: Outcome) -> set[int]:
     """Return the indexes of all projects tied anywhere in an Equal Shares outcome: in price per unit of cost at a
     purchase, or in score and cost in the greedy completion.
     """
@@ -247,7 +251,7 @@ def _tied(scored: ScoredRound, outcome: Outcome) -> set[int]:
     }
 
 
-def _report(
+def _build_tie_report(
     scored: ScoredRound,
     kind: TieRule,
     outcome: Outcome,

@@ -2,7 +2,7 @@
 
 `Allocation.trace` is a `Trace` under the Equal Shares rules and None under the greedy rules. Every voter starts
 with `start`. At each purchase a supporter pays `price`, or their whole balance if that is less, so every balance
-follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `Flow` and `Stand`.
+follows from `purchases`. `flows` and `stands` in flows.py derive the per-project `SupporterFunds` and `ProjectPosition`.
 """
 
 from __future__ import annotations
@@ -76,7 +76,7 @@ class Trace:
 
 
 @dataclass(frozen=True, slots=True)
-class Flow:
+class SupporterFunds:
     """The money of one project's supporters, where start = left + Σ paid exactly.
 
     `votes` counts supporters: a voter who names the project twice counts once, and one who gives it no positive
@@ -92,7 +92,7 @@ class Flow:
 
 
 @dataclass(frozen=True, slots=True)
-class Stand:
+class ProjectPosition:
     """One project's position before purchase number `round` (from 0), or after the last purchase.
 
     `money`: its supporters' combined balance. `rho`: the ρ at which it could have been bought; None if `money` was

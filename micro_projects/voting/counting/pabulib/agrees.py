@@ -31,7 +31,7 @@ MOST_RAISES = 2_000
 
 
 @dataclass(frozen=True, slots=True)
-class Shown:
+class ExportedFigures:
     """A round's figures as written to the file, in currency units.
 
     `order`: project ids. `costs`: with the marker cost for projects that can never be funded. `beyond`: the real
@@ -50,22 +50,22 @@ class Shown:
     over: frozenset[str]
 
 
-def rule_shown(counted: Count, shown: Shown) -> str:
+def choose_rule_name(counted: Count, shown: ExportedFigures) -> str:
     """Return the rule name for the file's META: the standard one if Pabulib's checker would agree, else a custom
     one.
     """
     rule = counted.rule
     name = NAMES.get(rule.name, "unknown")
     if not name.startswith("greedy"):
-        checker_agrees = not rule.exclusive and not rule.overshoot and _same_shares(counted, shown)
+        checker_agrees = not rule.exclusive and not rule.overshoot and _is_same_shares_result(counted, shown)
         return name if checker_agrees else "unknown"
     if rule.name != "greedy_no_skip" and rule.exclusive and not shown.over and shown.whole:
         return "greedy-exclusive"
     is_standard = not rule.exclusive and not shown.over and shown.whole
-    return name if is_standard and _same_greedy(counted, shown) else "greedy-custom"
+    return name if is_standard and _is_same_greedy_result(counted, shown) else "greedy-custom"
 
 
-def _same_greedy(result: Count, exported: Shown) -> bool:
+def _is_same_greedy_result(result: Count, exported: ExportedFigures) -> bool:
     """Return whether Pabulib's checker, with its float greedy count and unused-budget test, would accept the
     winners.
     """
@@ -98,7 +98,7 @@ def _same_greedy(result: Count, exported: Shown) -> bool:
     return all(floor(exported.costs[key]) > unused for key in unfunded)
 
 
-def _same_shares(result: Count, exported: Shown) -> bool:
+def _is_same_shares_result(result: Count, exported: ExportedFigures) -> bool:
     """Return whether Pabulib's checker would find the same Equal Shares winners.
 
     The checker uses integer amounts, breaks ties by lower cost and then votes, and fails on any remaining tie. It

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.voting.counting.figures import exact
+from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.pabulib import problems
 from micro_projects.voting.counting.pabulib.distinct import distinct_ballots
 from micro_projects.voting.counting.pabulib.problems import Note, note
@@ -21,7 +21,7 @@ VOTE_TYPES: dict[str, Form] = {
 }
 
 
-class _Oddities:
+class _IrregularityCounter:
     """Counts of irregular ballots by kind, with the first line of each kind."""
 
     def __init__(self) -> None:
@@ -56,23 +56,23 @@ def read_ballots(
     form = VOTE_TYPES[kind]
     top = None
     if form == "ranked" and any(table.cell(row, "points") for row in table.rows):
-        top = _borda_top(table)
+        top = _infer_borda_top(table)
         form = "points" if top is None else form
     if form == "points":
         require("points" in table.columns, problems.NO_POINTS, line=table.line + 1, value=kind)
     if fast_result := distinct_ballots(table, kind, form, projects):
         notes = [note(code, ballots=count, line=line) for code, (count, line) in fast_result.odd.items()]
         return form, top, fast_result.ballots, notes
-    irregularities = _Oddities()
-    ballots = distinct(_ballots(table, kind, form, projects, irregularities))
+    irregularities = _IrregularityCounter()
+    ballots = distinct(_iter_ballots(table, kind, form, projects, irregularities))
     return form, top, ballots, irregularities.notes()
 
 
-def _borda_top(table: Table) -> int | None:
+def _infer_borda_top(table: Table) -> int | None:
     """Return k if every ballot gives the points k, k−1, … in order; otherwise None."""
     tops = set()
     for row in table.rows:
-        points, choices = _items(table.cell(row, "points")), _items(table.cell(row, "vote"))
+        points, choices = _split_items(table.cell(row, "points")), _split_items(table.cell(row, "vote"))
         if len(points) != len(choices) or len(set(choices)) != len(choices):
             return None
         if points:
@@ -87,8 +87,8 @@ def _borda_top(table: Table) -> int | None:
     return tops.pop() if tops else None
 
 
-def _ballots(
-    table: Table, kind: str, form: Form, projects: frozenset[str], irregularities: _Oddities
+def _iter_ballots(
+    table: Table, kind: str, form: Form, projects: frozenset[str], irregularities: _IrregularityCounter
 ) -> Iterator[Ballot]:
     """Yield each row's ballot, noting irregularities in `irregularities`.
 
@@ -100,7 +100,7 @@ def _ballots(
         if voter in voters:
             irregularities.add("voter_twice", row.line)
         voters.add(voter)
-        choices = _items(table.cell(row, "vote"))
+        choices = _split_items(table.cell(row, "vote"))
         for project in choices:
             require(project in projects, problems.UNKNOWN_PROJECT, line=row.line, project=project[:40])
         if not choices:
@@ -109,30 +109,30 @@ def _ballots(
             irregularities.add("project_twice", row.line)
         if kind == "choose-1" and len(choices) != 1:
             irregularities.add("not_choose_1", row.line)
-        yield _ballot(table, row, form, choices)
+        yield _parse_ballot(table, row, form, choices)
 
 
-def _ballot(table: Table, row: Row, form: Form, choices: list[str]) -> Ballot:
+def _parse_ballot(table: Table, row: Row, form: Form, choices: list[str]) -> Ballot:
     """Build a row's ballot, sorting its projects unless it is ranked, so that equivalent ballots compare equal."""
     if form == "approval":
         return Ballot(tuple(sorted(choices)))
     if form == "ranked":
         return Ballot(tuple(choices))
-    points = [_points(row.line, text) for text in _items(table.cell(row, "points"))]
+    points = [_parse_points(row.line, text) for text in _split_items(table.cell(row, "points"))]
     lengths_match = len(points) == len(choices)
     require(lengths_match, problems.UNEVEN_POINTS, line=row.line, projects=len(choices), points=len(points))
     pairs = sorted(zip(choices, points, strict=True))
     return Ballot(tuple(project for project, _ in pairs), tuple(amount for _, amount in pairs))
 
 
-def _items(cell: str) -> list[str]:
+def _split_items(cell: str) -> list[str]:
     """Split a comma-separated cell into its non-empty, stripped items."""
     return [item.strip() for item in cell.split(",") if item.strip()]
 
 
-def _points(line: int, text: str) -> Number:
+def _parse_points(line: int, text: str) -> Number:
     """Parse a points value exactly; raises `Refused` with the line number if it is not a number."""
     try:
-        return exact(text)
+        return parse_exact(text)
     except ValueError:
         raise Refused(problems.NOT_A_NUMBER, line=line, column="points", value=text[:40]) from None

@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from micro_projects.voting.counting.figures import exact
+from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.pabulib.table import Table
 from micro_projects.voting.counting.round_data import Ballot, Form, Number
 
@@ -21,14 +21,14 @@ SEPARATOR = "\0"
 
 
 @dataclass(frozen=True, slots=True)
-class Distinct:
+class DistinctBallots:
     """Sorted distinct ballots with their counts. `odd`: kind of irregularity → (row count, first line)."""
 
     ballots: tuple[tuple[Ballot, int], ...]
     odd: dict[str, tuple[int, int]]
 
 
-def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[str]) -> Distinct | None:
+def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[str]) -> DistinctBallots | None:
     """Parse the VOTES table into distinct ballots; return None if a row is invalid or a project id contains
     `SEPARATOR`.
     """
@@ -36,23 +36,23 @@ def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[st
     if any(SEPARATOR in project for project in projects):
         return None
     irregularities: dict[str, tuple[int, int]] = {}
-    _voters(table, irregularities)
+    _note_duplicate_voters(table, irregularities)
     cells: Sequence[object] = votes
     if form == "points":
         cells = pairs = list(zip(votes, table.column("points"), strict=True))
-        parsed = _with_points(Counter(pairs), projects, kind)
+        parsed = _parse_votes_with_points(Counter(pairs), projects, kind)
     else:
-        parsed = _without(Counter(votes), projects, kind, in_order=form == "ranked")
+        parsed = _parse_votes_without_points(Counter(votes), projects, kind, in_order=form == "ranked")
     if parsed is None:
         return None
     for code, rows in parsed[1].items():
         indexes = [index for index, cell in enumerate(cells) if cell in rows]
         irregularities[code] = (len(indexes), table.rows[indexes[0]].line)
     ordered_codes = sorted(irregularities, key=lambda code: (irregularities[code][1], CODES.index(code)))
-    return Distinct(parsed[0], {code: irregularities[code] for code in ordered_codes})
+    return DistinctBallots(parsed[0], {code: irregularities[code] for code in ordered_codes})
 
 
-def _oddities(choices: list[str], kind: str) -> list[str]:
+def _list_irregularities(choices: list[str], kind: str) -> list[str]:
     """Return the irregularity codes for a ballot that names these projects."""
     codes = [] if choices else ["empty_ballot"]
     if len(set(choices)) < len(choices):
@@ -62,7 +62,7 @@ def _oddities(choices: list[str], kind: str) -> list[str]:
     return codes
 
 
-def _voters(table: Table, irregularities: dict[str, tuple[int, int]]) -> None:
+def _note_duplicate_voters(table: Table, irregularities: dict[str, tuple[int, int]]) -> None:
     """Record rows with a repeated voter id in `irregularities`. The ids are not retained."""
     voters = table.column("voter_id")
     if len(set(voters)) == len(voters):
@@ -76,11 +76,11 @@ def _voters(table: Table, irregularities: dict[str, tuple[int, int]]) -> None:
     irregularities["voter_twice"] = (len(indexes), table.rows[indexes[0]].line)
 
 
-_Found = tuple[tuple[tuple[Ballot, int], ...], dict[str, set[object]]]
+_ParsedVotes = tuple[tuple[tuple[Ballot, int], ...], dict[str, set[object]]]
 """The distinct ballots, and the cells of irregular rows by kind."""
 
 
-def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
+def _parse_project_ids(cell: str, projects: frozenset[str]) -> list[str] | None:
     """Return the project ids in a vote cell, or None if one is unknown."""
     choices = cell.split(",")
     if projects.issuperset(choices):
@@ -89,9 +89,9 @@ def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
     return choices if projects.issuperset(choices) else None
 
 
-def _without(
+def _parse_votes_without_points(
     cell_counts: Counter[str], projects: frozenset[str], kind: str, *, in_order: bool
-) -> _Found | None:
+) -> _ParsedVotes | None:
     """Parse a Pabulib file's vote cells that have no points. Return the distinct ballots with their counts and the
     irregular cells by kind, or None if a project is unknown.
 
@@ -104,11 +104,11 @@ def _without(
         unique = set(choices)
         # Rare, so handled separately.
         if len(unique) < len(choices) or kind == "choose-1" or not unique <= projects:
-            cleaned = _names(cell, projects)
+            cleaned = _parse_project_ids(cell, projects)
             if cleaned is None:
                 return None
             choices = cleaned
-            for code in _oddities(choices, kind):
+            for code in _list_irregularities(choices, kind):
                 irregularities.setdefault(code, set()).add(cell)
         if not in_order:
             choices.sort()
@@ -118,7 +118,9 @@ def _without(
     return tuple(ballots), irregularities
 
 
-def _with_points(cell_counts: Counter[tuple[str, str]], projects: frozenset[str], kind: str) -> _Found | None:
+def _parse_votes_with_points(
+    cell_counts: Counter[tuple[str, str]], projects: frozenset[str], kind: str
+) -> _ParsedVotes | None:
     """Parse a Pabulib file's (vote, points) cells.
 
     Return the distinct ballots with their counts and the irregular cells by kind, or None if a cell is invalid.
@@ -127,17 +129,17 @@ def _with_points(cell_counts: Counter[tuple[str, str]], projects: frozenset[str]
     parsed_points: dict[str, Number] = {}
     counts: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()
     for pair, count in cell_counts.items():
-        choices = _names(pair[0], projects)
+        choices = _parse_project_ids(pair[0], projects)
         points = [item.strip() for item in pair[1].split(",") if item.strip()]
         if choices is None or len(points) != len(choices):
             return None
         for text in points:
             if text not in parsed_points:
                 try:
-                    parsed_points[text] = exact(text)
+                    parsed_points[text] = parse_exact(text)
                 except ValueError:
                     return None
-        for code in _oddities(choices, kind):
+        for code in _list_irregularities(choices, kind):
             irregularities.setdefault(code, set()).add(pair)
         sorted_pairs = sorted(
             (project, parsed_points[text]) for project, text in zip(choices, points, strict=True)

@@ -45,10 +45,10 @@ UNWRITABLE = Refusal(
 )
 _DATE = re.compile(r"(?:(\d\d)\.(\d\d)\.)?(\d{4})")
 _YEAR_FIRST = re.compile(r"(\d{4})[-/.](\d\d)[-/.](\d\d)(?:[ T].*)?")
-_FORMS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r"[A-Z]{3}")}
+_VALUE_PATTERNS = {"language": re.compile(r"[a-z]{2}"), "currency": re.compile(r"[A-Z]{3}")}
 
 
-def need(condition: object, what: str, where: object) -> None:
+def require_writable(condition: object, what: str, where: object) -> None:
     """Raise `Refused`, saying that the round cannot be exported as a Pabulib file, unless `condition` holds.
 
     `what` names the format's requirement and `where` the offending item.
@@ -63,7 +63,7 @@ def cell(text: str, *, items: bool = False) -> str:
     return " ".join(text.split())
 
 
-def described(about: Mapping[str, str]) -> dict[str, str]:
+def normalize_metadata(about: Mapping[str, str]) -> dict[str, str]:
     """Return the descriptive metadata for an exported Pabulib file, normalised and without empty values.
 
     Raises `Refused` if a value breaks the format or a required one is missing.
@@ -71,16 +71,16 @@ def described(about: Mapping[str, str]) -> dict[str, str]:
     metadata = {key: cell(value, items=key in LISTS) for key, value in about.items()}
     metadata = {key: value for key, value in metadata.items() if value}
     for key, value in metadata.items():
-        need(key in META_KEYS and key not in COMPUTED, "key", key)
-        need(key not in WHOLE or re.fullmatch(r"-?\d+", value), "integer", key)
-        pattern = _FORMS.get(key)
-        need(pattern is None or pattern.fullmatch(value), "ISO", f"{key} {value}")
+        require_writable(key in META_KEYS and key not in COMPUTED, "key", key)
+        require_writable(key not in WHOLE or re.fullmatch(r"-?\d+", value), "integer", key)
+        pattern = _VALUE_PATTERNS.get(key)
+        require_writable(pattern is None or pattern.fullmatch(value), "ISO", f"{key} {value}")
     for key in REQUIRED:
-        need(key in metadata, "required", key)
+        require_writable(key in metadata, "required", key)
     dates = [_DATE.fullmatch(metadata[key]) for key in DATES if key in metadata]
-    need(all(dates), "YYYY, DD.MM.YYYY", "date_begin, date_end")
-    days = [_day(date) for date in dates if date]
-    need(days == sorted(days), "date_begin ≤ date_end", metadata.get("date_end"))
+    require_writable(all(dates), "YYYY, DD.MM.YYYY", "date_begin, date_end")
+    days = [_to_date_tuple(date) for date in dates if date]
+    require_writable(days == sorted(days), "date_begin ≤ date_end", metadata.get("date_end"))
     return metadata
 
 
@@ -90,12 +90,12 @@ def dates_of(meta: Mapping[str, str]) -> dict[str, str]:
     return {key: day for key, day in dates.items() if _DATE.fullmatch(day) and "1970" < day[-4:] < "2200"}
 
 
-def _day(date: re.Match[str]) -> tuple[int, int, int]:
+def _to_date_tuple(date: re.Match[str]) -> tuple[int, int, int]:
     """Return (year, month, day) for a matched date. A bare year means 1 January, as in Pabulib's checker."""
     day, month, year = date.groups()
     return int(year), int(month or 1), int(day or 1)
 
 
-def numbered(comments: Iterable[str]) -> str:
+def join_comments(comments: Iterable[str]) -> str:
     """Join comments as ``#1: … #2: …``, the only form Pabulib allows."""
     return " ".join(f"#{number}: {cell(text)}" for number, text in enumerate(comments, start=1))

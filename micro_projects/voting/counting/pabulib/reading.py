@@ -13,16 +13,16 @@ from hashlib import sha256
 from math import floor
 
 from micro_projects.kernel.refusal import Refused, require
-from micro_projects.voting.counting.figures import exact
+from micro_projects.voting.counting.figures import parse_exact
 from micro_projects.voting.counting.pabulib import problems
 from micro_projects.voting.counting.pabulib.ballots import VOTE_TYPES, read_ballots
 from micro_projects.voting.counting.pabulib.problems import Note, note
 from micro_projects.voting.counting.pabulib.table import Row, Table, tables
 from micro_projects.voting.counting.round_data import Ballot, Form, Number, Project, in_order
-from micro_projects.voting.counting.round_file import Published, RoundFile
-from micro_projects.voting.counting.told_terms import BAD_TERMS, Told, from_comment
+from micro_projects.voting.counting.round_file import PublishedProject, RoundFile
+from micro_projects.voting.counting.told_terms import BAD_TERMS, DeclaredTerms, from_comment
 
-_GROUPED = re.compile(r"\d{1,3}(?:,\d{3})+(?:\.\d*)?")
+_THOUSANDS_SEPARATED = re.compile(r"\d{1,3}(?:,\d{3})+(?:\.\d*)?")
 WITHDRAWN_COST = 999_999_999
 """The marker cost of a project withdrawn after voting.
 
@@ -32,17 +32,17 @@ It is never funded and is skipped even by ``greedy_no_skip``.
 
 def read(source: bytes) -> RoundFile:
     """Parse a ``.pb`` file. Raises `Refused`, naming the line, if anything the count needs is unreadable."""
-    text, notes = _decode(source)
+    text, notes = _decode_file(source)
     _require_semicolons(text)
-    sections = tables(_plain_votes(text, notes))
-    meta, lines = _meta(sections["META"])
+    sections = tables(_normalize_vote_commas(text, notes))
+    meta, lines = _parse_meta(sections["META"])
     for key in ("budget", "vote_type"):
         require(meta.get(key), problems.NO_KEY, line=sections["META"].line, key=key)
-    budget = _amount(meta["budget"], lines["budget"], "budget", notes)
+    budget = _parse_amount(meta["budget"], lines["budget"], "budget", notes)
     kind = meta["vote_type"].lower()
     require(kind in VOTE_TYPES, problems.UNKNOWN_VOTE_TYPE, line=lines["vote_type"], value=meta["vote_type"])
     declared = from_comment(meta.get("comment", ""), lines.get("comment", 1))
-    published = _projects(sections["PROJECTS"], notes, declared.beyond if declared else {})
+    published = _parse_projects(sections["PROJECTS"], notes, declared.beyond if declared else {})
     ids = frozenset(row.project.id for row in published)
     form, top, ballots, ballot_notes = read_ballots(sections["VOTES"], kind, ids)
     totals = {"num_projects": len(published), "num_votes": len(sections["VOTES"].rows)}
@@ -50,14 +50,14 @@ def read(source: bytes) -> RoundFile:
         if meta.get(key, str(total)) != str(total):
             notes.append(note("counts_differ", key=key, value=meta[key], found=total))
     if declared is not None:
-        top = _top(declared, form, top, ballots, lines["comment"])
-        ballots = _with_empty(ballots, declared)
+        top = _resolve_borda_top(declared, form, top, ballots, lines["comment"])
+        ballots = _add_empty_ballots(ballots, declared)
     digest = sha256(source).hexdigest()
     return RoundFile(meta, published, ballots, budget, form, (*notes, *ballot_notes), digest, declared, top)
 
 
-def _top(
-    declared: Told, form: Form, top: int | None, ballots: tuple[tuple[Ballot, int], ...], line: int
+def _resolve_borda_top(
+    declared: DeclaredTerms, form: Form, top: int | None, ballots: tuple[tuple[Ballot, int], ...], line: int
 ) -> int | None:
     """Return the top Borda score, preferring the declared one. Raises `Refused` if the ballots contradict it."""
     if declared.borda_top is None:
@@ -68,7 +68,9 @@ def _top(
     return declared.borda_top
 
 
-def _with_empty(ballots: tuple[tuple[Ballot, int], ...], declared: Told) -> tuple[tuple[Ballot, int], ...]:
+def _add_empty_ballots(
+    ballots: tuple[tuple[Ballot, int], ...], declared: DeclaredTerms
+) -> tuple[tuple[Ballot, int], ...]:
     """Add the declared number of empty ballots, which have no rows in a ``.pb`` file."""
     if not declared.empty:
         return ballots
@@ -77,7 +79,7 @@ def _with_empty(ballots: tuple[tuple[Ballot, int], ...], declared: Told) -> tupl
     return in_order(counts)
 
 
-def _decode(source: bytes) -> tuple[str, list[Note]]:
+def _decode_file(source: bytes) -> tuple[str, list[Note]]:
     """Decode a file as UTF-16, UTF-8 or GB18030; return the text and warnings. Raises `Refused` if none fits."""
     notes = []
     if source.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
@@ -95,7 +97,7 @@ def _decode(source: bytes) -> tuple[str, list[Note]]:
     return text, notes
 
 
-def _plain_votes(text: str, notes: list[Note]) -> str:
+def _normalize_vote_commas(text: str, notes: list[Note]) -> str:
     """Replace full-width Chinese commas in the VOTES section with ASCII commas, adding a warning if there are any."""
     votes_offset = text.rfind("VOTES")
     if votes_offset < 0 or "，" not in text[votes_offset:]:
@@ -113,7 +115,7 @@ def _require_semicolons(text: str) -> None:
     require(has_valid_delimiter, problems.COMMAS)
 
 
-def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
+def _parse_meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
     """Return META as two dicts: key → value and key → line number. An unquoted ``;`` in a value is part of it."""
     meta: dict[str, str] = {}
     lines: dict[str, int] = {}
@@ -126,52 +128,57 @@ def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
     return meta, lines
 
 
-def _projects(
+def _parse_projects(
     table: Table, notes: list[Note], over_budget_costs: Mapping[str, Number]
-) -> tuple[Published, ...]:
+) -> tuple[PublishedProject, ...]:
     """Parse the PROJECTS table in file order. Raises `Refused` for a missing or duplicate id or an invalid cost.
 
     `over_budget_costs` gives the real costs of projects written with the marker cost.
     """
     for column in ("project_id", "cost"):
         table.require_column(column)
-    projects: dict[str, Published] = {}
+    projects: dict[str, PublishedProject] = {}
     for row in table.rows:
         key = table.cell(row, "project_id")
         require(key, problems.EMPTY_ID, line=row.line)
         require(key not in projects, problems.TWO_PROJECTS, line=row.line, project=key)
-        cost = _amount(table.cell(row, "cost"), row.line, "cost", notes)
+        cost = _parse_amount(table.cell(row, "cost"), row.line, "cost", notes)
         withdrawn = floor(cost) == WITHDRAWN_COST and key not in over_budget_costs
         project = Project(key, over_budget_costs.get(key, cost), table.cell(row, "name"), withdrawn)
-        votes, score = _official(table, row, "votes"), _official(table, row, "score")
-        projects[key] = Published(project, votes, score, table.cell(row, "selected"), row.line)
+        votes, score = (
+            _parse_published_figure(table, row, "votes"),
+            _parse_published_figure(table, row, "score"),
+        )
+        projects[key] = PublishedProject(project, votes, score, table.cell(row, "selected"), row.line)
     return tuple(projects.values())
 
 
-def _amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
+def _parse_amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
     """Parse a non-negative amount, accepting a decimal comma with a warning.
 
     Raises `Refused` if the comma could be a thousands separator.
     """
-    require(not _GROUPED.fullmatch(text), problems.WHICH_COMMA, line=line, column=column, value=text)
+    require(
+        not _THOUSANDS_SEPARATED.fullmatch(text), problems.WHICH_COMMA, line=line, column=column, value=text
+    )
     if text.count(",") == 1 and "." not in text:
         notes.append(note("decimal_comma", line=line, column=column))
         text = text.replace(",", ".")
-    value = _number(text, line, column)
+    value = _parse_number(text, line, column)
     require(value >= 0, problems.NEGATIVE, line=line, column=column, value=text)
     return value
 
 
-def _official(table: Table, row: Row, column: str) -> Number | None:
+def _parse_published_figure(table: Table, row: Row, column: str) -> Number | None:
     """Return the published figure in a row's column, or None if the cell is empty."""
     text = table.cell(row, column)
-    return _number(text, row.line, column) if text else None
+    return _parse_number(text, row.line, column) if text else None
 
 
-def _number(text: str, line: int, column: str) -> Number:
+def _parse_number(text: str, line: int, column: str) -> Number:
     """Parse a number exactly; raises `Refused` with its line and column if it is not one."""
     try:
-        return exact(text)
+        return parse_exact(text)
     except ValueError:
         raise Refused(problems.NOT_A_NUMBER, line=line, column=column, value=text[:40]) from None
 

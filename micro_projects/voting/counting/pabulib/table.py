@@ -13,10 +13,10 @@ from micro_projects.kernel.refusal import Refused, require
 from micro_projects.voting.counting.pabulib import problems
 
 SECTIONS = ("META", "PROJECTS", "VOTES")
-_END = "\x00end"
-_LAST = re.compile(r"^[ \t]*VOTES[ \t]*;*[ \t]*\n", re.MULTILINE)
+_END_SENTINEL = "\x00end"
+_VOTES_TITLE = re.compile(r"^[ \t]*VOTES[ \t]*;*[ \t]*\n", re.MULTILINE)
 _TITLE = re.compile(r"^[^;\w]*(META|PROJECTS|VOTES)[^\w]*$", re.MULTILINE | re.IGNORECASE)
-_LONGEST = 100_000  # Longer lines are left to the csv module, which limits cell size.
+_MAX_LINE_LENGTH = 100_000  # Longer lines are left to the csv module, which limits cell size.
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,20 +92,20 @@ def tables(text: str) -> dict[str, Table]:
 
     Raises `Refused` if a section is missing, repeated or has no header, or a row does not match its header.
     """
-    unquoted = _plain_votes(text)
+    unquoted = _split_unquoted_votes(text)
     if unquoted is not None:
         try:
-            return _tables(text[: unquoted[0]], unquoted[1])
+            return _parse_tables(text[: unquoted[0]], unquoted[1])
         except Refused:
             pass  # Parse again with the full parser, which finds the real sections and the first error.
-    return _tables(text, None)
+    return _parse_tables(text, None)
 
 
-def _plain_votes(text: str) -> tuple[int, PlainRows] | None:
+def _split_unquoted_votes(text: str) -> tuple[int, PlainRows] | None:
     """Return the offset and rows of the VOTES section for fast parsing; None if it is not last or needs the csv
     module.
     """
-    title = _LAST.search(text.replace("\r\n", " \n") if "\r" in text else text)
+    title = _VOTES_TITLE.search(text.replace("\r\n", " \n") if "\r" in text else text)
     if title is None:
         return None
     offset = title.end()
@@ -113,7 +113,7 @@ def _plain_votes(text: str) -> tuple[int, PlainRows] | None:
     if any(char in rest for char in '"\r\0') or _has_title(rest):
         return None
     lines = rest.split("\n")
-    if max(map(len, lines)) > _LONGEST:
+    if max(map(len, lines)) > _MAX_LINE_LENGTH:
         return None
     first = text.count("\n", 0, offset) + 1
     numbers: Sequence[int] = range(first, first + len(lines))
@@ -131,13 +131,13 @@ def _has_title(text: str) -> bool:
     return any(name in uppercase for name in SECTIONS) and _TITLE.search(text) is not None
 
 
-def _tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
+def _parse_tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
     """Parse `text` into tables. If `votes` is given, `text` ends at the VOTES title and `votes` supplies its rows."""
     parts: dict[str, Sequence[Row]] = {}
     titles: dict[str, int] = {}
     section, last = "", 1
     rows: list[Row] = []
-    for row in _rows(text):
+    for row in _iter_rows(text):
         last = row.line
         title = row.cells[0].upper()
         if title in SECTIONS and not any(row.cells[1:]):
@@ -151,10 +151,10 @@ def _tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
         parts["VOTES"] = votes
     for name in SECTIONS:
         require(name in titles, problems.NO_SECTION, line=last, section=name)
-    return {name: _table(name, titles[name], parts[name]) for name in SECTIONS}
+    return {name: _build_table(name, titles[name], parts[name]) for name in SECTIONS}
 
 
-def _table(name: str, line: int, rows: Sequence[Row]) -> Table:
+def _build_table(name: str, line: int, rows: Sequence[Row]) -> Table:
     """Build a table from a section's rows, checking their width against the header. META's header is optional."""
     if name == "META":
         if rows and [cell.lower() for cell in rows[0].cells[:2]] == ["key", "value"]:
@@ -176,17 +176,17 @@ def _table(name: str, line: int, rows: Sequence[Row]) -> Table:
     return Table(name, line, columns, rows)
 
 
-def _rows(text: str) -> Iterator[Row]:
+def _iter_rows(text: str) -> Iterator[Row]:
     """Yield the non-blank CSV rows. A sentinel row appended to the text detects an unclosed quote."""
     end = "" if text.endswith("\n") else "\n"
-    reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=";")
+    reader = csv.reader(io.StringIO(f"{text}{end}{_END_SENTINEL}", newline=""), delimiter=";")
     line = 1
     try:
         for cells in reader:
-            if cells == [_END]:
+            if cells == [_END_SENTINEL]:
                 break
             trimmed = [cell.strip() for cell in cells]
-            if any(_END in cell for cell in cells):
+            if any(_END_SENTINEL in cell for cell in cells):
                 raise Refused(problems.BROKEN_QUOTES, line=line)
             if any(trimmed):
                 yield Row(line, trimmed)

@@ -14,7 +14,7 @@ from fractions import Fraction
 from math import ceil, floor
 
 from micro_projects.voting.counting.figures import decimal
-from micro_projects.voting.counting.pabulib.agrees import Shown, rule_shown
+from micro_projects.voting.counting.pabulib.agrees import ExportedFigures, choose_rule_name
 from micro_projects.voting.counting.pabulib.format import (
     COMPUTED,
     LISTS,
@@ -23,15 +23,15 @@ from micro_projects.voting.counting.pabulib.format import (
     METHODS,
     PROJECT_COLUMNS,
     cell,
-    described,
-    need,
-    numbered,
+    join_comments,
+    normalize_metadata,
+    require_writable,
 )
 from micro_projects.voting.counting.pabulib.reading import WITHDRAWN_COST
 from micro_projects.voting.counting.round_data import Ballot, Number, RoundData
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.told_terms import Told, comment
+from micro_projects.voting.counting.told_terms import DeclaredTerms, comment
 
 VOTE_TYPES = {"approval": "approval", "ranked": "ordinal", "points": "scoring"}
 OWN_COLUMNS = ("project_id", "cost", "votes", "score", "name", "selected")
@@ -41,7 +41,7 @@ Columns = Mapping[str, Mapping[str, str]]
 
 
 @dataclass(frozen=True, slots=True)
-class Cast:
+class BallotRecord:
     """A cast-vote record to publish: its random id, ballot and voting method (``internet``, ``paper`` or empty)."""
 
     id: str
@@ -52,7 +52,7 @@ class Cast:
 def write(
     counted: Count,
     about: Mapping[str, str],
-    cast: Sequence[Cast] | None = None,
+    cast: Sequence[BallotRecord] | None = None,
     *,
     unit: int = 1,
     columns: Columns | None = None,
@@ -66,29 +66,29 @@ def write(
     serial numbers. Raises `Refused` if the format cannot express the round or the count still needs a random draw.
     """
     data = counted.data
-    need(not counted.needs_lot, "lot", ", ".join(counted.order))
-    records = _numbered(data) if cast is None else list(cast)
+    require_writable(not counted.needs_lot, "lot", ", ".join(counted.order))
+    records = _number_ballots(data) if cast is None else list(cast)
     records = sorted((record for record in records if record.ballot.projects), key=lambda record: record.id)
     empty_count = (data.cast if cast is None else len(cast)) - len(records)
-    exported = _shown(counted, unit, len(records))
-    meta = described(about)
-    meta |= _computed(counted, exported, meta, len(records))
+    exported = _build_exported_figures(counted, unit, len(records))
+    meta = normalize_metadata(about)
+    meta |= _compute_meta(counted, exported, meta, len(records))
     all_comments = [
         *comments,
-        *_said(counted, empty_count, meta["rule"]),
-        comment(_told(counted, exported, empty_count, unit)),
+        *_build_comments(counted, empty_count, meta["rule"]),
+        comment(_build_declared_terms(counted, exported, empty_count, unit)),
     ]
-    meta["comment"] = numbered(all_comments)
+    meta["comment"] = join_comments(all_comments)
     _check_lengths(meta, records)
     out = io.StringIO()
     writer = csv.writer(out, delimiter=";", lineterminator="\n")
     writer.writerows([["META"], ["key", "value"], *([key, meta[key]] for key in META_KEYS if key in meta)])
-    writer.writerows([["PROJECTS"], *_projects(counted, exported, columns or {})])
-    writer.writerows([["VOTES"], *_votes(data, records)])
+    writer.writerows([["PROJECTS"], *_build_project_rows(counted, exported, columns or {})])
+    writer.writerows([["VOTES"], *_build_vote_rows(data, records)])
     return out.getvalue()
 
 
-def _shown(result: Count, unit: int, ballots: int) -> Shown:
+def _build_exported_figures(result: Count, unit: int, ballots: int) -> ExportedFigures:
     """Convert the count to the file's figures: currency units, file order, and the marker cost for unfundable
     projects.
     """
@@ -102,7 +102,7 @@ def _shown(result: Count, unit: int, ballots: int) -> Shown:
             over_budget_costs[key] = cost
         uses_marker_cost = project.withdrawn or key in over_budget_costs
         costs[key] = Fraction(WITHDRAWN_COST) if uses_marker_cost else cost
-        need(floor(costs[key]) > 0, "0 < cost", key)
+        require_writable(floor(costs[key]) > 0, "0 < cost", key)
     integral = all(score.denominator == 1 for score in result.scores.values())
     has_scores = result.data.form != "approval" and integral
     overshooting = frozenset(
@@ -110,10 +110,14 @@ def _shown(result: Count, unit: int, ballots: int) -> Shown:
         for allocation_step in result.allocation.turns
         if allocation_step.outcome.endswith("_over")
     )
-    return Shown(order, costs, over_budget_costs, budget, ballots, has_scores, integral, overshooting)
+    return ExportedFigures(
+        order, costs, over_budget_costs, budget, ballots, has_scores, integral, overshooting
+    )
 
 
-def _told(result: Count, exported: Shown, empty_count: int, unit: int) -> Told:
+def _build_declared_terms(
+    result: Count, exported: ExportedFigures, empty_count: int, unit: int
+) -> DeclaredTerms:
     """Return the counting parameters to embed in the file, in currency units."""
     rule, data = result.rule, result.data
     step = None if rule.step is None else Fraction(rule.step) / unit
@@ -125,22 +129,24 @@ def _told(result: Count, exported: Shown, empty_count: int, unit: int) -> Told:
     )
     top = data.borda_top if data.form == "ranked" else None
     over_budget_costs: dict[str, Number] = {**exported.beyond}
-    return Told(scaled_rule, result.standing.ties, top, empty_count, over_budget_costs)
+    return DeclaredTerms(scaled_rule, result.standing.ties, top, empty_count, over_budget_costs)
 
 
-def _numbered(data: RoundData) -> list[Cast]:
+def _number_ballots(data: RoundData) -> list[BallotRecord]:
     """Return one record per ballot, numbered in an order unrelated to when they were cast."""
     width = len(str(data.cast))
     ballots = [ballot for ballot, times in data.ballots for _ in range(times)]
-    return [Cast(str(number).zfill(width), ballot) for number, ballot in enumerate(ballots, start=1)]
+    return [BallotRecord(str(number).zfill(width), ballot) for number, ballot in enumerate(ballots, start=1)]
 
 
-def _computed(result: Count, exported: Shown, meta: Mapping[str, str], ballots: int) -> dict[str, str]:
+def _compute_meta(
+    result: Count, exported: ExportedFigures, meta: Mapping[str, str], ballots: int
+) -> dict[str, str]:
     """Return the META entries derived from the count."""
     data, min_score = result.data, result.allocation.threshold
     computed = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
     computed |= {"budget": decimal(exported.budget), "vote_type": VOTE_TYPES[data.form]}
-    computed["rule"] = rule_shown(result, exported)
+    computed["rule"] = choose_rule_name(result, exported)
     if "max_length" in meta:
         computed["max_length"] = str(min(int(meta["max_length"]), len(data.projects)))
     if data.form == "approval" and computed.get("max_length") == "1":
@@ -161,7 +167,7 @@ METHODS_IN_WORDS = {
 }
 
 
-def _said(result: Count, empty_count: int, rule_name: str) -> list[str]:
+def _build_comments(result: Count, empty_count: int, rule_name: str) -> list[str]:
     """Return the English comments describing what META cannot express: the rule, empty ballots, groups, overshoot,
     ties.
     """
@@ -186,33 +192,33 @@ def _said(result: Count, empty_count: int, rule_name: str) -> list[str]:
     return comments
 
 
-def _check_lengths(meta: Mapping[str, str], records: list[Cast]) -> None:
+def _check_lengths(meta: Mapping[str, str], records: list[BallotRecord]) -> None:
     """Raise `Refused` unless every record fits META's length limits and has a unique id and a valid voting method."""
     min_length, max_length = int(meta.get("min_length", 1)), int(meta.get("max_length", meta["num_projects"]))
     seen_ids = set()
     for record in records:
-        need(
+        require_writable(
             min_length <= len(record.ballot.projects) <= max_length,
             "min_length ≤ vote ≤ max_length",
             record.id,
         )
-        need(record.id == cell(record.id) and record.id not in seen_ids, "voter_id", record.id)
-        need(record.method in ("", *METHODS), "internet, paper", record.method)
+        require_writable(record.id == cell(record.id) and record.id not in seen_ids, "voter_id", record.id)
+        require_writable(record.method in ("", *METHODS), "internet, paper", record.method)
         seen_ids.add(record.id)
 
 
-def _projects(result: Count, exported: Shown, columns: Columns) -> list[list[str]]:
+def _build_project_rows(result: Count, exported: ExportedFigures, columns: Columns) -> list[list[str]]:
     """Return the PROJECTS rows: the header, then each project in file order."""
     for column, texts in columns.items():
-        need(column in PROJECT_COLUMNS and column not in OWN_COLUMNS, "column", column)
+        require_writable(column in PROJECT_COLUMNS and column not in OWN_COLUMNS, "column", column)
         is_filled = column in MAY_BE_EMPTY or all(texts.get(project, "").strip() for project in result.order)
-        need(is_filled, "empty", column)
+        require_writable(is_filled, "empty", column)
     own_columns = [name for name in OWN_COLUMNS if exported.scored or name != "score"]
     header = [name for name in PROJECT_COLUMNS if name in columns or name in own_columns]
     names = {project.id: project.name for project in result.data.projects}
     rows = [header]
     for key in exported.order:
-        need(key == cell(key, items=True) and "," not in key, "project_id", key)
+        require_writable(key == cell(key, items=True) and "," not in key, "project_id", key)
         row = {
             "project_id": key,
             "cost": decimal(exported.costs[key]),
@@ -226,7 +232,7 @@ def _projects(result: Count, exported: Shown, columns: Columns) -> list[list[str
     return rows
 
 
-def _votes(data: RoundData, records: list[Cast]) -> list[list[str]]:
+def _build_vote_rows(data: RoundData, records: list[BallotRecord]) -> list[list[str]]:
     """Return the VOTES rows: the header, then each ballot, its projects by descending points if it has any."""
     top = data.borda_top if data.form == "ranked" else None
     has_points = data.form == "points" or top is not None

@@ -10,13 +10,13 @@ import numpy as np
 from micro_projects.voting.counting.equal_shares import numpy as equal_shares_numpy
 from micro_projects.voting.counting.equal_shares import plain as equal_shares_plain
 from micro_projects.voting.counting.equal_shares.electorate import Electorate
-from micro_projects.voting.counting.equal_shares.engine import MOST_VOTERS, Shares
+from micro_projects.voting.counting.equal_shares.engine import MOST_VOTERS, SharesBackend
 from micro_projects.voting.counting.round_data import Ballot
 from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.why.counterfactuals_money import Rows, Supporters
 
 
-class Backing:
+class SupporterIndex:
     """An index of who supports what. Ballots with the same support form one *kind*, whose voters have equal
     balances.
 
@@ -41,11 +41,11 @@ class Backing:
         self._backers = [np.unique(self._kinds[rows]) for rows in supporters]
         self._voters = [int(who.weights[rows].sum()) for rows in supporters]
 
-    def shares(self, standing: ScoredRound) -> Shares:
+    def shares(self, standing: ScoredRound) -> SharesBackend:
         """Return an Equal Shares backend for the projects of `standing`, with the original voters."""
-        return _shares(standing, self._weights, self._backers, self._voters)
+        return _build_backend(standing, self._weights, self._backers, self._voters)
 
-    def also_chosen(self, project: str, rows: Rows, times: Rows) -> Shares:
+    def also_chosen(self, project: str, rows: Rows, times: Rows) -> SharesBackend:
         """Return an Equal Shares backend in which `times[i]` voters of ballot `rows[i]` also support `project`.
 
         A kind of ballot of which only some voters change is split in two.
@@ -62,10 +62,12 @@ class Backing:
         backers[index] = np.union1d(backers[index], np.flatnonzero(added_voters))
         voters = self._voters.copy()
         voters[index] = int(weights[backers[index]].sum())
-        return _shares(self.standing, weights, backers, voters)
+        return _build_backend(self.standing, weights, backers, voters)
 
 
-def _shares(scored: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
+def _build_backend(
+    scored: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]
+) -> SharesBackend:
     """Build an Equal Shares backend: NumPy, or plain Python above `MOST_VOTERS` voters."""
     electorate = Electorate.of(scored.data, scored.rule)
     if electorate.voters > MOST_VOTERS:

@@ -20,10 +20,15 @@ from typing import Any
 
 from micro_projects.voting.counting.round_data import Ballot, Project, RoundData
 from micro_projects.voting.counting.rules import Count, count
-from micro_projects.voting.counting.same_winners import proven_same, unsettled
+from micro_projects.voting.counting.same_winners import list_possible_winners, proven_same
 from micro_projects.voting.counting.standing import Rule
 from micro_projects.voting.counting.ties import Ties
-from micro_projects.voting.counting.why.score_reach import Allowed, Least, Reach, worth
+from micro_projects.voting.counting.why.score_reach import (
+    BallotLimits,
+    MinScoreFunction,
+    ScoreBounds,
+    score_ballot,
+)
 
 GREEDY = ("greedy", "greedy_no_skip", "greedy_threshold")
 THRESHOLD = ("greedy_no_skip", "greedy_threshold")
@@ -64,11 +69,11 @@ def could_change(
     data: RoundData,
     rule: Rule,
     ties: Ties,
-    allowed: Allowed,
+    allowed: BallotLimits,
     *,
     missing: int,
     surplus: int,
-    least: Least | None = None,
+    least: MinScoreFunction | None = None,
     between: Callable[[], None] = lambda: None,
 ) -> Verdict:
     """Decide whether adding up to `missing` ballots and removing up to `surplus` could change the winners.
@@ -83,18 +88,18 @@ def could_change(
     if recounts.base.needs_lot:
         return Verdict(True, exact=False)
     threshold = recounts.least if rule.name in THRESHOLD else (lambda cast: None)
-    bounds = Reach(data, ties, allowed, threshold, missing, surplus)
+    bounds = ScoreBounds(data, ties, allowed, threshold, missing, surplus)
     winners = frozenset(recounts.base.winners)
     if rule.name in GREEDY and proven_same(bounds, rule, winners, rule.name == "greedy_no_skip"):
         return Verdict(False)
     max_recounts = max(3, MOST_BALLOTS // max(1, len(data.ballots)))
-    if _assignments(bounds) <= min(MOST_ASSIGNMENTS, max_recounts):
-        return _first(recounts, _every(bounds)) or Verdict(False)
-    likely = islice(_aimed(bounds, rule, winners), min(MOST_RECOUNTS, max_recounts))
-    return _first(recounts, likely) or Verdict(True, exact=False)
+    if _count_assignments(bounds) <= min(MOST_ASSIGNMENTS, max_recounts):
+        return _find_changing_assignment(recounts, _iter_all_assignments(bounds)) or Verdict(False)
+    likely = islice(_iter_likely_assignments(bounds, rule, winners), min(MOST_RECOUNTS, max_recounts))
+    return _find_changing_assignment(recounts, likely) or Verdict(True, exact=False)
 
 
-def _first(recounts: _Recounts, assignments: Iterable[Assignment]) -> Verdict | None:
+def _find_changing_assignment(recounts: _Recounts, assignments: Iterable[Assignment]) -> Verdict | None:
     """Recount under each hypothesis about missing and surplus ballots.
 
     Return a "could change" verdict with the first that changes the winners or needs a random draw, or None.
@@ -111,7 +116,7 @@ class _Recounts:
     """The base count of the data, and recounts under assignments."""
 
     def __init__(
-        self, data: RoundData, rule: Rule, ties: Ties, least: Least, between: Callable[[], None]
+        self, data: RoundData, rule: Rule, ties: Ties, least: MinScoreFunction, between: Callable[[], None]
     ) -> None:
         """Count a voting round as the baseline for recounts with ballots added or removed.
 
@@ -138,37 +143,37 @@ class _Recounts:
 # Exhaustive search
 
 
-def _assignments(bounds: Reach) -> int:
+def _count_assignments(bounds: ScoreBounds) -> int:
     """Return an upper bound on the number of possible assignments of missing and surplus ballots."""
-    added = sum(_multisets(_sayings(bounds), size) for size in range(bounds.missing + 1))
-    removed = sum(_multisets(len(bounds.data.ballots), size) for size in range(bounds.surplus + 1))
+    added = sum(_count_multisets(_count_possible_ballots(bounds), size) for size in range(bounds.missing + 1))
+    removed = sum(_count_multisets(len(bounds.data.ballots), size) for size in range(bounds.surplus + 1))
     return added * removed
 
 
-def _multisets(kinds: int, size: int) -> int:
+def _count_multisets(kinds: int, size: int) -> int:
     """Return the number of multisets of `size` items drawn from `kinds` kinds."""
     return comb(kinds + size - 1, size) if kinds else int(size == 0)
 
 
-def _sayings(bounds: Reach) -> int:
+def _count_possible_ballots(bounds: ScoreBounds) -> int:
     """Return an upper bound on the number of different valid ballots."""
     project_count, allowed = len(bounds.choosable), bounds.allowed
     if bounds.data.form == "points":
         return comb(project_count + allowed.points, allowed.points) - 1
     if bounds.data.form == "ranked":
         return sum(perm(project_count, size) for size in range(1, min(allowed.most, project_count) + 1))
-    return sum(comb(project_count, size) for size in range(1, _most_named(bounds) + 1))
+    return sum(comb(project_count, size) for size in range(1, _get_max_choices(bounds) + 1))
 
 
-def _most_named(bounds: Reach) -> int:
+def _get_max_choices(bounds: ScoreBounds) -> int:
     """Return the largest number of projects that one ballot may name."""
     project_count = len(bounds.choosable)
     return project_count if bounds.allowed.budgeted else min(bounds.allowed.most, project_count)
 
 
-def _every(bounds: Reach) -> Iterator[Assignment]:
+def _iter_all_assignments(bounds: ScoreBounds) -> Iterator[Assignment]:
     """Yield every possible assignment of missing and surplus ballots."""
-    possible_ballots = list(_every_saying(bounds))
+    possible_ballots = list(_iter_possible_ballots(bounds))
     ballot_counts = dict(bounds.data.ballots)
     for added_count, removed_count in product(range(bounds.missing + 1), range(bounds.surplus + 1)):
         for removed in combinations_with_replacement(ballot_counts, removed_count):
@@ -177,21 +182,21 @@ def _every(bounds: Reach) -> Iterator[Assignment]:
                     yield Assignment(added, removed)
 
 
-def _every_saying(bounds: Reach) -> Iterator[Ballot]:
+def _iter_possible_ballots(bounds: ScoreBounds) -> Iterator[Ballot]:
     """Yield every valid non-empty ballot that could be cast in the round."""
     codes = [project.id for project in bounds.choosable]
     if bounds.data.form == "points":
-        yield from _every_points(codes, bounds.allowed.points)
+        yield from _iter_points_ballots(codes, bounds.allowed.points)
         return
     costs = {project.id: project.cost for project in bounds.choosable}
     arrange = permutations if bounds.data.form == "ranked" else combinations
-    for size in range(1, _most_named(bounds) + 1):
+    for size in range(1, _get_max_choices(bounds) + 1):
         for choices in arrange(codes, size):
             if not bounds.allowed.budgeted or sum(costs[code] for code in choices) <= bounds.data.budget:
                 yield Ballot(tuple(choices))
 
 
-def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
+def _iter_points_ballots(codes: list[str], points: int) -> Iterator[Ballot]:
     """Yield every non-empty points ballot that distributes at most `points` among the projects."""
 
     def iter_distributions(codes: list[str], remaining: int) -> Iterator[tuple[tuple[str, int], ...]]:
@@ -211,31 +216,39 @@ def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
 # Targeted search
 
 
-def _aimed(bounds: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assignment]:
+def _iter_likely_assignments(
+    bounds: ScoreBounds, rule: Rule, winners: frozenset[str]
+) -> Iterator[Assignment]:
     """Yield hypotheses about missing and surplus ballots that are likely to change the winners: those that most
     help each unfunded project, then those that most hurt each winner.
     """
-    targets = unsettled(bounds, rule, winners)
+    targets = list_possible_winners(bounds, rule, winners)
     if rule.name not in GREEDY:
         targets = [candidate for candidate in bounds.choosable if candidate.id not in winners]
     targets.sort(key=lambda candidate: (-bounds.scores[candidate.id], candidate.id))
     rivals = sorted(winners, key=lambda code: (bounds.scores[code], code))
     for project in targets:
-        for added in _some((_only(bounds, project),), bounds.missing):
-            yield Assignment(added, _surplus(bounds, rivals, project.id))
+        for added in _iter_missing_ballot_sets(
+            (_build_single_choice_ballot(bounds, project),), bounds.missing
+        ):
+            yield Assignment(added, _pick_surplus_ballots(bounds, rivals, project.id))
             for rival in rivals if bounds.surplus else ():
-                yield Assignment(added, _surplus(bounds, [rival], project.id))
+                yield Assignment(added, _pick_surplus_ballots(bounds, [rival], project.id))
     for rival in rivals:
-        removed = _surplus(bounds, [rival], "")
+        removed = _pick_surplus_ballots(bounds, [rival], "")
         others = [candidate for candidate in bounds.choosable if candidate.id != rival]
         for other in others:
-            for added in _some((_only(bounds, other),), bounds.missing):
+            for added in _iter_missing_ballot_sets(
+                (_build_single_choice_ballot(bounds, other),), bounds.missing
+            ):
                 yield Assignment(added, removed)
-        for added in _some(tuple(_only(bounds, other) for other in others), bounds.missing):
+        for added in _iter_missing_ballot_sets(
+            tuple(_build_single_choice_ballot(bounds, other) for other in others), bounds.missing
+        ):
             yield Assignment(added, removed)
 
 
-def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
+def _iter_missing_ballot_sets(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
     """Yield hypothetical sets of missing ballots that cycle through `ballots`, of size `missing`, then half that,
     then one.
     """
@@ -244,20 +257,20 @@ def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, .
             yield tuple(ballots[index % len(ballots)] for index in range(size))
 
 
-def _only(bounds: Reach, project: Project) -> Ballot:
+def _build_single_choice_ballot(bounds: ScoreBounds, project: Project) -> Ballot:
     """Return a ballot that gives all its support to one project."""
     points = (bounds.allowed.points,) if bounds.data.form == "points" else ()
     return Ballot((project.id,), points)
 
 
-def _surplus(bounds: Reach, rivals: list[str], target: str) -> tuple[Ballot, ...]:
+def _pick_surplus_ballots(bounds: ScoreBounds, rivals: list[str], target: str) -> tuple[Ballot, ...]:
     """Pick as surplus the counted ballots that most favour the projects `rivals` and least favour `target`."""
     if not bounds.surplus:
         return ()
 
     def rank_ballot(ballot: Ballot) -> tuple[Any, ...]:
         """Return a sort key that puts first the ballots that most favour `against` over `for_`."""
-        scores = worth(bounds.data, ballot)
+        scores = score_ballot(bounds.data, ballot)
         advantage = sum(scores.get(code, 0) for code in rivals) - len(rivals) * scores.get(target, 0)
         return -advantage, ballot.projects, ballot.points
 

@@ -23,7 +23,7 @@ from micro_projects.voting.counting.ties import Key
 
 
 @dataclass(frozen=True, slots=True)
-class Others:
+class PassWithoutProject:
     """A greedy pass without one project: the others' sort keys, and the budget state before each and at the end."""
 
     terms: Terms
@@ -35,7 +35,7 @@ class Others:
         return self.purses[place].look(self.terms, project.id, cost).funded
 
 
-def not_choosing(data: RoundData) -> dict[str, int]:
+def count_non_supporters(data: RoundData) -> dict[str, int]:
     """Return, for each project, the number of ballots that do not name it: the most extra votes it could get."""
     counts = dict.fromkeys((project.id for project in data.projects), data.cast)
     for ballot, times in data.ballots:
@@ -69,23 +69,25 @@ class WhatIf:
         self.standing, self.least = standing, least
         self.step = standing.data.step
         self._choosing = choosing or standing.data.form == "approval"
-        self._others = not_choosing(standing.data) if self._choosing else {}
+        self._others = count_non_supporters(standing.data) if self._choosing else {}
         self._terms = terms
         self._contest, self._purses = list(contest), list(purses)
         self._keys = [self.standing.key(project) for project in self._contest]
         self._places = {project.id: position for position, project in enumerate(self._contest)}
 
-    def without(self, project: Project) -> Others:
+    def without(self, project: Project) -> PassWithoutProject:
         """Return the greedy pass without `project`, recomputing only the part after it, and only if needed."""
         position = self._places.get(project.id)
         if position is None:  # Withdrawn or below the threshold, so never considered.
-            return Others(self._terms, self._keys, self._purses)
+            return PassWithoutProject(self._terms, self._keys, self._purses)
         before, after = self._purses[: position + 1], self._purses[position + 2 :]
         if self._purses[position + 1] is not self._purses[position]:  # Its step changed the budget state.
             after = spend(self._purses[position], self._terms, self._contest[position + 1 :])[1][1:]
-        return Others(self._terms, self._keys[:position] + self._keys[position + 1 :], before + after)
+        return PassWithoutProject(
+            self._terms, self._keys[:position] + self._keys[position + 1 :], before + after
+        )
 
-    def more(self, project: Project, others: Others) -> int | None:
+    def more(self, project: Project, others: PassWithoutProject) -> int | None:
         """Return the fewest extra voters (or points) with which `project` would be funded.
 
         None if it is withdrawn, costs more than the whole budget allows, or would lose even with every voter's
@@ -115,7 +117,7 @@ class WhatIf:
         tie = scored.ties.key(project, project.cost, votes, scored.places[project.id], supposed=True)
         return (-(scored.scores[project.id] + extra), *tie)
 
-    def highest_cost(self, project: Project, others: Others) -> Number | None:
+    def highest_cost(self, project: Project, others: PassWithoutProject) -> Number | None:
         """Return the highest cost at which `project` would have been funded, as a multiple of the data's unit.
 
         None if it is withdrawn or no positive cost would do.

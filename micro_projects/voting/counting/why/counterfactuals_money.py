@@ -14,7 +14,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from micro_projects.voting.counting.equal_shares.electorate import backed
+from micro_projects.voting.counting.equal_shares.electorate import list_supported_projects
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, RoundData
 
@@ -34,7 +34,7 @@ class Supporters:
         for row, (ballot, _) in enumerate(data.ballots):
             for project in dict.fromkeys(ballot.projects):
                 naming_rows[project].append(row)
-            for project in backed(data, ballot):
+            for project in list_supported_projects(data, ballot):
                 supporting_rows[project].append(row)
         self._named = naming_rows
         self.of: dict[str, Rows] = {
@@ -48,7 +48,7 @@ class Supporters:
         return mask
 
 
-class Money:
+class VoterBalances:
     """The balance of each distinct ballot (row) before purchase t; t = number of purchases means after the last."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:

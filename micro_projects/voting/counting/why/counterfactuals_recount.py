@@ -19,7 +19,7 @@ from fractions import Fraction
 from functools import cached_property
 from math import ceil
 
-from micro_projects.voting.counting.equal_shares.engine import Shares
+from micro_projects.voting.counting.equal_shares.engine import SharesBackend
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.trace import Completion, Purchase, Trace
 from micro_projects.voting.counting.purse import BudgetState, Terms, spend
@@ -27,11 +27,11 @@ from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.standing import ScoredRound
 from micro_projects.voting.counting.ties import Ties
-from micro_projects.voting.counting.why.backing import Backing
+from micro_projects.voting.counting.why.backing import SupporterIndex
 from micro_projects.voting.counting.why.counterfactuals import WhatIf
-from micro_projects.voting.counting.why.counterfactuals_money import Money, Supporters
+from micro_projects.voting.counting.why.counterfactuals_money import Supporters, VoterBalances
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
-from micro_projects.voting.counting.why.levels import Levels, changed, purchase
+from micro_projects.voting.counting.why.levels import Add1Recounter, replace_project, to_purchase
 
 SUGGESTIONS = 8
 """Guided guesses made before falling back to bisection."""
@@ -41,7 +41,7 @@ SUGGESTIONS = 8
 class Run:
     """An Equal Shares run without one project, at a fixed per-voter budget."""
 
-    money: Money
+    money: VoterBalances
     purchases: SharesWhatIf
     rest: WhatIf | None
     """The run's greedy completion, which includes the project if it was never bought; None without completion."""
@@ -60,7 +60,7 @@ class Recount:
     over: Number
 
 
-class SharesCount:
+class SharesRecounter:
     """Counterfactual runs and recounts of one Equal Shares count."""
 
     def __init__(
@@ -68,7 +68,7 @@ class SharesCount:
         counted: Count,
         trace: Trace,
         who: Supporters,
-        money: Money,
+        money: VoterBalances,
         between: Callable[[], object] = lambda: None,
     ) -> None:
         """Prepare what-if recounts of the Equal Shares result `counted`, whose purchases are recorded in `trace`.
@@ -79,8 +79,8 @@ class SharesCount:
         self.standing = counted.standing
         self.rising, self.completed = trace.step is not None, trace.completion is not None
         self._bought = {purchase.project for purchase in trace.purchases}
-        self._backing = Backing(self.standing, who)
-        self._levels = Levels(self._backing, who, counted.winners, trace.raises)
+        self._backing = SupporterIndex(self.standing, who)
+        self._levels = Add1Recounter(self._backing, who, counted.winners, trace.raises)
         self._between = between
 
     def without(self, project: Project, start: Fraction | None = None) -> Run:
@@ -92,15 +92,15 @@ class SharesCount:
         voter_budget = self.trace.start if start is None else start
         if voter_budget == self.trace.start and project.id not in self._bought:
             return self._as_it_was
-        scored = changed(self._backing.standing, project, replace(project, withdrawn=True))
+        scored = replace_project(self._backing.standing, project, replace(project, withdrawn=True))
         shares = self._backing.shares(scored)
         unit, rank = shares.electorate.unit, Method(scored, shares, self.rising, self.completed).ranks()
         shares_run = shares.run(voter_budget / unit, rank)
         assert shares_run is not None
         purchases = tuple(
-            purchase(scored.data.projects[bought.project], bought, unit) for bought in shares_run.bought
+            to_purchase(scored.data.projects[bought.project], bought, unit) for bought in shares_run.bought
         )
-        balances = Money(self.who, voter_budget, purchases)
+        balances = VoterBalances(self.who, voter_budget, purchases)
         what_if = SharesWhatIf(self.standing, balances, purchases)
         return Run(balances, what_if, self._completed(scored, purchases) if self.completed else None)
 
@@ -134,7 +134,7 @@ class SharesCount:
     def at_cost(self, project: Project, cost: Number) -> Recount:
         """Recount the round with `project` at `cost`."""
         repriced = replace(project, cost=cost)
-        scored = changed(self._backing.standing, project, repriced)
+        scored = replace_project(self._backing.standing, project, repriced)
         return self._again(scored, self._backing.shares(scored), repriced)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
@@ -153,7 +153,9 @@ class SharesCount:
         )
         return self._again(scored, self._backing.also_chosen(project.id, rows, times), project, voters)
 
-    def _again(self, scored: ScoredRound, shares: Shares, project: Project, extra_voters: int = 0) -> Recount:
+    def _again(
+        self, scored: ScoredRound, shares: SharesBackend, project: Project, extra_voters: int = 0
+    ) -> Recount:
         """Recount a modified round and report whether `project` is funded, at which per-voter budget and any
         excess.
         """
@@ -173,10 +175,14 @@ class SharesCount:
             return Recount(project.id in method.outcome(method.ranks()).winners, self.trace.start, 0)
         result, (first, step) = self._levels.count(method, project, extra_voters), method.starts()
         start = (first + result.raises * step) * shares.electorate.unit
-        return Recount(method.funds(project, result.bought), start, _over(scored, result.beyond, project))
+        return Recount(
+            method.funds(project, result.bought), start, _compute_overspend(scored, result.beyond, project)
+        )
 
 
-def _over(scored: ScoredRound, overspending_purchases: Sequence[int] | None, project: Project) -> Number:
+def _compute_overspend(
+    scored: ScoredRound, overspending_purchases: Sequence[int] | None, project: Project
+) -> Number:
     """Return by how much the projects in `overspending_purchases` exceed the budget plus overshoot allowance, or 0 if `project` is
     not among them.
     """
@@ -188,25 +194,27 @@ def _over(scored: ScoredRound, overspending_purchases: Sequence[int] | None, pro
     return excess if excess > 0 else 0
 
 
-def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple[int | None, Number | None]:
+def counterfactuals(
+    asked: SharesRecounter, project: Project, funded: bool
+) -> tuple[int | None, Number | None]:
     """Return (fewest extra supporters, highest cost) with which `project` would be funded under Equal Shares.
 
     The first is None if it is already funded; either is None if no value would do.
     """
     run = asked.without(project)
-    highest = _highest(run, project)
+    highest = _find_highest_cost(run, project)
     if asked.rising:
-        highest = _confirmed_cost(asked, project, highest, funded)
+        highest = _search_highest_cost(asked, project, highest, funded)
     if funded:
-        if (highest or 0) < _surely_funded_at(asked.counted, project):
+        if (highest or 0) < _get_surely_funded_cost(asked.counted, project):
             raise RuntimeError(f"{project.id}: funded at a cost at which it would not have been")
         return None, highest
     if asked.rising:
-        return _confirmed_more(asked, project, run), highest
-    return _fewest(run, project), highest
+        return _search_fewest_supporters(asked, project, run), highest
+    return _find_fewest_supporters(run, project), highest
 
 
-def _surely_funded_at(result: Count, project: Project) -> Number:
+def _get_surely_funded_cost(result: Count, project: Project) -> Number:
     """Return a cost at which a funded project is certainly funded: its own, or one step less if a draw is pending.
 
     A counterfactual project loses any draw that was not held.
@@ -217,7 +225,7 @@ def _surely_funded_at(result: Count, project: Project) -> Number:
     return project.cost - result.data.step if provisional else project.cost
 
 
-def _highest(run: Run, project: Project) -> Number | None:
+def _find_highest_cost(run: Run, project: Project) -> Number | None:
     """Return the highest cost at which the project is bought, or funded by the completion, in this run; else None."""
     purchase_cost = run.purchases.highest_cost(project)
     if run.rest is None:
@@ -225,7 +233,7 @@ def _highest(run: Run, project: Project) -> Number | None:
     return max(purchase_cost or 0, run.rest.highest_cost(project, run.rest.without(project)) or 0) or None
 
 
-def _fewest(run: Run, project: Project) -> int | None:
+def _find_fewest_supporters(run: Run, project: Project) -> int | None:
     """Return the fewest extra supporters with which the project is bought, or funded by the completion; else None."""
     by_purchase = run.purchases.more(project)
     by_completion = None if run.rest is None else run.rest.more(project, run.rest.without(project))
@@ -239,8 +247,8 @@ def _fewest(run: Run, project: Project) -> int | None:
     )
 
 
-def _confirmed_cost(
-    recounter: SharesCount, project: Project, guess: Number | None, funded: bool
+def _search_highest_cost(
+    recounter: SharesRecounter, project: Project, guess: Number | None, funded: bool
 ) -> Number | None:
     """Find by recounting a cost at which Equal Shares with a rising per-voter budget (Add1) funds the project and
     one unit more does not; None if none is found.
@@ -265,16 +273,16 @@ def _confirmed_cost(
         # Lower the cost by the excess, so that the same outcome is affordable.
         if not again.funded and again.over:
             return steps - ceil(again.over / step)
-        return int((_highest(recounter.without(project, again.start), project) or 0) / step)
+        return int((_find_highest_cost(recounter.without(project, again.start), project) or 0) / step)
 
-    return _edge(recount_at_cost, suggest_cost, int((guess or 0) / step), low, high) * step or None
+    return _find_boundary(recount_at_cost, suggest_cost, int((guess or 0) / step), low, high) * step or None
 
 
-def _confirmed_more(recounter: SharesCount, project: Project, run: Run) -> int | None:
+def _search_fewest_supporters(recounter: SharesRecounter, project: Project, run: Run) -> int | None:
     """Find by recounting a number of extra supporters with which Equal Shares with a rising per-voter budget (Add1)
     funds the project and one fewer does not; None if none is found.
     """
-    by_purchase, estimate = run.purchases.more(project), _fewest(run, project)
+    by_purchase, estimate = run.purchases.more(project), _find_fewest_supporters(run, project)
     moment = by_purchase.moment if by_purchase and by_purchase.voters == estimate else len(run.money.has) - 1
     available_voters = int(recounter.who.weights[recounter.who.free(project.id)].sum())
 
@@ -289,11 +297,11 @@ def _confirmed_more(recounter: SharesCount, project: Project, run: Run) -> int |
             low, guess, stride = guess, guess + stride, stride * 2
         else:
             high, guess = guess, guess - 1 if guess == estimate else low
-    needed = _halved(is_unfunded, low, high) + 1
+    needed = _bisect_boundary(is_unfunded, low, high) + 1
     return needed if needed <= available_voters else None
 
 
-def _edge(
+def _find_boundary(
     predicate: Callable[[int], tuple[bool, Recount]],
     suggest: Callable[[int, Recount], int],
     guess: int,
@@ -320,10 +328,10 @@ def _edge(
         if not is_true:
             return low
         low, guess = low + 1, suggest(low + 1, recount)
-    return _halved(lambda middle: predicate(middle)[0], low, high)
+    return _bisect_boundary(lambda middle: predicate(middle)[0], low, high)
 
 
-def _halved(predicate: Callable[[int], bool], low: int, high: int) -> int:
+def _bisect_boundary(predicate: Callable[[int], bool], low: int, high: int) -> int:
     """Bisect for an n where `predicate(n)` is true and `predicate(n + 1)` false, given that it is true at `low` and false
     at `high`.
     """

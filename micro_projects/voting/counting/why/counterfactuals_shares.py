@@ -25,11 +25,11 @@ from numpy.typing import NDArray
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import ScoredRound
-from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money, Rows
+from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Rows, VoterBalances
 
 
 @dataclass(frozen=True, slots=True)
-class More:
+class ExtraSupporters:
     """The number of extra supporters needed, taking those with the highest balances before purchase `moment`."""
 
     voters: int
@@ -39,7 +39,7 @@ class More:
 class SharesWhatIf:
     """Counterfactual queries on an Equal Shares run that lacks the project in question."""
 
-    def __init__(self, standing: ScoredRound, money: Money, purchases: tuple[Purchase, ...]) -> None:
+    def __init__(self, standing: ScoredRound, money: VoterBalances, purchases: tuple[Purchase, ...]) -> None:
         """Prepare what-if queries on an Equal Shares run, given its `purchases` and the voters' balances (`money`)."""
         self._standing, self._money, self._purchases = standing, money, purchases
         self._step = standing.data.step
@@ -69,7 +69,7 @@ class SharesWhatIf:
                 total, full = self._money.pool(t, rows, weights, self._most_paid(t, cost))
                 return self._wins(t, project, cost, 0, total, full)
 
-            best = _last(is_bought_at, best, int(max_costs[t] / float(self._step)) + 2)
+            best = _find_last_true(is_bought_at, best, int(max_costs[t] / float(self._step)) + 2)
         return best * self._step if best else None
 
     def _most_costs(self, project: Project, rows: Rows, weights: Rows) -> NDArray[Any]:
@@ -112,7 +112,7 @@ class SharesWhatIf:
 
     # Fewest extra supporters
 
-    def more(self, project: Project) -> More | None:
+    def more(self, project: Project) -> ExtraSupporters | None:
         """Return the fewest extra supporters with which Equal Shares would have bought the project, and the
         purchase step at which it would.
 
@@ -141,10 +141,10 @@ class SharesWhatIf:
                 total, full = voter_balances.pool(t, added_rows, times, max_payment)
                 return not self._wins(t, project, cost, voters, own_total + total, own_full or full)  # noqa: B023
 
-            needed = _first(is_unbought, max(1, int(lower_bounds[t])), best)
+            needed = _find_first_false(is_unbought, max(1, int(lower_bounds[t])), best)
             if needed < best:
                 best, moment = needed, t
-        return More(best, moment) if best <= available_voters else None
+        return ExtraSupporters(best, moment) if best <= available_voters else None
 
     def least_more(self, project: Project) -> NDArray[Any]:
         """Return, for each moment (purchase step), a lower bound on the extra supporters needed to buy the project."""
@@ -245,7 +245,7 @@ class SharesWhatIf:
         return result
 
 
-def _last(predicate: Callable[[int], bool], known_true: int, upper_guess: int) -> int:
+def _find_last_true(predicate: Callable[[int], bool], known_true: int, upper_guess: int) -> int:
     """Return the largest integer above `known_true` that satisfies the monotone `predicate`, or `known_true` if there is none.
 
     `upper_guess` is an estimated upper bound from which the search starts.
@@ -264,7 +264,7 @@ def _last(predicate: Callable[[int], bool], known_true: int, upper_guess: int) -
     return low
 
 
-def _first(predicate: Callable[[int], bool], low: int, end: int) -> int:
+def _find_first_false(predicate: Callable[[int], bool], low: int, end: int) -> int:
     """Return the smallest integer from `low` for which the monotone `predicate` is false, or `end` if there is none
     below it.
     """

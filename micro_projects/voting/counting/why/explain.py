@@ -14,13 +14,15 @@ from micro_projects.voting.counting.why.greedy import explain_greedy
 __all__ = ["EXPLAINERS", "Explanation", "explain"]
 
 
-Report = Callable[[int, int], object]
+ProgressCallback = Callable[[int, int], object]
 """A progress callback, called with (projects explained, total)."""
 
 
 @renamed(tell="report")
 def explain(
-    counted: Count, report: Report = lambda done, of: None, between: Callable[[], object] = lambda: None
+    counted: Count,
+    report: ProgressCallback = lambda done, of: None,
+    between: Callable[[], object] = lambda: None,
 ) -> dict[str, Explanation]:
     """Return each project's explanation by id, in rank order. Under Equal Shares this is far slower than counting.
 
@@ -29,12 +31,12 @@ def explain(
     return EXPLAINERS[counted.rule.name](counted, report, between)
 
 
-def _greedy(counted: Count, *_: object) -> dict[str, Explanation]:
+def _explain_greedy(counted: Count, *_: object) -> dict[str, Explanation]:
     """Explain each project's outcome under a greedy rule, ignoring the extra arguments of other explainers."""
     return explain_greedy(counted)
 
 
-def _shares(counted: Count, *args: Any) -> dict[str, Explanation]:
+def _explain_shares(counted: Count, *args: Any) -> dict[str, Explanation]:
     """Explain an Equal Shares count. The import is deferred so that greedy explanations do not load numpy."""
     from micro_projects.voting.counting.why.shares import explain_shares
 
@@ -42,7 +44,7 @@ def _shares(counted: Count, *args: Any) -> dict[str, Explanation]:
 
 
 EXPLAINERS: Mapping[str, Callable[..., dict[str, Explanation]]] = MappingProxyType(
-    dict.fromkeys(("greedy", "greedy_no_skip", "greedy_threshold"), _greedy)
-    | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _shares)
+    dict.fromkeys(("greedy", "greedy_no_skip", "greedy_threshold"), _explain_greedy)
+    | dict.fromkeys(("mes", "mes+greedy", "mes_add1", "mes_add1+greedy"), _explain_shares)
 )
 """The explanation function for each rule name in `rules.RULES`."""

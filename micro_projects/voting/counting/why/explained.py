@@ -24,7 +24,7 @@ their money on other projects; or excluded by a purchase from its exclusive grou
 
 
 @dataclass(frozen=True, slots=True)
-class Start:
+class VoterBudget:
     """The per-voter budget (`share`) that each of `voters` started with under Equal Shares.
 
     Under Add1 it is `base` raised `raises` times by `step`. One more raise would have cost `dearer` in total (None
@@ -39,13 +39,13 @@ class Start:
     dearer: Number | None = None
 
 
-def start_of(trace: Trace) -> Start:
+def start_of(trace: Trace) -> VoterBudget:
     """Return the count's final per-voter budget and, under Add1, how it was reached."""
     share = plain_number(trace.start)
     if trace.step is None:
-        return Start(trace.voters, share)
+        return VoterBudget(trace.voters, share)
     base = plain_number(trace.start - trace.raises * trace.step)
-    return Start(trace.voters, share, base, trace.raises, trace.step, trace.dearer)
+    return VoterBudget(trace.voters, share, base, trace.raises, trace.step, trace.dearer)
 
 
 def plain_number(value: Fraction) -> Number:
@@ -54,7 +54,7 @@ def plain_number(value: Fraction) -> Number:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class SupporterSpending:
     """The amount that a project's supporters paid towards one bought project."""
 
     project: str
@@ -62,7 +62,7 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
-class Shares:
+class SharesFigures:
     """How a project fared under Equal Shares, before any greedy completion.
 
     Amounts are rounded to the data's unit so that `money` = `left` + Σ `spent` holds as printed; the exact identity
@@ -79,7 +79,7 @@ class Shares:
     """
 
     course: Course
-    start: Start
+    start: VoterBudget
     supporters: int
     money: Number
     needed: int | None
@@ -91,7 +91,7 @@ class Shares:
     part: int | None = None
     effective: Number | None = None
     left: Number | None = None
-    spent: tuple[Part, ...] = ()
+    spent: tuple[SupporterSpending, ...] = ()
     own: tuple[Number, ...] = ()
 
 
@@ -150,7 +150,7 @@ class Explanation:
     highest_cost: Number | None = None
     beyond: bool = False
     searched: bool = False
-    shares: Shares | None = None
+    shares: SharesFigures | None = None
 
 
 def as_plain(value: Any, number: Callable[[Number], Any]) -> Any:

@@ -29,7 +29,7 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
     funded_above: list[str] = []
     for rank, step in enumerate(allocation.turns, start=1):
         project = projects[step.project]
-        explanation = with_turn(outset(counted, project, step, rank), step)
+        explanation = add_step_details(build_base_explanation(counted, project, step, rank), step)
         others = what_if.without(project)
         extra_votes = None if step.funded else what_if.more(project, others)
         highest_cost = what_if.highest_cost(project, others)
@@ -45,7 +45,7 @@ def explain_greedy(counted: Count) -> dict[str, Explanation]:
     return explanations
 
 
-def outset(counted: Count, project: Project, turn: AllocationStep, place: int) -> Explanation:
+def build_base_explanation(counted: Count, project: Project, turn: AllocationStep, place: int) -> Explanation:
     """Build the part of a project's explanation that is common to all rules and outcomes."""
     project_ties = [tie for tie in counted.ties if project.id in tie.order]
     budget = counted.data.budget
@@ -70,7 +70,7 @@ def outset(counted: Count, project: Project, turn: AllocationStep, place: int) -
     )
 
 
-def with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
+def add_step_details(plain: Explanation, turn: AllocationStep) -> Explanation:
     """Add the details of the project's allocation step: remaining budget, shortfall, and what blocked or excluded
     it.
     """

@@ -20,16 +20,16 @@ from math import lcm
 
 import numpy as np
 
-from micro_projects.voting.counting.equal_shares.course import Bought
-from micro_projects.voting.counting.equal_shares.lanes import Buys, Lanes
-from micro_projects.voting.counting.equal_shares.levels import climb
+from micro_projects.voting.counting.equal_shares.course import RunPurchase
+from micro_projects.voting.counting.equal_shares.lanes import ParallelRuns, RunPurchases
+from micro_projects.voting.counting.equal_shares.levels import iter_budget_levels
 from micro_projects.voting.counting.equal_shares.method import Method
 from micro_projects.voting.counting.equal_shares.numpy import Shares
 from micro_projects.voting.counting.equal_shares.trace import Purchase
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.standing import ScoredRound
-from micro_projects.voting.counting.why.backing import Backing
-from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Money, Supporters
+from micro_projects.voting.counting.why.backing import SupporterIndex
+from micro_projects.voting.counting.why.counterfactuals_money import NEAR, Supporters, VoterBalances
 from micro_projects.voting.counting.why.counterfactuals_shares import SharesWhatIf
 
 MANY = 96
@@ -42,7 +42,7 @@ FAR = 128
 """Evaluating this many steps takes about as long as striding to the next additional purchase."""
 
 
-class Most(Money):
+class BalanceBounds(VoterBalances):
     """Upper bounds on each row's balance before each purchase, valid across a level. Not for exact sums."""
 
     def __init__(self, who: Supporters, start: Fraction, purchases: Sequence[Purchase]) -> None:
@@ -58,7 +58,7 @@ class Most(Money):
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
+class Add1Stop:
     """Where Add1 stopped: the number of `raises` and the projects bought.
 
     `beyond`: the next step's over-budget purchases.
@@ -70,13 +70,13 @@ class Ended:
 
 
 @dataclass(slots=True)
-class Known:
+class BudgetLevel:
     """A level: consecutive Add1 steps, from step `first`, that make the same purchases in the same order."""
 
     first: int
     richest: Fraction
     """The level's highest per-voter budget, in the data's amounts."""
-    buys: Sequence[Buys]
+    buys: Sequence[RunPurchases]
     shared: bool = False
     """Whether this is a level of the unchanged round, shared by all projects."""
     reach: dict[tuple[str, bool], float] = field(default_factory=dict)
@@ -86,17 +86,19 @@ class Known:
 
 
 @dataclass(frozen=True, slots=True)
-class Without:
+class PurchasesWithoutProject:
     """The purchases at each Add1 step of the round without the project at index `place`."""
 
     place: int
-    buys: Sequence[Buys]
+    buys: Sequence[RunPurchases]
 
 
-class Levels:
+class Add1Recounter:
     """The levels of an Add1 count, computed lazily. `raises` is the step at which that count stopped."""
 
-    def __init__(self, backing: Backing, who: Supporters, winners: Collection[str], raises: int = 0) -> None:
+    def __init__(
+        self, backing: SupporterIndex, who: Supporters, winners: Collection[str], raises: int = 0
+    ) -> None:
         """Prepare what-if recounts of Equal Shares with a rising per-voter budget (Add1).
 
         `backing` and `who` index the supporters. The original count chose `winners` after `raises` increments.
@@ -104,30 +106,30 @@ class Levels:
         self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
         self._standing = backing.standing
         self._open = [project for project in self._standing.data.projects if not project.withdrawn]
-        self._all = Kept(
+        self._all = LevelCache(
             replace(level, shared=True) for level in self._starts(self._standing).levels(0, raises)
         )
-        self._others: dict[str, Kept] = {}
+        self._others: dict[str, LevelCache] = {}
         self._ended: dict[str, int] = {}
 
-    def count(self, method: Method, project: Project, more: int) -> Ended:
+    def count(self, method: Method, project: Project, more: int) -> Add1Stop:
         """Recount under Equal Shares with a rising per-voter budget (Add1), with `project` changed in cost or given
         `more` extra supporters.
 
         Returns the number of raises, the projects bought and the next step's over-budget purchases.
         """
-        stop = self._count(Starts(method), project, more)
+        stop = self._count(Add1StepRunner(method), project, more)
         self._ended[project.id] = stop.raises
         return stop
 
-    def _count(self, runner: Starts, project: Project, extra_voters: int) -> Ended:
+    def _count(self, runner: Add1StepRunner, project: Project, extra_voters: int) -> Add1Stop:
         """Return the final step and purchases of an Equal Shares recount with a rising per-voter budget (Add1),
         evaluating in batches only the steps at which the changed project may be bought.
         """
         levels, pending_steps, last = self._without(project), list[int](), 0
         # It often stops where this project's previous recount did.
         likely_stop = self._ended.get(project.id, self._raises) + 1
-        baseline = Without(self._standing.places[project.id], levels.buys)
+        baseline = PurchasesWithoutProject(self._standing.places[project.id], levels.buys)
         for level in levels:
             may_buy, last = self._may_buy(level, project, extra_voters), level.first + len(level.buys) - 1
             bought = level.buys[0].projects
@@ -139,18 +141,18 @@ class Levels:
                     return stop
                 pending_steps, likely_stop = [], last + FEW if last >= likely_stop else likely_stop
             if overspends:
-                return Ended(level.first - 1, runner.at(level.first - 1, baseline), bought)
+                return Add1Stop(level.first - 1, runner.at(level.first - 1, baseline), bought)
             if not pending_steps and len(level.buys) == LONG and (far_step := runner.leap(last, baseline)):
                 return runner.climbed(far_step)
         return runner.among(pending_steps, baseline) or runner.climbed(last)
 
-    def _without(self, project: Project) -> Kept:
+    def _without(self, project: Project) -> LevelCache:
         """Return the cached Equal Shares purchases, by range of per-voter budgets, for the round without `project`."""
         if project.id not in self._others:
-            self._others[project.id] = Kept(self._until_bought(project))
+            self._others[project.id] = LevelCache(self._until_bought(project))
         return self._others[project.id]
 
-    def _until_bought(self, project: Project) -> Iterator[Known]:
+    def _until_bought(self, project: Project) -> Iterator[BudgetLevel]:
         """Yield the ranges of per-voter budgets with the same Equal Shares purchases for the round without
         `project`: the original ones until it is first bought, then recomputed ones.
         """
@@ -160,25 +162,25 @@ class Levels:
                 # Use the original cost: another one may change the round's unit.
                 original = self._standing.data.projects[index]
                 withdrawn = replace(original, withdrawn=True)
-                runner = self._starts(changed(self._standing, project, withdrawn))
+                runner = self._starts(replace_project(self._standing, project, withdrawn))
                 yield from runner.levels(level.first, self._raises, partial(self._before, index))
                 return
             yield level
 
-    def _before(self, index: int, raises: int) -> Buys:
+    def _before(self, index: int, raises: int) -> RunPurchases:
         """Return what Equal Shares bought before project `index` after `raises` increases of the per-voter budget;
         the round without that project starts with the same purchases.
         """
-        buys = self._all.at(raises) or Buys()
+        buys = self._all.at(raises) or RunPurchases()
         return buys.first(buys.projects.index(index)) if index in buys.projects else buys
 
-    def _starts(self, scored: ScoredRound) -> Starts:
+    def _starts(self, scored: ScoredRound) -> Add1StepRunner:
         """Build the helper that runs Equal Shares on a modified round at chosen steps of a rising per-voter budget
         (Add1).
         """
-        return Starts(Method(scored, self._backing.shares(scored), rising=True, completed=False))
+        return Add1StepRunner(Method(scored, self._backing.shares(scored), rising=True, completed=False))
 
-    def _may_buy(self, level: Known, project: Project, extra_voters: int) -> bool:
+    def _may_buy(self, level: BudgetLevel, project: Project, extra_voters: int) -> bool:
         """Return False if Equal Shares certainly does not buy the project, at its cost or with `extra_voters` extra
         supporters, at any per-voter budget in the range `level`.
         """
@@ -187,7 +189,7 @@ class Levels:
         bound = level.reach[project.id, extra_voters > 0]
         return extra_voters >= bound if extra_voters else float(project.cost) <= bound
 
-    def _reach(self, level: Known, project: Project, by_voters: bool) -> None:
+    def _reach(self, level: BudgetLevel, project: Project, by_voters: bool) -> None:
         """Cache in `level`, a range of Equal Shares per-voter budgets, the highest cost at which the project could
         be bought there or, with `by_voters`, the fewest extra supporters it needs.
 
@@ -207,7 +209,9 @@ class Levels:
                 max(richest.prices[t] - richest.errors[t], 0),
             )
             purchases.append(Purchase(candidate.id, candidate.cost, Fraction(rho), Fraction(price), 0, 0))
-        what_if = SharesWhatIf(self._standing, Most(self._who, level.richest, purchases), tuple(purchases))
+        what_if = SharesWhatIf(
+            self._standing, BalanceBounds(self._who, level.richest, purchases), tuple(purchases)
+        )
         others = [
             other
             for other in self._open
@@ -223,7 +227,7 @@ class Levels:
             )
 
 
-class Starts:
+class Add1StepRunner:
     """Evaluates one round at chosen Add1 steps, to find the step at which its count stops."""
 
     def __init__(self, method: Method) -> None:
@@ -232,13 +236,13 @@ class Starts:
         self._run, self._starts, self.within = method.runs(self._rank), method.starts(), method.within
         budget = method.standing.data.budget / method.shares.electorate.unit
         self._budget = float(budget), float(budget * (1 + method.standing.rule.overshoot))
-        self._known: dict[int, Buys] = {}
+        self._known: dict[int, RunPurchases] = {}
         """The purchases by Add1 step, as far as computed."""
 
     @cached_property
-    def _lanes(self) -> Lanes | None:
+    def _lanes(self) -> ParallelRuns | None:
         """Return the runner for many per-voter budgets at once, or None if the backend does not support it."""
-        return Lanes(self._shares, self._rank) if isinstance(self._shares, Shares) else None
+        return ParallelRuns(self._shares, self._rank) if isinstance(self._shares, Shares) else None
 
     def _start(self, raises: int) -> Fraction:
         """Return the Equal Shares per-voter budget after this many increments."""
@@ -253,15 +257,18 @@ class Starts:
         return [(first + raise_count * step) / denominator for raise_count in raises]
 
     def _bought(
-        self, raises: Sequence[int], baseline: Without | None = None, begun: Sequence[Buys] = ()
-    ) -> Iterator[Buys]:
+        self,
+        raises: Sequence[int],
+        baseline: PurchasesWithoutProject | None = None,
+        begun: Sequence[RunPurchases] = (),
+    ) -> Iterator[RunPurchases]:
         """Yield and cache the Equal Shares purchases after each number of per-voter budget increments in `raises`,
         using floats where they suffice.
 
         With `baseline`, the purchases of the round lacking the changed project, runs go only as far as needed to
         find where the count stops.
         """
-        results: Sequence[Buys | None] = [None] * len(raises)
+        results: Sequence[RunPurchases | None] = [None] * len(raises)
         if raises and self._lanes:
             starts = self._rounded(raises)
             if baseline:
@@ -273,42 +280,42 @@ class Starts:
             self._known[raise_count] = bought or self._exactly(raise_count)
             yield self._known[raise_count]
 
-    def _exactly(self, raises: int) -> Buys:
+    def _exactly(self, raises: int) -> RunPurchases:
         """Return the Equal Shares purchases after `raises` increments of the per-voter budget from an exact run,
         for cases that floats cannot decide.
         """
         run = self._run(self._start(raises))
         assert run is not None
         prices = [float(item.price * self._shares.electorate.unit) for item in run.bought]
-        return Buys(tuple(run.projects), bool(run.short), prices, [0.0] * len(prices))
+        return RunPurchases(tuple(run.projects), bool(run.short), prices, [0.0] * len(prices))
 
-    def _found(self, raises: int, baseline: Without) -> Buys:
+    def _found(self, raises: int, baseline: PurchasesWithoutProject) -> RunPurchases:
         """Return the cached Equal Shares purchases after `raises` increments of the per-voter budget or, if that
         step was skipped, those of the round `baseline` the changed project.
         """
         return self._known.get(raises) or baseline.buys[raises]
 
-    def at(self, raises: int, without: Without) -> Sequence[int]:
+    def at(self, raises: int, without: PurchasesWithoutProject) -> Sequence[int]:
         """Return the indexes of all projects that Equal Shares buys after `raises` increments of the per-voter
         budget, completing a partial run if needed.
         """
         purchases = self._found(raises, without)
         return (purchases if purchases.whole else self._exactly(raises)).projects
 
-    def among(self, raises: Sequence[int], without: Without) -> Ended | None:
+    def among(self, raises: Sequence[int], without: PurchasesWithoutProject) -> Add1Stop | None:
         """Return the final step and purchases if raising the Equal Shares per-voter budget (Add1) stops at one of
         the steps `raises`, else None. It must not have stopped earlier.
         """
         for raise_count, bought in zip(raises, self._bought(raises, without), strict=True):
             if raise_count and not self.within(bought.projects):
-                return Ended(raise_count - 1, self.at(raise_count - 1, without), bought.projects)
+                return Add1Stop(raise_count - 1, self.at(raise_count - 1, without), bought.projects)
             if not bought.short:
-                return Ended(raise_count, bought.projects)
+                return Add1Stop(raise_count, bought.projects)
         return None
 
     def levels(
-        self, since: int, likely: int, begun: Callable[[int], Buys] = lambda raises: Buys()
-    ) -> Iterator[Known]:
+        self, since: int, likely: int, begun: Callable[[int], RunPurchases] = lambda raises: RunPurchases()
+    ) -> Iterator[BudgetLevel]:
         """Yield the ranges of Equal Shares per-voter budgets that make the same purchases, from increment `since`
         until more money could buy nothing more.
 
@@ -321,12 +328,12 @@ class Starts:
             ):
                 while level := list(islice(group, LONG if buys.short else 1)):
                     richest = self._start(since + len(level) - 1) * self._shares.electorate.unit
-                    yield Known(since, richest, level)
+                    yield BudgetLevel(since, richest, level)
                     if not buys.short:
                         return
                     since += len(level)
 
-    def leap(self, raises: int, without: Without) -> int | None:
+    def leap(self, raises: int, without: PurchasesWithoutProject) -> int | None:
         """Return a much higher number of per-voter budget increments up to which the Equal Shares purchases
         provably stay the same, or None if none is far enough to be worth skipping to.
 
@@ -350,30 +357,30 @@ class Starts:
             far_step if self._run(self._start(far_step), self._run(self._start(raises)), prove=True) else None
         )
 
-    def climbed(self, since: int) -> Ended:
+    def climbed(self, since: int) -> Add1Stop:
         """Raise the Equal Shares per-voter budget with exact runs from increment `since`, and return the final step
         and its purchases. The count must not have stopped earlier.
         """
-        stop: Ended | None = None
-        for level in climb(self._run, *self._starts, since):
+        stop: Add1Stop | None = None
+        for level in iter_budget_levels(self._run, *self._starts, since):
             if level.first and not self.within(level.course.projects):
                 previous_purchases = stop.bought if stop else self._exactly(level.first - 1).projects
-                return Ended(level.first - 1, previous_purchases, level.course.projects)
-            stop = Ended(level.last, level.course.projects)
+                return Add1Stop(level.first - 1, previous_purchases, level.course.projects)
+            stop = Add1Stop(level.last, level.course.projects)
         assert stop is not None
         return stop
 
 
-class Kept:
+class LevelCache:
     """A lazy cache over an iterator of Add1 levels. `buys`: the purchases at each step found so far."""
 
-    def __init__(self, levels: Iterator[Known]) -> None:
+    def __init__(self, levels: Iterator[BudgetLevel]) -> None:
         """Create a lazy cache over `levels`, the ranges of per-voter budgets that give the same Equal Shares
         purchases.
         """
-        self._levels, self._found, self.buys = levels, list[Known](), list[Buys]()
+        self._levels, self._found, self.buys = levels, list[BudgetLevel](), list[RunPurchases]()
 
-    def __iter__(self) -> Iterator[Known]:
+    def __iter__(self) -> Iterator[BudgetLevel]:
         """Yield the ranges of per-voter budgets with the same Equal Shares purchases, computing and caching them as
         needed.
         """
@@ -382,7 +389,7 @@ class Kept:
                 return
             yield self._found[index]
 
-    def at(self, raises: int) -> Buys | None:
+    def at(self, raises: int) -> RunPurchases | None:
         """Return the Equal Shares purchases after `raises` increments of the per-voter budget, computing them if
         needed; None past the step where everything is bought.
         """
@@ -401,13 +408,13 @@ class Kept:
         return level is not None
 
 
-def changed(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:
+def replace_project(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:
     """Return a copy of the scored round with `project` replaced by `instead`."""
     projects = tuple(instead if other.id == project.id else other for other in old.data.projects)
     return replace(old, data=replace(old.data, projects=projects))
 
 
-def purchase(project: Project, bought: Bought, unit: Number) -> Purchase:
+def to_purchase(project: Project, bought: RunPurchase, unit: Number) -> Purchase:
     """Convert an internal Equal Shares purchase record to a `Purchase`, scaling its price by `unit` to the round's
     amounts.
     """

@@ -15,7 +15,7 @@ from micro_projects.voting.counting.round_data import Ballot, Number, Project, R
 from micro_projects.voting.counting.scores import points_given, scores
 from micro_projects.voting.counting.ties import Ties
 
-Least = Callable[[int], Number | None]
+MinScoreFunction = Callable[[int], Number | None]
 """A non-decreasing function from the ballot count to the score threshold (None if there is none)."""
 
 CLOSE_LOOKS = 2_000_000
@@ -25,7 +25,7 @@ Status = Literal["in", "out", "either"]
 
 
 @dataclass(frozen=True, slots=True)
-class Allowed:
+class BallotLimits:
     """The limits on a ballot: `most` projects, `points` in total or, if `budgeted`, any set within the budget."""
 
     most: int
@@ -33,11 +33,17 @@ class Allowed:
     budgeted: bool = False
 
 
-class Reach:
+class ScoreBounds:
     """Bounds on the scores after adding up to `missing` ballots and removing up to `surplus`."""
 
     def __init__(
-        self, data: RoundData, ties: Ties, allowed: Allowed, least: Least, missing: int, surplus: int
+        self,
+        data: RoundData,
+        ties: Ties,
+        allowed: BallotLimits,
+        least: MinScoreFunction,
+        missing: int,
+        surplus: int,
     ) -> None:
         """Prepare bounds on a round's scores if up to `missing` ballots were added and up to `surplus` removed.
 
@@ -61,7 +67,7 @@ class Reach:
     @cached_property
     def given(self) -> list[tuple[Mapping[str, Number], int, Ballot]]:
         """For each distinct ballot: (score given to each project, times cast, the ballot)."""
-        return [(worth(self.data, ballot), times, ballot) for ballot, times in self.data.ballots]
+        return [(score_ballot(self.data, ballot), times, ballot) for ballot, times in self.data.ballots]
 
     @cached_property
     def _most_given(self) -> Number:
@@ -144,7 +150,7 @@ class Reach:
         return True
 
 
-def worth(data: RoundData, ballot: Ballot) -> Mapping[str, Number]:
+def score_ballot(data: RoundData, ballot: Ballot) -> Mapping[str, Number]:
     """Return the score that one ballot gives to each project it names."""
     totals: dict[str, Number] = {}
     for project, points in zip(ballot.projects, points_given(data, ballot), strict=True):

@@ -9,14 +9,20 @@ from math import ceil, floor
 
 from micro_projects.kernel.arguments import renamed
 from micro_projects.voting.counting.equal_shares.flows import flows
-from micro_projects.voting.counting.equal_shares.trace import Flow, Trace
+from micro_projects.voting.counting.equal_shares.trace import SupporterFunds, Trace
 from micro_projects.voting.counting.purse import AllocationStep
 from micro_projects.voting.counting.round_data import Number, Project
 from micro_projects.voting.counting.rules import Count
-from micro_projects.voting.counting.why.counterfactuals_money import Money, Supporters
-from micro_projects.voting.counting.why.counterfactuals_recount import SharesCount, counterfactuals
-from micro_projects.voting.counting.why.explained import Explanation, Part, Shares, plain_number, start_of
-from micro_projects.voting.counting.why.greedy import outset, with_turn
+from micro_projects.voting.counting.why.counterfactuals_money import Supporters, VoterBalances
+from micro_projects.voting.counting.why.counterfactuals_recount import SharesRecounter, counterfactuals
+from micro_projects.voting.counting.why.explained import (
+    Explanation,
+    SharesFigures,
+    SupporterSpending,
+    plain_number,
+    start_of,
+)
+from micro_projects.voting.counting.why.greedy import add_step_details, build_base_explanation
 
 OVER = ("bought_over", "completed_over")
 
@@ -34,15 +40,15 @@ def explain_shares(
     trace = counted.allocation.trace
     assert trace is not None
     supporters = Supporters(counted.data)
-    recounter = SharesCount(
-        counted, trace, supporters, Money(supporters, trace.start, trace.purchases), between
+    recounter = SharesRecounter(
+        counted, trace, supporters, VoterBalances(supporters, trace.start, trace.purchases), between
     )
-    explainer = _Told(counted, trace, recounter, flows(counted))
+    explainer = _SharesExplainer(counted, trace, recounter, flows(counted))
     explanations: dict[str, Explanation] = {}
     for rank, step in enumerate(counted.allocation.turns, start=1):
         report(rank - 1, len(counted.allocation.turns))
         project = explainer.projects[step.project]
-        explanation = _with_turn(outset(counted, project, step, rank), step)
+        explanation = _add_step_and_overshoot(build_base_explanation(counted, project, step, rank), step)
         if step.outcome == "withdrawn":
             explanations[project.id] = replace(explanation, shares=explainer.shares(project, step))
             continue
@@ -60,17 +66,19 @@ def explain_shares(
     return explanations
 
 
-def _with_turn(explanation: Explanation, step: AllocationStep) -> Explanation:
+def _add_step_and_overshoot(explanation: Explanation, step: AllocationStep) -> Explanation:
     """Add the details of the project's allocation step, including any amount paid from the overshoot allowance."""
-    explanation = with_turn(explanation, step)
+    explanation = add_step_details(explanation, step)
     overshoot = explanation.cost - step.remaining if step.outcome in OVER else None
     return replace(explanation, over_by=overshoot)
 
 
-class _Told:
-    """Builds each project's `Shares` figures for one Equal Shares count."""
+class _SharesExplainer:
+    """Builds each project's `SharesFigures` figures for one Equal Shares count."""
 
-    def __init__(self, counted: Count, trace: Trace, asked: SharesCount, known: Mapping[str, Flow]) -> None:
+    def __init__(
+        self, counted: Count, trace: Trace, asked: SharesRecounter, known: Mapping[str, SupporterFunds]
+    ) -> None:
         """Prepare each project's explanation of the Equal Shares result `counted`, whose purchases are in `trace`.
 
         `asked` supplies the supporters and their balances; `known` says, by project, where its supporters' money
@@ -82,10 +90,10 @@ class _Told:
         self.rounds = {purchase.project: t for t, purchase in enumerate(trace.purchases)}
         self.groups = counted.rule.groups()
 
-    def shares(self, project: Project, turn: AllocationStep) -> Shares:
+    def shares(self, project: Project, turn: AllocationStep) -> SharesFigures:
         """Return the project's Equal Shares figures: bought, never affordable, outspent or excluded."""
         trace, flow = self.trace, self.flows[project.id]
-        figures = Shares(
+        figures = SharesFigures(
             course="never",
             start=start_of(trace),
             supporters=flow.votes,
@@ -105,7 +113,7 @@ class _Told:
             return replace(figures, own=())
         return self._spent(figures, project, flow, len(effective_votes), effective_votes)
 
-    def _bought(self, figures: Shares, t: int, effective_votes: tuple[Number, ...]) -> Shares:
+    def _bought(self, figures: SharesFigures, t: int, effective_votes: tuple[Number, ...]) -> SharesFigures:
         """Return the explanation `figures` completed with the figures of purchase `t`, in which the project was
         bought.
         """
@@ -118,13 +126,18 @@ class _Told:
             price=self._up(purchase.price),
             full=purchase.full,
             part=purchase.part,
-            effective=None if votes is None else _hundredths(votes),
+            effective=None if votes is None else _floor_to_hundredths(votes),
             own=effective_votes,
         )
 
     def _spent(
-        self, figures: Shares, project: Project, flow: Flow, t: int, effective_votes: tuple[Number, ...]
-    ) -> Shares:
+        self,
+        figures: SharesFigures,
+        project: Project,
+        flow: SupporterFunds,
+        t: int,
+        effective_votes: tuple[Number, ...],
+    ) -> SharesFigures:
         """Add the figures for a project that became unaffordable after `t` purchases: what its supporters spent and
         had left.
 
@@ -137,8 +150,12 @@ class _Told:
         ]
         if flow.start != remaining + sum(amount for _, amount in paid):
             raise RuntimeError(f"{project.id}: the money of its supporters does not add up")
-        rounded = _printed([remaining, *(amount for _, amount in paid)], self.counted.data.step)
-        spent = tuple(Part(name, amount) for (name, _), amount in zip(paid, rounded[1:], strict=True))
+        rounded = _round_by_largest_remainder(
+            [remaining, *(amount for _, amount in paid)], self.counted.data.step
+        )
+        spent = tuple(
+            SupporterSpending(name, amount) for (name, _), amount in zip(paid, rounded[1:], strict=True)
+        )
         return replace(figures, course="spent", round=t, left=rounded[0], spent=spent, own=effective_votes)
 
     def _own(self, project: Project) -> tuple[Number, ...]:
@@ -149,7 +166,7 @@ class _Told:
             price = self.money.price(t, rows, weights, project.cost) if len(rows) else None
             if price is None:
                 break
-            effective_votes.append(_hundredths(project.cost / price) if price else 0)
+            effective_votes.append(_floor_to_hundredths(project.cost / price) if price else 0)
         return tuple(effective_votes)
 
     def _last(self, project: Project) -> int:
@@ -175,12 +192,12 @@ class _Told:
         return plain_number(Fraction(ceil(amount / step) * step))
 
 
-def _hundredths(value: Fraction) -> Number:
+def _floor_to_hundredths(value: Fraction) -> Number:
     """Round `value` down to hundredths."""
     return plain_number(Fraction(floor(value * 100), 100))
 
 
-def _printed(amounts: Sequence[Fraction], step: Number) -> list[Number]:
+def _round_by_largest_remainder(amounts: Sequence[Fraction], step: Number) -> list[Number]:
     """Round amounts to multiples of `step` by largest remainder, so that they sum to the total rounded down.
 
     The first amount is never rounded up: it is the supporters' leftover balance, which must still read as too

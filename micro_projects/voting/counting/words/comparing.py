@@ -5,9 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from micro_projects.kernel.refusal import N_
-from micro_projects.voting.counting.comparing import Difference, Outcome, always, difference, sometimes
+from micro_projects.voting.counting.comparing import (
+    Difference,
+    Outcome,
+    difference,
+    find_always_funded,
+    list_sometimes_funded,
+)
 from micro_projects.voting.counting.standing import Rule
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.words.voice import Formatter
 
 NAMES = {
     "greedy": N_("按得票排，放不下的跳过"),
@@ -49,34 +55,36 @@ WHY = {
 }
 
 
-def rule_name(rule: Rule, form: str, voice: Voice) -> str:
+def rule_name(rule: Rule, form: str, voice: Formatter) -> str:
     """Return a counting rule's display name, including its threshold if it has one."""
     threshold = "" if rule.min_score is None else voice.figure(rule.min_score, form)
     msgid = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and threshold else NAMES[rule.name]
     return voice.say(msgid if form == "approval" else IN_POINTS.get(msgid, msgid), least=threshold)
 
 
-def headline(outcomes: Sequence[Outcome], voice: Voice) -> str:
+def headline(outcomes: Sequence[Outcome], voice: Formatter) -> str:
     """Return one or two sentences summarising how the rules' winners differ."""
-    sometimes_funded, always_funded = sometimes(outcomes), always(outcomes)
+    sometimes_funded, always_funded = list_sometimes_funded(outcomes), find_always_funded(outcomes)
     rules = str(len(outcomes))
     if not sometimes_funded:
         return voice.say(SAME, rules=rules)
     results = str(len({outcome.like for outcome in outcomes}))
-    sentence = voice.say(DIFFER, rules=rules, results=results, some=_some(sometimes_funded, voice))
+    sentence = voice.say(
+        DIFFER, rules=rules, results=results, some=_format_project_list(sometimes_funded, voice)
+    )
     return voice.text(
         [sentence, voice.say(ALWAYS, count=str(len(always_funded))) if always_funded else voice.say(NEVER)]
     )
 
 
-def _some(projects: Sequence[str], formatter: Voice) -> str:
+def _format_project_list(projects: Sequence[str], formatter: Formatter) -> str:
     """Format a list of project names, shortening it to `SHOWN` names and a count if it is longer."""
     if len(projects) <= SHOWN:
         return formatter.list(projects)
     return formatter.say(MANY, some=formatter.list(projects[:SHOWN]), count=str(len(projects)))
 
 
-def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
+def describe_difference(outcomes: Sequence[Outcome], at: int, voice: Formatter) -> str:
     """Return sentences on how the winners of the counting rule at index `at` differ from the first rule's, and why;
     empty for the first itself.
     """
@@ -89,16 +97,16 @@ def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
     diff = difference(outcomes[0], outcome)
     base = rule_name(outcomes[0].rule, outcome.counted.data.form, voice)
     if not diff.fewer:
-        return voice.say(MORE, base=base, more=_some(diff.more, voice))
-    lost = _some(diff.fewer, voice)
+        return voice.say(MORE, base=base, more=_format_project_list(diff.more, voice))
+    lost = _format_project_list(diff.fewer, voice)
     if not diff.more:
         sentence = voice.say(FEWER, base=base, fewer=lost)
     else:
-        sentence = voice.say(BOTH, base=base, more=_some(diff.more, voice), fewer=lost)
-    return voice.text([sentence, _why(outcome, diff, voice)])
+        sentence = voice.say(BOTH, base=base, more=_format_project_list(diff.more, voice), fewer=lost)
+    return voice.text([sentence, _explain_lost_project(outcome, diff, voice)])
 
 
-def _why(outcome: Outcome, diff: Difference, formatter: Voice) -> str:
+def _explain_lost_project(outcome: Outcome, diff: Difference, formatter: Formatter) -> str:
     """Return the sentence explaining why this rule does not fund the highest-scoring project that it loses."""
     step, form = diff.turn, outcome.counted.data.form
     assert step is not None

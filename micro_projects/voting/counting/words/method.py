@@ -10,8 +10,8 @@ from micro_projects.voting.counting.figures import decimal, grouped
 from micro_projects.voting.counting.round_data import Form, Number
 from micro_projects.voting.counting.rules import Count
 from micro_projects.voting.counting.ties import TieRule
-from micro_projects.voting.counting.why.explained import Start, start_of
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.why.explained import VoterBudget, start_of
+from micro_projects.voting.counting.words.voice import Formatter
 
 _SHARES = N_(
     "均等份额法：预算平均分给每张选票。每一轮，一个项目由选它的人一起出钱，人人出得一样多，钱不够的出完为止；"
@@ -61,7 +61,7 @@ class Method:
     ballots: int
     least: Number | None = None
     overshoot: Fraction = Fraction(0)
-    start: Start | None = None
+    start: VoterBudget | None = None
 
 
 def method(counted: Count) -> Method:
@@ -79,7 +79,7 @@ def method(counted: Count) -> Method:
     )
 
 
-def how(counted: Count | Method, voice: Voice, digest: str = "") -> str:
+def describe_method(counted: Count | Method, voice: Formatter, digest: str = "") -> str:
     """Return a paragraph describing the counting rule, tie-breaking, budget and, if given, the data's `digest`."""
     terms = method(counted) if isinstance(counted, Count) else counted
     text = voice.say(
@@ -94,11 +94,11 @@ def how(counted: Count | Method, voice: Voice, digest: str = "") -> str:
     if terms.overshoot:
         text += voice.say(OVERSHOOT, share=decimal(terms.overshoot * 100, 2))
     if terms.start is not None:
-        text += _shared(terms.start, voice)
+        text += _describe_voter_budget(terms.start, voice)
     return text + (voice.say(DATA, digest=digest) if digest else "")
 
 
-def _shared(start: Start, formatter: Voice) -> str:
+def _describe_voter_budget(start: VoterBudget, formatter: Formatter) -> str:
     """Describe the per-voter budget and, under Add1, how it was raised."""
     facts = {"share": formatter.share(start.share)}
     if start.raises is None or start.base is None or start.step is None:

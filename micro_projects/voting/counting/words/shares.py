@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.figures import decimal, grouped
 from micro_projects.voting.counting.round_data import Number
-from micro_projects.voting.counting.why.explained import Explanation, Shares
-from micro_projects.voting.counting.words.voice import Voice
+from micro_projects.voting.counting.why.explained import Explanation, SharesFigures
+from micro_projects.voting.counting.words.voice import Formatter
 
 BOUGHT = N_(
     "“%(name)s”入选：第 %(round)s 轮由选它的人一起买下；需要 %(cost)s，%(payers)s 人出钱，每人最多出 %(price)s。"
@@ -64,7 +64,7 @@ COURSE = {
     "never": NEVER,
     "spent": SPENT,
 }
-"""The opening sentence for a project that its supporters could not afford, by `Shares.course`."""
+"""The opening sentence for a project that its supporters could not afford, by `SharesFigures.course`."""
 FUNDED = {
     "bought": BOUGHT,
     "bought_over": BOUGHT_OVER,
@@ -77,11 +77,11 @@ BACKGROUND = {"never": HAD_NEVER, "spent": HAD}
 """The sentence on its supporters' money, used when the opening one is about the completion or group (`LATER`)."""
 
 
-def first(plain: Explanation, shares: Shares, voice: Voice) -> str:
+def build_opening_sentence(plain: Explanation, shares: SharesFigures, voice: Formatter) -> str:
     """Return the opening sentence of an Equal Shares explanation: whether the project was funded and the main
     reason.
     """
-    facts = _facts(plain, shares, voice)
+    facts = _build_message_params(plain, shares, voice)
     if plain.funded:
         free = plain.outcome == "bought" and not plain.cost
         return voice.say(BOUGHT_FREE if free else FUNDED[plain.outcome], **facts)
@@ -94,13 +94,15 @@ def first(plain: Explanation, shares: Shares, voice: Voice) -> str:
     return voice.say(COURSE[shares.course], **facts)
 
 
-def then(plain: Explanation, shares: Shares, voice: Voice, winners: Mapping[int, Explanation]) -> list[str]:
+def build_detail_sentences(
+    plain: Explanation, shares: SharesFigures, voice: Formatter, winners: Mapping[int, Explanation]
+) -> list[str]:
     """Return the follow-up sentences: where the supporters' money went, how close the project came, and the
     completion.
 
     `winners` maps purchase numbers to the bought projects' explanations, as far as known.
     """
-    facts = _facts(plain, shares, voice)
+    facts = _build_message_params(plain, shares, voice)
     sentences = []
     if plain.outcome in LATER and shares.course in BACKGROUND and shares.supporters and shares.start.share:
         sentences.append(voice.say(BACKGROUND[shares.course], **facts))
@@ -129,7 +131,9 @@ def votes(value: Number) -> str:
     return decimal(value, 2)
 
 
-def _facts(explanation: Explanation, shares: Shares, formatter: Voice) -> dict[str, str]:
+def _build_message_params(
+    explanation: Explanation, shares: SharesFigures, formatter: Formatter
+) -> dict[str, str]:
     """Return the formatted names, amounts and counts that fill the sentences explaining a project's Equal Shares
     result.
     """

@@ -13,20 +13,20 @@ from micro_projects.kernel.refusal import N_
 from micro_projects.voting.counting.ties import Tie
 from micro_projects.voting.counting.why.explained import Explanation
 from micro_projects.voting.counting.words import shares as words_shares
-from micro_projects.voting.counting.words.method import RULE, TIE_RULE, Method, how, method
-from micro_projects.voting.counting.words.voice import Translate, Voice
+from micro_projects.voting.counting.words.method import RULE, TIE_RULE, Method, describe_method, method
+from micro_projects.voting.counting.words.voice import Formatter, Translate
 
 __all__ = [
     "RULE",
     "TIE_RULE",
+    "Formatter",
     "Method",
     "Translate",
-    "Voice",
-    "how",
+    "describe_method",
+    "describe_projects",
     "method",
     "sentences",
     "tie_sentence",
-    "told",
 ]
 
 OUTCOME = {
@@ -106,14 +106,14 @@ Winners = Mapping[int, Explanation]
 """Under Equal Shares, purchase number → the bought project's explanation."""
 
 
-def told(explanations: Iterable[Explanation], voice: Voice) -> dict[str, list[str]]:
+def describe_projects(explanations: Iterable[Explanation], voice: Formatter) -> dict[str, list[str]]:
     """Return the explanatory sentences for every project of a count, by project id."""
     all_explanations = list(explanations)
-    winners = bought_in(all_explanations)
+    winners = index_by_purchase(all_explanations)
     return {explanation.project: sentences(explanation, voice, winners) for explanation in all_explanations}
 
 
-def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
+def index_by_purchase(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
     """Map each Equal Shares purchase number (from 1) to the bought project's explanation."""
     return {
         explanation.shares.round: explanation
@@ -122,18 +122,18 @@ def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
     }
 
 
-def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyType({})) -> list[str]:
+def sentences(plain: Explanation, voice: Formatter, winners: Winners = MappingProxyType({})) -> list[str]:
     """Return one project's explanation as sentences, most important first."""
     if plain.shares is None or plain.outcome == "withdrawn":
-        opening = [voice.say(OUTCOME[plain.outcome], **_facts(plain, voice))]
-        details = _above(plain, voice)
+        opening = [voice.say(OUTCOME[plain.outcome], **_build_message_params(plain, voice))]
+        details = _describe_higher_ranked(plain, voice)
     else:
-        opening = [words_shares.first(plain, plain.shares, voice)]
-        details = words_shares.then(plain, plain.shares, voice, winners)
-    return [*opening, *_tie(plain, voice), *details, *_otherwise(plain, voice)]
+        opening = [words_shares.build_opening_sentence(plain, plain.shares, voice)]
+        details = words_shares.build_detail_sentences(plain, plain.shares, voice, winners)
+    return [*opening, *_describe_tie(plain, voice), *details, *_describe_counterfactuals(plain, voice)]
 
 
-def _facts(explanation: Explanation, formatter: Voice) -> dict[str, str]:
+def _build_message_params(explanation: Explanation, formatter: Formatter) -> dict[str, str]:
     """Return the formatted name, rank, amounts and scores that fill the sentence on why a project was or was not
     funded.
     """
@@ -159,7 +159,7 @@ def _facts(explanation: Explanation, formatter: Voice) -> dict[str, str]:
     }
 
 
-def _tie(explanation: Explanation, formatter: Voice) -> list[str]:
+def _describe_tie(explanation: Explanation, formatter: Formatter) -> list[str]:
     """Return the sentence on the project's tie and how it was broken, or an empty list if it had none."""
     if not explanation.tied_with:
         return []
@@ -170,14 +170,14 @@ def _tie(explanation: Explanation, formatter: Voice) -> list[str]:
     return [formatter.say(msgid, others=formatter.list(explanation.tied_with), tie_rule=rule)]
 
 
-def _above(explanation: Explanation, formatter: Voice) -> list[str]:
+def _describe_higher_ranked(explanation: Explanation, formatter: Formatter) -> list[str]:
     """Return the sentence naming the projects ranked above an unfunded one, or an empty list."""
     if explanation.funded or not explanation.above:
         return []
     return [formatter.say(ABOVE, projects=formatter.list(explanation.above))]
 
 
-def _otherwise(explanation: Explanation, formatter: Voice) -> list[str]:
+def _describe_counterfactuals(explanation: Explanation, formatter: Formatter) -> list[str]:
     """Return the counterfactual sentences: the extra votes or the cost at which the project would be funded."""
     if explanation.outcome == "withdrawn":
         return []
@@ -201,7 +201,7 @@ def _otherwise(explanation: Explanation, formatter: Voice) -> list[str]:
     return [format_message(OTHERWISE[extra_votes is not None, has_highest_cost]), *search_note]
 
 
-def tie_sentence(tie: Tie, form: str | None, voice: Voice) -> str:
+def tie_sentence(tie: Tie, form: str | None, voice: Formatter) -> str:
     """Describe a tie that mattered, with both orders and the winners under each.
 
     If `form` is None, omit the score.

@@ -31,7 +31,7 @@ Translate = Callable[[str], str]
 
 
 @dataclass(frozen=True, slots=True)
-class Voice:
+class Formatter:
     """Formatting for explanations: `translate` for message ids, `money` for amounts, and project `names` by id."""
 
     translate: Translate = str

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import BigInteger, case, cast, extract, func, select
 
-from micro_projects.community.journal.models import JournalEntry, SubjectRow
+from micro_projects.community.journal.models import AuditEntry, SubjectRow
 from micro_projects.community.people.models import Person, RollEntry
 from micro_projects.community.places.models import Place
 from micro_projects.extensions import db
@@ -74,7 +74,7 @@ def add_turnout(records: Records) -> None:
 
 def add_activity(records: Records) -> None:
     """Add the shares of participation in the busiest hour, at night, and entered by each staff member."""
-    entry = JournalEntry
+    entry = AuditEntry
     assisted = entry.on_behalf_of.is_not(None) | (entry.act == "booth.check_in")
     events = (
         select(

@@ -61,7 +61,7 @@ def find_high_shares(shares: Sequence[Share], assumed: float | None = None) -> I
 
 def find_unusual_grids(records: Records) -> Iterator[Lead]:
     """Yield grids whose turnout, in all or by one channel, is far above that of the round's other grids."""
-    cells = [_blur(cell) for cell in records.grids if cell.total >= MIN_GRID]
+    cells = [_round_counts(cell) for cell in records.grids if cell.total >= MIN_GRID]
     for topic, same_topic in group_by(cells, lambda cell: cell.topic).items():
         gaps = []
         for grids in group_by(same_topic, lambda cell: cell.code).values():
@@ -79,7 +79,7 @@ def find_unusual_grids(records: Records) -> Iterator[Lead]:
                 yield Lead((cell.code,), *figures, deviation, (cell.party,), topic=topic)
 
 
-def _blur(cell: Share) -> Share:
+def _round_counts(cell: Share) -> Share:
     """Round a grid's counts, so that no figure shows that everybody or nobody in it voted."""
     part, total = (ROUNDING * round(count / ROUNDING) for count in (cell.part, cell.total))
     return cell._replace(part=min(max(part, ROUNDING), total - ROUNDING), total=total)

@@ -41,7 +41,7 @@ MIN_SPREAD = 0.1
 """Honest unit prices are assumed to vary by at least 10%."""
 
 
-class _Compared(NamedTuple):
+class _PriceComparison(NamedTuple):
     """A price row with the median of its peers."""
 
     row: PriceRow
@@ -78,7 +78,7 @@ def find_lump_sums(records: Records) -> list[Lead]:
     return compare_works(records, shares, 0.5, "≥ {:.0%}")
 
 
-def _compare_rows(prices: Sequence[PriceRow]) -> Iterator[_Compared]:
+def _compare_rows(prices: Sequence[PriceRow]) -> Iterator[_PriceComparison]:
     """Compare each row with those of its name and unit or, if these are few, with similarly named ones."""
     items = group_by(
         (row for row in prices if row.price > 0), lambda row: (_normalise_unit(row.unit), row.item)
@@ -95,7 +95,8 @@ def _compare_rows(prices: Sequence[PriceRow]) -> Iterator[_Compared]:
             middle, spread = measure_spread([log(row.price) for row in rows], MIN_SPREAD)
             spread *= 1 + 2 / peers  # a few peers often agree by chance
             yield from (
-                _Compared(row, exp(middle), peers, (log(row.price) - middle) / spread) for row in item_rows
+                _PriceComparison(row, exp(middle), peers, (log(row.price) - middle) / spread)
+                for row in item_rows
             )
 
 

@@ -25,13 +25,13 @@ from micro_projects.community.journal.models import SubjectRow
 from micro_projects.community.people.models import Person
 from micro_projects.community.places.models import Place
 from micro_projects.cycles.models import Cycle
-from micro_projects.cycles.pack import Pack
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.cycles.pack import Ruleset
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.deliberation.discussion.opinions.models import Opinion, OpinionItem
-from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckTurn
+from micro_projects.execution.acceptance.models import Acceptance, CheckItem, CheckItemEvent
 from micro_projects.execution.bank.models import PayeeAccount
 from micro_projects.execution.contracts.models import Contract, Variation
-from micro_projects.execution.firms.models import Contractor, FirmMark
+from micro_projects.execution.firms.models import Contractor, ContractorMatchHash
 from micro_projects.execution.imported.models import ImportedProject
 from micro_projects.execution.milestones.models import Evidence, EvidenceFile, Milestone, MilestoneCheck
 from micro_projects.execution.payments.models import PaymentRequest
@@ -116,7 +116,7 @@ def _select_works() -> Select[*tuple[Any, ...]]:
 
 def _build_work(row: Any, contested: bool) -> Work:
     """Convert a row of `_select_works`."""
-    ruleset, limits = Pack.thawed(row.pack_json.encode()), [row.cap.fen]
+    ruleset, limits = Ruleset.thawed(row.pack_json.encode()), [row.cap.fen]
     if not contested:
         limits.append(ruleset.quotations_from)
     if row.simplified:
@@ -133,7 +133,7 @@ def _build_work(row: Any, contested: bool) -> Work:
         provider=Party("contractor", row.contractor_id, row.firm) if row.contractor_id else None,
         limits=tuple(limits),
         location=row.location,
-        point=None if row.lon is None else At(row.lon, row.lat),
+        point=None if row.lon is None else Location(row.lon, row.lat),
         varied=int(row.varied or 0),
         extra_days=int(row.extra_days or 0),
         waived=int(row.waived or 0),
@@ -285,8 +285,8 @@ def _list_photos(works: dict[int, Work]) -> Iterator[Photo]:
         select(Inspection.project_id, InspectionPhoto.file_id, *unstaged).where(
             Inspection.id == InspectionPhoto.inspection_id
         ),
-        select(Acceptance.project_id, CheckTurn.file_id, *unstaged).where(
-            CheckItem.id == CheckTurn.item_id, Acceptance.id == CheckItem.acceptance_id
+        select(Acceptance.project_id, CheckItemEvent.file_id, *unstaged).where(
+            CheckItem.id == CheckItemEvent.item_id, Acceptance.id == CheckItem.acceptance_id
         ),
     ).subquery()
     query = (
@@ -313,7 +313,7 @@ def _list_photos(works: dict[int, Work]) -> Iterator[Photo]:
                 series,
                 stage,
                 taken_on=taken.astimezone(ZONE).date() if taken else None,
-                point=None if lon is None else At(lon, lat),
+                point=None if lon is None else Location(lon, lat),
                 url=f"/files/{token}/960" if public else "",
             )
 
@@ -334,7 +334,9 @@ def _list_imported() -> Iterator[Work]:
 def _list_links() -> list[tuple[bytes, Party]]:
     """Return the keyed hashes of contractors' present and former accounts, phone numbers and addresses."""
     marks = union(
-        select(FirmMark.mark, FirmMark.contractor_id).where(FirmMark.kind.in_(("phone", "address"))),
+        select(ContractorMatchHash.mark, ContractorMatchHash.contractor_id).where(
+            ContractorMatchHash.kind.in_(("phone", "address"))
+        ),
         select(PayeeAccount.number_index, PayeeAccount.contractor_id),
     ).subquery()
     query = select(marks, Contractor.name).join(Contractor, Contractor.id == marks.c.contractor_id)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from typing import NamedTuple
 
-from micro_projects.deliberation.council.recusals.rules import At
+from micro_projects.deliberation.council.recusals.rules import Location
 from micro_projects.supervision.audits.flags.money_rules import Bid
 
 
@@ -39,7 +39,7 @@ class Work:
     limits: tuple[int, ...] = ()
     """The amounts at which a stricter procedure would have applied."""
     location: str = ""
-    point: At | None = None
+    point: Location | None = None
     varied: int = 0
     """The sum of price increases."""
     extra_days: int = 0
@@ -88,7 +88,7 @@ class Photo(NamedTuple):
     stage: int = 0
     """Within a project's `series`, photos of different stages should differ."""
     taken_on: date | None = None
-    point: At | None = None
+    point: Location | None = None
     url: str = ""
     """Empty unless the photo is public."""
 
